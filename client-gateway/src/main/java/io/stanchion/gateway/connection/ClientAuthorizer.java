@@ -150,12 +150,12 @@ public final class ClientAuthorizer {
     }
 
     /** Called when the client has named this inbox in a streaming request. */
-    public void onStreamingInbox(Subject inbox) {
+    void onStreamingInbox(Subject inbox) {
         streamingPrefixes.add(inbox);
     }
 
     /** Called before a plain request of the client is routed. Without a login there are no other users. */
-    public void onPlainRequest(Subject reply) {
+    void onPlainRequest(Subject reply) {
         if (login().isAuthenticated() && InboxPrefix.of(reply) != null) {
             requestedReplies.add(reply);
         }
@@ -167,7 +167,7 @@ public final class ClientAuthorizer {
     }
 
     /** Whether a library may have made this subscription for streaming. Libraries use no queue groups for inboxes. */
-    public boolean mayBeStreamingInbox(Subject pattern, @Nullable Subject group) {
+    boolean mayBeStreamingInbox(Subject pattern, @Nullable Subject group) {
         return login().isAuthenticated()
                 && group == null
                 && InboxPrefix.of(pattern) != null
@@ -175,7 +175,7 @@ public final class ClientAuthorizer {
     }
 
     /** Any thread. Whether an inbox may receive a plain message that is no reply to a request of the client. */
-    public boolean acceptsUnrequested(Message message, Subject pattern) {
+    boolean acceptsUnrequested(Message message, Subject pattern) {
         StreamingPrivacy present = privacy;
         String prefix = present.trustsSenderOf(message) ? null : InboxPrefix.of(pattern);
         if (prefix == null) {

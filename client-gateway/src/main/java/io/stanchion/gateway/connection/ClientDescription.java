@@ -12,13 +12,13 @@ import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
 /** Describes a client to a service, in the JSON format of nats-server. */
-public final class ClientDescription {
+final class ClientDescription {
     private static final JsonFactory JSON = new JsonFactory();
 
     private ClientDescription() {}
 
     /** @param server the server to which the client is connected; null to include only the client's account */
-    public static String of(ConnectionStatus client, @Nullable ServerInfo server) {
+    static String of(ConnectionStatus client, @Nullable ServerInfo server) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = JSON.createGenerator(text)) {
             json.writeStartObject();

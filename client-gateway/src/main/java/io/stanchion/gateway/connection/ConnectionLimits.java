@@ -33,7 +33,7 @@ public record ConnectionLimits(
     }
 
     /** The time in which a client must send or read this many bytes of large messages: the write deadline, and a second for each megabyte. */
-    public long transferMillis(long bytes) {
+    long transferMillis(long bytes) {
         return writeDeadlineMillis + ((bytes * 1000) >> 20);
     }
 
@@ -73,7 +73,7 @@ public record ConnectionLimits(
                 writeDeadlineMillis);
     }
 
-    public ConnectionLimits withSubscriptionsMax(int subscriptions, int tokens) {
+    ConnectionLimits withSubscriptionsMax(int subscriptions, int tokens) {
         return new ConnectionLimits(
                 controlLineMaxBytes,
                 payloadMaxBytes,

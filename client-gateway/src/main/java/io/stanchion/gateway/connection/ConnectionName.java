@@ -8,7 +8,7 @@ import io.stanchion.gateway.security.User.ConnectionType;
  * @param id the {@code client_id} of INFO and the {@code cid} of monitoring
  * @param forwardedFor the client address that a proxy reports; empty for none
  */
-public record ConnectionName(long id, ConnectionType type, String ip, int port, String forwardedFor) {
+record ConnectionName(long id, ConnectionType type, String ip, int port, String forwardedFor) {
     /** As nats-server writes it in its log: {@code 10.0.0.7:52100 - cid:12}, or {@code wid:12} for a WebSocket. */
     @Override
     public String toString() {

@@ -131,7 +131,7 @@ public final class LargeInput implements LargePayloads {
      * Pauses the connection until all receivers have the message that was just completed. Between nodes, other messages pass a large one, and
      * those of the same publisher must not.
      */
-    public void pauseUntilDelivered() {
+    void pauseUntilDelivered() {
         isPausedForRelease = true;
         connection.pause();
     }

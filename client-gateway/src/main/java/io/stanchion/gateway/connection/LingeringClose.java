@@ -44,7 +44,7 @@ public final class LingeringClose {
      *
      * @param wasThrottled whether input has had to wait since the last call. The timeout then starts again
      */
-    public void awaitClient(BooleanSupplier wasThrottled) {
+    void awaitClient(BooleanSupplier wasThrottled) {
         endFrames(CloseReason.SERVER_SHUTDOWN, () -> endOutput(PARTING_MILLIS, wasThrottled));
     }
 

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Logs the protocol traffic of one client, in the format of nats-server. The connection calls {@link #wrap} only while tracing is enabled,
  * so tracing costs nothing otherwise.
  */
-public final class ProtocolTrace {
+final class ProtocolTrace {
     private static final Logger log = LoggerFactory.getLogger(ProtocolTrace.class);
 
     /** The values of credentials in CONNECT, which must not get into a log. */
@@ -28,28 +28,28 @@ public final class ProtocolTrace {
     private final IntSupplier bytesMax;
 
     /** @param bytesMax number of payload bytes that are logged per message; 0 for all */
-    public ProtocolTrace(ConnectionName who, IntSupplier bytesMax) {
+    ProtocolTrace(ConnectionName who, IntSupplier bytesMax) {
         this.who = who;
         this.bytesMax = bytesMax;
     }
 
-    public static boolean isOn() {
+    static boolean isOn() {
         return log.isTraceEnabled();
     }
 
     /** Returns a sink that logs each operation and then passes it on. */
-    public NatsSink wrap(NatsSink next) {
+    NatsSink wrap(NatsSink next) {
         return new Heard(next);
     }
 
     /** A line to the client. */
-    public void traceOutbound(byte[] line) {
+    void traceOutbound(byte[] line) {
         String text = new String(line, StandardCharsets.UTF_8).stripTrailing();
         out(text.equals("+OK") ? "OK" : text);
     }
 
     /** A message to the client. */
-    public void traceOutbound(Message message, boolean withHeaders, String sid) {
+    void traceOutbound(Message message, boolean withHeaders, String sid) {
         int size = message.content().readableBytes();
         boolean hasHeaders = withHeaders && message.headerBytes() > 0;
         out((hasHeaders ? "HMSG " : "MSG ")

@@ -3,7 +3,7 @@ package io.stanchion.gateway.connection;
 import io.stanchion.gateway.core.Subject;
 
 /** Subjects that nats-server reserves for use between servers. Clients may not publish to them or use them as reply subjects. */
-public final class ReservedSubjects {
+final class ReservedSubjects {
     private static final Subject GATEWAY_REPLY = Subject.of("_GR_.");
     private static final Subject SERVICE_REPLY = Subject.of("_R_.");
     private static final Subject JETSTREAM_ACK = Subject.of("$JS.ACK.");
@@ -11,11 +11,11 @@ public final class ReservedSubjects {
 
     private ReservedSubjects() {}
 
-    public static boolean isReserved(Subject subject) {
+    static boolean isReserved(Subject subject) {
         return subject.startsWith(GATEWAY_REPLY) || subject.startsWith(RAFT);
     }
 
-    public static boolean isReservedReply(Subject reply) {
+    static boolean isReservedReply(Subject reply) {
         return reply.startsWith(SERVICE_REPLY) || reply.startsWith(JETSTREAM_ACK) || reply.startsWith(GATEWAY_REPLY);
     }
 }

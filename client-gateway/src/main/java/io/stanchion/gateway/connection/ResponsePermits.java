@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The reply subjects to which a client may publish because it has received a message with them ({@code allow_responses}). Owned by the
  * connection's event loop.
  */
-public final class ResponsePermits {
+final class ResponsePermits {
     private static final int SIZE_MAX = 10_000;
     private static final int ANSWER_BYTES = 32;
 
@@ -36,16 +36,16 @@ public final class ResponsePermits {
         }
     }
 
-    public ResponsePermits(LongSupplier nanoTime) {
+    ResponsePermits(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
 
     /** See {@link ChargedMap#reset}. */
-    public void reset(@Nullable MemoryCharge charge) {
+    void reset(@Nullable MemoryCharge charge) {
         open.reset(charge);
     }
 
-    public void clear() {
+    void clear() {
         open.clear();
     }
 
@@ -53,14 +53,14 @@ public final class ResponsePermits {
      * @param answersMax maximum number of replies; negative for no limit
      * @param millis time from now until the permit expires; negative for no limit
      */
-    public void allow(Subject reply, int answersMax, long millis) {
+    void allow(Subject reply, int answersMax, long millis) {
         long now = nanoTime.getAsLong();
         open.removeOldestWhile(answer -> answer.isExpired(now));
         open.put(reply, new AllowedReply(answersMax, now + TimeUnit.MILLISECONDS.toNanos(millis), millis < 0));
     }
 
     /** Counts one reply. Returns false if the client may not reply to this subject. */
-    public boolean tryTake(Subject reply) {
+    boolean tryTake(Subject reply) {
         AllowedReply answer = open.get(reply);
         if (answer == null) {
             return false;

@@ -169,7 +169,7 @@ public final class Subject {
     }
 
     /** A read-only view, no copy. */
-    public ByteBuf asByteBuf() {
+    ByteBuf asByteBuf() {
         return Unpooled.wrappedBuffer(bytes).asReadOnly();
     }
 

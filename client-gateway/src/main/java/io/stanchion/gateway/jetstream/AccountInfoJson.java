@@ -5,7 +5,7 @@ import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.jetstream.AccountUsage;
 
 /** The usage and the limits of an account. */
-public record AccountInfoJson(
+record AccountInfoJson(
         @JsonInclude long memory,
         @JsonInclude long storage,
         @JsonInclude long reservedMemory,
@@ -17,7 +17,7 @@ public record AccountInfoJson(
         Api api) {
 
     /** The requests that this node has answered for the account. */
-    public record Api(
+    record Api(
             @JsonInclude int level,
             @JsonInclude long total,
             @JsonInclude long errors) {}
@@ -46,7 +46,7 @@ public record AccountInfoJson(
         }
     }
 
-    public static AccountInfoJson of(AccountUsage usage, JetStreamAccountLimits limits, String domain, Api api) {
+    static AccountInfoJson of(AccountUsage usage, JetStreamAccountLimits limits, String domain, Api api) {
         return new AccountInfoJson(
                 usage.getMemory(),
                 usage.getStorage(),

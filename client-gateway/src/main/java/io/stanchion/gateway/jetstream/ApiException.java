@@ -4,35 +4,35 @@ import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.ApiError;
 
 /** Refuses a request with an error of the API. It has no stack trace, because it reports the mistake of a client. */
-public final class ApiException extends Exception {
+final class ApiException extends Exception {
     private final transient ApiError error;
 
-    public ApiException(ApiError error) {
+    ApiException(ApiError error) {
         super(JetStreamError.describe(error), null, false, false);
         this.error = error;
     }
 
-    public ApiException(JetStreamError error) {
+    ApiException(JetStreamError error) {
         this(error.toProto());
     }
 
-    public ApiException(JetStreamError error, String argument) {
+    ApiException(JetStreamError error, String argument) {
         this(error.with(argument));
     }
 
-    public static void refuseIf(boolean condition, JetStreamError error) throws ApiException {
+    static void refuseIf(boolean condition, JetStreamError error) throws ApiException {
         if (condition) {
             throw new ApiException(error);
         }
     }
 
-    public static void refuseIf(boolean condition, JetStreamError error, String argument) throws ApiException {
+    static void refuseIf(boolean condition, JetStreamError error, String argument) throws ApiException {
         if (condition) {
             throw new ApiException(error, argument);
         }
     }
 
-    public ApiError error() {
+    ApiError error() {
         return error;
     }
 }

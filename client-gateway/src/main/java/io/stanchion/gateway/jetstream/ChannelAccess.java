@@ -16,17 +16,17 @@ import java.util.function.Predicate;
  *
  * @param router of the account
  */
-public record ChannelAccess(Router router, ExposedChannels exposed) {
-    public boolean mayPublish(Permissions user, String stream) {
+record ChannelAccess(Router router, ExposedChannels exposed) {
+    boolean mayPublish(Permissions user, String stream) {
         return isAllowed(user, stream, channel -> router.streaming().mayPublish(user, channel));
     }
 
-    public boolean mayRead(Permissions user, String stream) {
+    boolean mayRead(Permissions user, String stream) {
         return isAllowed(user, stream, channel -> router.streaming().maySubscribe(user, channel, ""));
     }
 
     /** Whether a user may change the limits of a stream, or delete it or its messages. */
-    public boolean mayManage(Permissions user, String stream) {
+    boolean mayManage(Permissions user, String stream) {
         return isAllowed(user, stream, channel -> mayManageChannel(user, channel));
     }
 
@@ -34,7 +34,7 @@ public record ChannelAccess(Router router, ExposedChannels exposed) {
      * A stream with the subject of an exposed channel is that channel, or gets its messages as soon as a client uses it. So a user who gives a
      * stream such a subject can read and write the channel.
      */
-    public boolean mayConfigure(Permissions user, StreamConfig config) {
+    boolean mayConfigure(Permissions user, StreamConfig config) {
         return user.areAll()
                 || config.getSubjectsList().stream().allMatch(subject -> mayTake(user, config.getName(), subject));
     }
@@ -54,7 +54,7 @@ public record ChannelAccess(Router router, ExposedChannels exposed) {
     }
 
     /** @param consumer empty if the server will generate the name */
-    public boolean mayConsume(Permissions user, String stream, String consumer) {
+    boolean mayConsume(Permissions user, String stream, String consumer) {
         return isAllowed(user, stream, channel -> {
             BridgeNames.Durable durable = BridgeNames.durableOf(consumer);
             if (durable == null) {
@@ -69,7 +69,7 @@ public record ChannelAccess(Router router, ExposedChannels exposed) {
     }
 
     /** The field {@code restricted_user} of a request for this consumer. Only the replicated state knows who owns a durable. */
-    public static String restrictedUser(Login login, Permissions user, String consumer) {
+    static String restrictedUser(Login login, Permissions user, String consumer) {
         BridgeNames.Durable durable = login.isRestricted() ? BridgeNames.durableOf(consumer) : null;
         ChannelPermissions channels = user.channels();
         return durable == null || (channels != null && channels.assignClientId(durable.clientId())) ? "" : login.user();

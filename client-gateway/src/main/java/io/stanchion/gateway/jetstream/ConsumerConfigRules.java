@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * Validates the configuration of a consumer and fills in its defaults, with the texts of nats-server. The state machine does what depends
  * on the stream or the account.
  */
-public final class ConsumerConfigRules {
+final class ConsumerConfigRules {
     private static final long ACK_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long HEARTBEAT_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long EXPIRES_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
@@ -27,7 +27,7 @@ public final class ConsumerConfigRules {
 
     private ConsumerConfigRules() {}
 
-    public static ConsumerConfig complete(ConsumerConfig.Builder config, JetStreamSettings settings)
+    static ConsumerConfig complete(ConsumerConfig.Builder config, JetStreamSettings settings)
             throws ApiException {
         checkName(config.getName());
         checkName(config.getDurableName());

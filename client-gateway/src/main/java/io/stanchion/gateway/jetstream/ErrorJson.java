@@ -4,14 +4,14 @@ import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.ApiError;
 
 /** The field {@code error} of a response. */
-public record ErrorJson(int code, int errCode, String description) {
-    public static ErrorJson of(ApiError error) {
+record ErrorJson(int code, int errCode, String description) {
+    static ErrorJson of(ApiError error) {
         JetStreamError kind = JetStreamError.of(error);
         return new ErrorJson(kind.status(), kind.code(), JetStreamError.describe(error));
     }
 
     /** This object as JSON, for threads that must not load jackson-databind. */
-    public String toJson() {
+    String toJson() {
         return "{\"code\":" + code + ",\"err_code\":" + errCode + ",\"description\":" + FlatJson.quote(description)
                 + "}";
     }

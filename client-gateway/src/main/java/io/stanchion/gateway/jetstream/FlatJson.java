@@ -15,11 +15,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The fields of a small JSON object, read without jackson-databind, so that an event loop may do it. Nested values are not kept. Immutable. */
-public final class FlatJson {
+final class FlatJson {
     /** Requests that are read on an event loop have a few numbers, or a subject. */
-    public static final int BYTES_MAX = 8 << 10;
+    static final int BYTES_MAX = 8 << 10;
 
-    public static final FlatJson NONE = new FlatJson(Map.of());
+    static final FlatJson NONE = new FlatJson(Map.of());
 
     static final String TRUNCATED = "unexpected EOF";
 
@@ -37,7 +37,7 @@ public final class FlatJson {
     }
 
     /** Whether the first character that is not blank begins an object or an array. Many requests treat anything else as no body. */
-    public static boolean isJson(byte[] body) {
+    static boolean isJson(byte[] body) {
         for (byte b : body) {
             if (!isBlank(b)) {
                 return b == '{' || b == '[';
@@ -47,7 +47,7 @@ public final class FlatJson {
     }
 
     /** Whether there is nothing, or only an object without fields. */
-    public static boolean isEmpty(byte[] body) {
+    static boolean isEmpty(byte[] body) {
         int braces = 0;
         for (byte b : body) {
             if (!isBlank(b) && (braces == 2 || b != "{}".charAt(braces++))) {
@@ -62,11 +62,11 @@ public final class FlatJson {
     }
 
     /** The text as a JSON string. */
-    public static String quote(String text) {
+    static String quote(String text) {
         return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
     }
 
-    public static FlatJson read(byte[] json) throws ApiException {
+    static FlatJson read(byte[] json) throws ApiException {
         if (json.length > BYTES_MAX) {
             throw new ApiException(JetStreamError.INVALID_JSON, "the request has more than " + BYTES_MAX + " bytes");
         }
@@ -120,11 +120,11 @@ public final class FlatJson {
     }
 
     /** Returns 0 if the field is absent. A number beyond 64 bits counts as the largest one. */
-    public long number(String name) throws ApiException {
+    long number(String name) throws ApiException {
         return value(name, Long.class, 0L);
     }
 
-    public long unsigned(String name) throws ApiException {
+    long unsigned(String name) throws ApiException {
         long number = number(name);
         if (number < 0) {
             throw wrongValue(name);
@@ -132,11 +132,11 @@ public final class FlatJson {
         return number;
     }
 
-    public boolean flag(String name) throws ApiException {
+    boolean flag(String name) throws ApiException {
         return value(name, Boolean.class, false);
     }
 
-    public String text(String name) throws ApiException {
+    String text(String name) throws ApiException {
         return value(name, String.class, "");
     }
 
@@ -153,7 +153,7 @@ public final class FlatJson {
     }
 
     /** Refuses the request if one of these fields has a value other than its zero value. */
-    public void refuseUnsupported(List<String> names) throws ApiException {
+    void refuseUnsupported(List<String> names) throws ApiException {
         for (String name : names) {
             Object value = fields.get(name);
             ApiException.refuseIf(value != null && !ZERO_VALUES.contains(value), JetStreamError.NOT_SUPPORTED, name);

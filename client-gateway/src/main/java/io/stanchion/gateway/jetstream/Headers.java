@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 /** Steps through the headers of a message whose names begin with {@code Nats-}. As in nats-server, names are case-sensitive. Not thread-safe. */
 public final class Headers {
     /** The level of the JetStream API: that of nats-server 2.10. */
-    public static final int API_LEVEL = 0;
+    static final int API_LEVEL = 0;
 
     public static final int BYTES_MAX = 65_535;
 
@@ -35,7 +35,7 @@ public final class Headers {
     }
 
     /** Whether the request asks for an API level that this server does not have. */
-    public static boolean requireLaterApi(Message request) {
+    static boolean requireLaterApi(Message request) {
         if (request.headerBytes() == 0) {
             return false;
         }
@@ -49,12 +49,12 @@ public final class Headers {
     }
 
     /** A copy of what follows the headers. */
-    public static byte[] bodyOf(Message message) {
+    static byte[] bodyOf(Message message) {
         return bodyOf(message, Integer.MAX_VALUE);
     }
 
     /** As {@link #bodyOf}, but cut where it is too long for {@link FlatJson}. */
-    public static byte[] smallBodyOf(Message message) {
+    static byte[] smallBodyOf(Message message) {
         return bodyOf(message, FlatJson.BYTES_MAX + 1);
     }
 
@@ -65,7 +65,7 @@ public final class Headers {
     }
 
     /** Returns -1 unless the text is a decimal number that is not negative. */
-    public static long parseNumber(String text) {
+    static long parseNumber(String text) {
         try {
             return text.isEmpty() ? -1 : Math.max(-1, Long.parseLong(text));
         } catch (NumberFormatException e) {

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** The syntax and the limits of the names, subjects and durations in JetStream requests. They come from JSON, where a client can put anything. */
-public final class JetStreamNames {
+final class JetStreamNames {
     static final int NAME_BYTES_MAX = 255;
     static final int DESCRIPTION_BYTES_MAX = 4096;
     static final int METADATA_BYTES_MAX = 128 << 10;
@@ -38,7 +38,7 @@ public final class JetStreamNames {
     }
 
     /** A blank or a line end in a subject would corrupt the control lines of other clients. */
-    public static boolean isPattern(String text) {
+    static boolean isPattern(String text) {
         Subject subject = Subject.of(text);
         return subject.length() <= SUBJECT_BYTES_MAX
                 && subject.isPattern()
@@ -47,14 +47,14 @@ public final class JetStreamNames {
     }
 
     /** The pattern in a field of a request; empty if the field is absent. */
-    public static String filterOf(FlatJson request, String field) throws ApiException {
+    static String filterOf(FlatJson request, String field) throws ApiException {
         String filter = request.text(field);
         ApiException.refuseIf(!filter.isEmpty() && !isPattern(filter), JetStreamError.BAD_REQUEST);
         return filter;
     }
 
     /** The nearest duration that is neither negative nor too long. */
-    public static long duration(long nanos) {
+    static long duration(long nanos) {
         return Math.max(0, Math.min(nanos, DURATION_NANOS_MAX));
     }
 

@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 
 /** Converts between Unix nanoseconds and RFC 3339. */
-public final class JsonTimes {
+final class JsonTimes {
     /** The zero value of Go, which stands for "never". */
     static final String ZERO = "0001-01-01T00:00:00Z";
 
@@ -15,16 +15,16 @@ public final class JsonTimes {
 
     private JsonTimes() {}
 
-    public static String format(long nanos) {
+    static String format(long nanos) {
         return nanos == 0 ? ZERO : Instant.ofEpochSecond(0, nanos).toString();
     }
 
-    public static String now() {
+    static String now() {
         return Instant.now().toString();
     }
 
     /** A time before 1970 or after 2262 is clamped to that range, which timestamps of messages have. */
-    public static long parse(String field, String text) throws ApiException {
+    static long parse(String field, String text) throws ApiException {
         try {
             Instant time = OffsetDateTime.parse(text).toInstant();
             if (time.isBefore(Instant.EPOCH)) {

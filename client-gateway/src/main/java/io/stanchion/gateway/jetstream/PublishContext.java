@@ -10,7 +10,7 @@ import io.stanchion.gateway.service.StreamLog;
  *
  * @param domain empty for none
  */
-public record PublishContext(
+record PublishContext(
         String account,
         String domain,
         Router router,

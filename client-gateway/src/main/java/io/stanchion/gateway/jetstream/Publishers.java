@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Names the connections that publish to streams, because the log keeps the order of each publisher and serves the publishers in turn.
  * Connections with the same hash count as one publisher. Thread-safe.
  */
-public final class Publishers {
+final class Publishers {
     private static final int HASH_BITS = 12;
     private static final long HASH_FACTOR = 0x9e3779b97f4a7c15L;
 
@@ -91,7 +91,7 @@ public final class Publishers {
      * Runs a task, on any thread, when the messages that the sender of a request has published without a PubAck are stored. The client cannot
      * wait for these messages itself, and expects that its request sees them.
      */
-    public void afterSilentPublishes(Message request, Runnable task) {
+    void afterSilentPublishes(Message request, Runnable task) {
         Publisher publisher = publishers.get(indexOf(Objects.requireNonNull(request.sender())));
         if (publisher == null || !publisher.tryHold(task)) {
             task.run();

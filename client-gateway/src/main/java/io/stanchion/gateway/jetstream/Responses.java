@@ -15,27 +15,27 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
 /** Sends responses and status messages. Thread-safe. */
-public final class Responses {
+final class Responses {
     /** All client libraries report a pull with an unknown 409 status as an error. */
-    public static final String CHANNEL_NOT_PERMITTED = "409 Permissions Violation For This Channel";
+    static final String CHANNEL_NOT_PERMITTED = "409 Permissions Violation For This Channel";
 
-    public static final String API_LEVEL_REQUIRED = "412 Required Api Level";
+    static final String API_LEVEL_REQUIRED = "412 Required Api Level";
 
     private final Router router;
     private final Replies replies;
 
-    public Responses(Router router, Timers timers) {
+    Responses(Router router, Timers timers) {
         this.router = router;
         this.replies = new Replies(router, timers, System::nanoTime);
     }
 
     /** Sends a small response. It is kept for a while if its client is reconnecting. */
-    public void send(ReplyAddress to, byte[] payload) {
+    void send(ReplyAddress to, byte[] payload) {
         replies.send(to.subject(), to.recipient(), payload);
     }
 
     /** Sends a response of any size, and releases its charge when the connection of the client has taken over. */
-    public void send(ReplyAddress to, byte[] payload, MemoryCharge charge) {
+    void send(ReplyAddress to, byte[] payload, MemoryCharge charge) {
         if (payload.length > ChunkedBuffer.SMALL_BYTES_MAX) {
             sendMessage(to, 0, UnsafeByteOperations.unsafeWrap(payload), charge);
         } else {
@@ -45,12 +45,12 @@ public final class Responses {
     }
 
     /** Sends a header block and a payload. The charge of a large message is released when all subscribers have read it. */
-    public void sendMessage(ReplyAddress to, int headerBytes, ByteString content, MemoryCharge charge) {
+    void sendMessage(ReplyAddress to, int headerBytes, ByteString content, MemoryCharge charge) {
         withBuffer(content, charge, buffer -> router.publish(to.message(headerBytes, buffer)));
     }
 
     /** Passes on the content as the buffer of a message, which is valid during that call. The charge is released as in {@link #sendMessage}. */
-    public static void withBuffer(ByteString content, MemoryCharge charge, Consumer<ByteBuf> publish) {
+    static void withBuffer(ByteString content, MemoryCharge charge, Consumer<ByteBuf> publish) {
         if (content.size() <= ChunkedBuffer.SMALL_BYTES_MAX) {
             charge.release();
             publish.accept(Unpooled.wrappedBuffer(content.toByteArray()));
@@ -69,12 +69,12 @@ public final class Responses {
     }
 
     /** @param status the code and its text, without a line end */
-    public void sendStatus(ReplyAddress to, String status) {
+    void sendStatus(ReplyAddress to, String status) {
         sendHeaders(to, ("NATS/1.0 " + status + "\r\n\r\n").getBytes(StandardCharsets.UTF_8));
     }
 
     /** @param request the subject for which the leader knows no stream or consumer */
-    public void sendNoResponders(ReplyAddress to, Subject request) {
+    void sendNoResponders(ReplyAddress to, Subject request) {
         sendHeaders(to, NoResponders.headerBlock(request));
     }
 
@@ -83,7 +83,7 @@ public final class Responses {
     }
 
     /** Whether no response is waiting for a reconnecting client. */
-    public boolean areSent() {
+    boolean areSent() {
         return replies.areSent();
     }
 }

@@ -21,7 +21,7 @@ public final class StoredHeaders {
      *
      * @param more further headers, each with its line end
      */
-    public static ByteString withPlace(String stream, StoredMessage message, String more) {
+    static ByteString withPlace(String stream, StoredMessage message, String more) {
         return withoutEnd(message.getHeaders())
                 .concat(ByteString.copyFromUtf8("Nats-Stream: " + stream + "\r\nNats-Subject: "))
                 .concat(message.getSubject())

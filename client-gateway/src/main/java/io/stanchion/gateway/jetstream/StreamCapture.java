@@ -19,7 +19,7 @@ import java.util.List;
  * Takes the messages on the subjects of one stream to the log; there may be a hundred thousand a second. Runs on the thread of the publisher.
  * Thread-safe.
  */
-public final class StreamCapture implements Subscriber {
+final class StreamCapture implements Subscriber {
     /** The message that this thread has last passed to a stream with changed subjects. */
     private static final FastThreadLocal<Message> LATEST = new FastThreadLocal<>();
 
@@ -32,7 +32,7 @@ public final class StreamCapture implements Subscriber {
     private volatile boolean hasChangedSubjects;
     private List<String> subjects = List.of();
 
-    public StreamCapture(PublishContext context, String name) {
+    StreamCapture(PublishContext context, String name) {
         this.context = context;
         this.command = StreamCommand.newBuilder()
                 .setAccount(context.account())
@@ -43,7 +43,7 @@ public final class StreamCapture implements Subscriber {
     }
 
     /** To be called by one thread at a time, before the subscriptions change. */
-    public void configure(StreamConfig config) {
+    void configure(StreamConfig config) {
         if (!subjects.isEmpty() && !subjects.equals(config.getSubjectsList())) {
             hasChangedSubjects = true;
         }

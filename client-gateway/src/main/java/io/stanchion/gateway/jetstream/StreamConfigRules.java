@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Validates the configuration of a stream and fills in its defaults, with the texts of nats-server. */
-public final class StreamConfigRules {
+final class StreamConfigRules {
     private static final int REPLICAS_MAX = 5;
     private static final long DURATION_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long DUPLICATE_WINDOW_NANOS = TimeUnit.MINUTES.toNanos(2);
@@ -37,14 +37,14 @@ public final class StreamConfigRules {
     private final Permissions user;
 
     /** @param user the permissions of the user who asks for the configuration */
-    public StreamConfigRules(JetStreamSettings settings, ClusterInfo cluster, Permissions user) {
+    StreamConfigRules(JetStreamSettings settings, ClusterInfo cluster, Permissions user) {
         this.settings = settings;
         this.cluster = cluster;
         this.user = user;
     }
 
     /** @param name in the subject of the request */
-    public StreamConfig forCreate(String name, StreamConfig.Builder config) throws ApiException {
+    StreamConfig forCreate(String name, StreamConfig.Builder config) throws ApiException {
         checkName(name, config);
         invalidIf(config.getSealed(), "stream configuration for create can not be sealed");
         invalidIf(config.getMirrorDirect() && !config.hasMirror(), "stream has no mirror but does have mirror direct");
@@ -52,7 +52,7 @@ public final class StreamConfigRules {
     }
 
     /** @param name in the subject of the request */
-    public StreamConfig forUpdate(String name, StreamConfig.Builder config) throws ApiException {
+    StreamConfig forUpdate(String name, StreamConfig.Builder config) throws ApiException {
         checkName(name, config);
         StreamConfig valid = complete(config);
         return valid.getSealed() ? sealed(valid) : valid;

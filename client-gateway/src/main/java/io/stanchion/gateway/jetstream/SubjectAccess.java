@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * Keeps JetStream from being a way around the permissions of a user, or around the privacy of NATS Streaming. A stream reads the subjects that
  * its creator names, and a consumer or a reply writes to them.
  */
-public final class SubjectAccess {
+final class SubjectAccess {
     /** Inboxes, NATS Streaming, and the traffic between servers. No stream stores these subjects. */
     private static final List<Subject> INTERNAL = prefixes("_INBOX.", "_STAN.", "_R_.", "_GR_.", "$NRG.", "$LDS.");
 
@@ -39,16 +39,16 @@ public final class SubjectAccess {
         return false;
     }
 
-    public static boolean isInternal(Subject subject) {
+    static boolean isInternal(Subject subject) {
         return startsWithAny(subject, INTERNAL);
     }
 
-    public static boolean isDeliverable(Subject subject) {
+    static boolean isDeliverable(Subject subject) {
         return !startsWithAny(subject, NO_DELIVERIES);
     }
 
     /** A client of another account may do whatever the exported API allows. */
-    public static Permissions permissionsOf(Sender sender) {
+    static Permissions permissionsOf(Sender sender) {
         return sender.login().equals(Login.FOREIGN) ? Permissions.ALL : sender.permissions();
     }
 
@@ -72,7 +72,7 @@ public final class SubjectAccess {
      * The recipient of the messages that JetStream sends to a subject that this user has named. A link to a hub has deny lists, but no user of
      * its own. So nobody receives what it has sent to a denied subject.
      */
-    public static Recipient recipient(Login login, Permissions user, Subject subject) {
+    static Recipient recipient(Login login, Permissions user, Subject subject) {
         if (user.areAll() || user.publish().permits(subject)) {
             return Recipient.ofJetStream(login, false);
         }

@@ -1,6 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
 /** The response to a request that has no other result. */
-public record SuccessJson(boolean success) {
-    public static final SuccessJson TRUE = new SuccessJson(true);
+record SuccessJson(boolean success) {
+    static final SuccessJson TRUE = new SuccessJson(true);
 }

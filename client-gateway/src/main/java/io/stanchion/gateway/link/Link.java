@@ -153,7 +153,7 @@ public final class Link {
         return port;
     }
 
-    public String localIp() {
+    String localIp() {
         return localIp;
     }
 
@@ -250,7 +250,7 @@ public final class Link {
     }
 
     /** Sets the source of {@link io.stanchion.gateway.link.status.LinkStatus#streaming}, which any thread may call. */
-    public void reportStreaming(Supplier<String> state) {
+    void reportStreaming(Supplier<String> state) {
         streaming = state;
     }
 

@@ -37,7 +37,7 @@ public record GatewayConfig(
         TlsSettings tls,
         WebSocketConfig webSocket,
         @Nullable String jetStreamDomain) {
-    public static final int CONNECTIONS_MAX = 65_536;
+    static final int CONNECTIONS_MAX = 65_536;
 
     public static GatewayConfig defaults() {
         return new GatewayConfig(

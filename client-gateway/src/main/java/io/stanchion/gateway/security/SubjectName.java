@@ -25,7 +25,7 @@ import org.bouncycastle.asn1.x500.X500Name;
  * The subject of a client certificate, compared with user names by the rules of nats-server. Values are compared exactly. Java's own classes
  * for distinguished names ignore their case, so that {@code CN=ADMIN} would be {@code CN=admin}. Immutable.
  */
-public final class SubjectName {
+final class SubjectName {
     private static final String DOMAIN_COMPONENT = "DC";
     private static final String UNKNOWN = "";
 
@@ -55,7 +55,7 @@ public final class SubjectName {
 
     private final List<Set<Attribute>> rdns = new ArrayList<>();
 
-    public SubjectName(X500Principal subject) {
+    SubjectName(X500Principal subject) {
         for (RDN rdn : X500Name.getInstance(subject.getEncoded()).getRDNs()) {
             List<Attribute> members = Stream.of(rdn.getTypesAndValues())
                     .map(SubjectName::attribute)
@@ -75,7 +75,7 @@ public final class SubjectName {
      * The user name that stands for this subject. In order of preference, it has all attributes in the same order, all attributes in any
      * order, or the standard form with or without the domain components.
      */
-    public Optional<String> findIn(Collection<String> userNames) {
+    Optional<String> findIn(Collection<String> userNames) {
         String standard = standardForm();
         String domain = values(DOMAIN_COMPONENT).stream()
                 .map(value -> "," + DOMAIN_COMPONENT + "=" + value)

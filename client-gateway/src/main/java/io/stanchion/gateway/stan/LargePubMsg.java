@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  * @param isTooLarge whether the other fields are too large to be read
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-public record LargePubMsg(byte[] fields, @Nullable ByteBuf data, boolean isTooLarge) {
+record LargePubMsg(byte[] fields, @Nullable ByteBuf data, boolean isTooLarge) {
     private static final int DATA_TAG = PubMsg.DATA_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
     /** Libraries write four fields before the data. */
     private static final int FIELDS_MAX = 16;
 
-    public static LargePubMsg of(Message request) {
+    static LargePubMsg of(Message request) {
         ByteBuf content = request.content();
         ByteBuf payload = content.slice(
                 content.readerIndex() + request.headerBytes(), content.readableBytes() - request.headerBytes());

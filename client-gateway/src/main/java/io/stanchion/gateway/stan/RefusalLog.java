@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Logs refused requests with client ID and channel, with the level and text of nats-streaming-server, because administrators search logs
  * for them. Where that server logs nothing, or omits the client, the text is specific to Stanchion. Payloads are never logged.
  */
-public final class RefusalLog {
+final class RefusalLog {
     private static final Logger log = LoggerFactory.getLogger(RefusalLog.class);
 
     /** Shared by all services of a process, because a burst of refusals affects all of them. */
@@ -25,22 +25,22 @@ public final class RefusalLog {
     private final String account;
 
     /** @param account the account of the clients; empty for the home account */
-    public RefusalLog(String account) {
+    RefusalLog(String account) {
         this(SHARED, account);
     }
 
-    public RefusalLog(RateLimitedLog errors, String account) {
+    RefusalLog(RateLimitedLog errors, String account) {
         this.errors = errors;
         this.account = account;
     }
 
     /** The qualified client ID, as administrators see it. */
-    public String fullName(String clientId) {
+    String fullName(String clientId) {
         return new QualifiedName(account, clientId).toString();
     }
 
     /** @param request null if it could not be read */
-    public void connect(@Nullable ConnectRequest request, String error) {
+    void connect(@Nullable ConnectRequest request, String error) {
         String clientId = request == null ? "" : fullName(request.getClientId());
         switch (error) {
             case StanErrors.INVALID_CONNECT ->
@@ -56,7 +56,7 @@ public final class RefusalLog {
         }
     }
 
-    public void publish(String clientId, String guid, String channel, String error) {
+    void publish(String clientId, String guid, String channel, String error) {
         if (error.equals(StanErrors.INVALID_PUBLISH)) {
             errors.write(
                     "Received invalid client publish message clientID:\"{}\" guid:\"{}\" subject:\"{}\"",
@@ -73,7 +73,7 @@ public final class RefusalLog {
      * @param request null if it could not be read
      * @param subject the subject to which subscription requests are sent
      */
-    public void subscribe(@Nullable SubscriptionRequest request, String subject, String error) {
+    void subscribe(@Nullable SubscriptionRequest request, String subject, String error) {
         if (request == null) {
             errors.write("Invalid Subscription request from {}", subject);
             return;
@@ -104,7 +104,7 @@ public final class RefusalLog {
         }
     }
 
-    public void durableOfAnotherUser(SubscriptionRequest request, String user) {
+    void durableOfAnotherUser(SubscriptionRequest request, String user) {
         errors.write(
                 "[Client:{}] Unable to resume durable \"{}\" on \"{}\": it belongs to another user. To let user \"{}\" take it over,"
                         + " give it permissions { channels { subscribe: ..., client_ids: \"{}\" } }, or $CLIENT_ID.{} in its JWT",
@@ -124,7 +124,7 @@ public final class RefusalLog {
      * @param request null if it could not be read
      * @param isUnsubscribe whether a durable subscription should be deleted too
      */
-    public void end(@Nullable UnsubscribeRequest request, boolean isUnsubscribe, String error) {
+    void end(@Nullable UnsubscribeRequest request, boolean isUnsubscribe, String error) {
         String kind = isUnsubscribe ? "unsub" : "sub close";
         if (request == null) {
             errors.write("Invalid {} request", kind);
@@ -151,7 +151,7 @@ public final class RefusalLog {
     }
 
     /** The streaming protocol cannot notify a client that its subscription has ended. */
-    public void revoked(String clientId, String user, String channel) {
+    void revoked(String clientId, String user, String channel) {
         errors.write(
                 "[Client:{}] Subscription closed: user \"{}\" may no longer read channel {}",
                 fullName(clientId),
@@ -159,7 +159,7 @@ public final class RefusalLog {
                 channel);
     }
 
-    public void longReply(Subject subject, int length, int lengthMax) {
+    void longReply(Subject subject, int length, int lengthMax) {
         errors.write(
                 "Request to {} ignored: its reply subject has {} bytes, and the limit is {}",
                 subject,
@@ -168,12 +168,12 @@ public final class RefusalLog {
     }
 
     /** An ack has no response, so this line is the only trace of it. */
-    public void ack(String clientId, String user) {
+    void ack(String clientId, String user) {
         errors.write("[Client:{}] Ack refused: user \"{}\" may not act for this client ID", fullName(clientId), user);
     }
 
     /** @param clientId null if the request could not be read */
-    public void close(@Nullable String clientId, String error) {
+    void close(@Nullable String clientId, String error) {
         if (clientId == null) {
             errors.write("Received invalid close request");
         } else if (error.equals("stan: unknown clientID")) {

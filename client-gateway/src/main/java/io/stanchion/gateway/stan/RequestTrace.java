@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Logs each request of streaming clients before it is served. While the trace is off, it only checks the log level. The log of refusals knows
  * the full name of a client, with its account.
  */
-public final class RequestTrace implements Subscriber {
+final class RequestTrace implements Subscriber {
     private static final Logger log = LoggerFactory.getLogger(RequestTrace.class);
 
     private final Subscriber served;
@@ -59,7 +59,7 @@ public final class RequestTrace implements Subscriber {
         return served.receiver();
     }
 
-    public static Subscriber connects(Subscriber served, RefusalLog names) {
+    static Subscriber connects(Subscriber served, RefusalLog names) {
         return new RequestTrace(served, message -> {
             ConnectRequest request = StanRequestDecoder.connect(message);
             if (request != null) {
@@ -72,7 +72,7 @@ public final class RequestTrace implements Subscriber {
         });
     }
 
-    public static Subscriber publishes(Subscriber served, RefusalLog names) {
+    static Subscriber publishes(Subscriber served, RefusalLog names) {
         return new RequestTrace(served, message -> {
             PubMsg.Builder request = PubMsg.newBuilder();
             WireReader in = WireReader.of(message);
@@ -92,7 +92,7 @@ public final class RequestTrace implements Subscriber {
         });
     }
 
-    public static Subscriber acks(Subscriber served, SubscriptionNames names) {
+    static Subscriber acks(Subscriber served, SubscriptionNames names) {
         return new RequestTrace(served, message -> {
             String inbox = message.subject().toString();
             SubscriptionNames.Name of = names.byAckInbox(inbox);
@@ -107,7 +107,7 @@ public final class RequestTrace implements Subscriber {
     }
 
     /** @param ack the PubAck, which starts with the guid of the message */
-    public static void stored(RefusalLog names, String clientId, String channel, byte[] ack) {
+    static void stored(RefusalLog names, String clientId, String channel, byte[] ack) {
         if (log.isTraceEnabled()) {
             log.trace(
                     "[Client:{}] Acking Publisher subj={} guid={}",
@@ -117,7 +117,7 @@ public final class RequestTrace implements Subscriber {
         }
     }
 
-    public static Subscriber subscribes(Subscriber served, RefusalLog names) {
+    static Subscriber subscribes(Subscriber served, RefusalLog names) {
         return new RequestTrace(served, message -> {
             SubscriptionRequest request = StanRequestDecoder.subscribe(message);
             if (request != null) {
@@ -134,7 +134,7 @@ public final class RequestTrace implements Subscriber {
     }
 
     /** @param how the subscription ends */
-    public static Subscriber ends(String how, Subscriber served, RefusalLog names) {
+    static Subscriber ends(String how, Subscriber served, RefusalLog names) {
         return new RequestTrace(served, message -> {
             UnsubscribeRequest request = StanRequestDecoder.unsubscribe(message);
             if (request != null) {

@@ -10,12 +10,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Logs the lifecycle of sessions and subscriptions with the texts of nats-streaming-server. Client IDs are qualified with their account.
  */
-public final class SessionLog {
+final class SessionLog {
     private static final Logger log = LoggerFactory.getLogger(SessionLog.class);
 
     private SessionLog() {}
 
-    public static void subscribed(String client, SubscriptionRequest request, SubscribeReply reply) {
+    static void subscribed(String client, SubscriptionRequest request, SubscribeReply reply) {
         if (log.isDebugEnabled()) {
             String how = switch (reply.getHow()) {
                 case RESUMED -> "Resumed";
@@ -36,7 +36,7 @@ public final class SessionLog {
         }
     }
 
-    public static void ended(String client, UnsubscribeRequest request, CloseSubscriptionReply reply) {
+    static void ended(String client, UnsubscribeRequest request, CloseSubscriptionReply reply) {
         if (log.isDebugEnabled()) {
             String how = switch (reply.getHow()) {
                 case SUSPENDED -> "Suspended";
@@ -55,7 +55,7 @@ public final class SessionLog {
         }
     }
 
-    public static void closed(String client, String heartbeatInbox) {
+    static void closed(String client, String heartbeatInbox) {
         log.debug("[Client:{}] Closed (Inbox={})", client, heartbeatInbox);
     }
 

@@ -4,13 +4,13 @@ import io.stanchion.proto.Varints;
 import java.nio.charset.StandardCharsets;
 
 /** Encodes pb.PubAck. The guid is copied byte by byte, because clients may send one that is not UTF-8. */
-public final class StanPubAcks {
+final class StanPubAcks {
     private static final byte GUID_TAG = 1 << 3 | 2;
     private static final byte ERROR_TAG = 2 << 3 | 2;
 
     private StanPubAcks() {}
 
-    public static byte[] stored(byte[] source, int guidStart, int guidLength) {
+    static byte[] stored(byte[] source, int guidStart, int guidLength) {
         if (guidLength == 0) {
             return new byte[0];
         }
@@ -21,7 +21,7 @@ public final class StanPubAcks {
         return ack;
     }
 
-    public static String guid(byte[] stored) {
+    static String guid(byte[] stored) {
         int start = 1;
         while (start < stored.length && stored[start] < 0) {
             start++; // the length, seven bits a byte
@@ -31,7 +31,7 @@ public final class StanPubAcks {
                 : new String(stored, start + 1, stored.length - start - 1, StandardCharsets.UTF_8);
     }
 
-    public static byte[] refused(byte[] stored, String error) {
+    static byte[] refused(byte[] stored, String error) {
         byte[] text = error.getBytes(StandardCharsets.UTF_8);
         byte[] ack = new byte[stored.length + 1 + Varints.size(text.length) + text.length];
         System.arraycopy(stored, 0, ack, 0, stored.length);

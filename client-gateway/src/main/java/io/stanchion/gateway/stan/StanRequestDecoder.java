@@ -93,7 +93,7 @@ public final class StanRequestDecoder {
     }
 
     /** The sequence of an {@link Ack}; 0, which no message has, if there is none. */
-    public static long ackedSequence(Message message) {
+    static long ackedSequence(Message message) {
         long sequence = 0;
         WireReader in = WireReader.of(message);
         while (in.next()) {

@@ -17,7 +17,7 @@ public final class ConnectOptions {
     public static final int NAME_LENGTH_MAX = 256;
 
     /** The same for the language and the version of the client library. */
-    public static final int LIBRARY_LENGTH_MAX = 64;
+    static final int LIBRARY_LENGTH_MAX = 64;
 
     /** By default, Jackson keeps thousands of field names for the life of the factory, whatever their length. */
     private static final JsonFactory JSON = JsonFactory.builder()

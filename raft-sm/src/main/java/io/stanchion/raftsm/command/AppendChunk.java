@@ -7,12 +7,12 @@ import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.row.ChunkedData;
 
 /** Stores the next chunk of a large message. A chunk after a gap is ignored, and {@link AppendLarge} then refuses the message. */
-public record AppendChunk(long upload, int offset, ByteString data) implements Command {
-    public static AppendChunk from(ChunkProto proto) {
+record AppendChunk(long upload, int offset, ByteString data) implements Command {
+    static AppendChunk from(ChunkProto proto) {
         return new AppendChunk(proto.getUpload(), proto.getOffset(), proto.getData());
     }
 
-    public static String check(ChunkProto proto) {
+    static String check(ChunkProto proto) {
         int bytes = proto.getData().size();
         boolean isInRange =
                 bytes > 0 && proto.getOffset() >= 0 && proto.getOffset() <= LargeRecord.DATA_BYTES_MAX - bytes;

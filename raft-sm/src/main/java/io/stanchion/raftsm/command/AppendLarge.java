@@ -16,9 +16,9 @@ import io.stanchion.raftsm.model.row.ChunkedData;
  *
  * @param message stores one message without data. Its record is replaced by a {@link LargeRecord}
  */
-public record AppendLarge(UploadProto upload, Message message) implements Command {
+record AppendLarge(UploadProto upload, Message message) implements Command {
     /** A command that can store a large message. */
-    public sealed interface Message permits ChannelAppend, Copy, ImportMessages, StreamAppend {
+    sealed interface Message permits ChannelAppend, Copy, ImportMessages, StreamAppend {
         ByteString records();
 
         /** The same command with other records. */
@@ -28,7 +28,7 @@ public record AppendLarge(UploadProto upload, Message message) implements Comman
         BudgetOwner owner(MachineState state);
     }
 
-    public static String check(CommandProto proto) {
+    static String check(CommandProto proto) {
         ByteString records = switch (proto.getCommandCase()) {
             case APPEND -> proto.getAppend().getRecords();
             case STREAM -> proto.getStream().getPublish().getRecords();

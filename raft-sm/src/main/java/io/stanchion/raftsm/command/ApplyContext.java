@@ -7,7 +7,7 @@ package io.stanchion.raftsm.command;
  */
 public record ApplyContext(long term, long index, long timeNanos) {
     /** Whether the entry is applied in the term in which it was proposed; also true if that term is unknown (0). */
-    public boolean isOfTerm(long proposed) {
+    boolean isOfTerm(long proposed) {
         return proposed == 0 || proposed == term;
     }
 }

@@ -15,9 +15,9 @@ import io.stanchion.raftsm.model.Streams;
  *
  * @param records those of {@code run}, or the reference to a large message
  */
-public record Copy(String account, String name, PublishProto run, ByteString records)
+record Copy(String account, String name, PublishProto run, ByteString records)
         implements Command, AppendLarge.Message {
-    public static String check(PublishProto run) {
+    static String check(PublishProto run) {
         CopyProto step = run.getCopy();
         int count = StreamRecords.count(run.getRecords());
         if (step.getSequencesCount() != count || step.getTimesNanosCount() != count || step.getOriginIndex() < 0) {

@@ -18,7 +18,7 @@ import io.stanchion.raftsm.model.Streams;
 import java.util.Objects;
 
 /** Creates a stream. Creating it again with the same configuration succeeds, and changes nothing. */
-public record CreateStream(String account, StreamConfig config, BudgetOwner creator) implements Command {
+record CreateStream(String account, StreamConfig config, BudgetOwner creator) implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());

@@ -11,7 +11,7 @@ import io.stanchion.raftsm.model.SharedDurables;
 import io.stanchion.raftsm.model.Stream;
 
 /** Deletes a JetStream consumer, at the request of a client or because the leader has found it inactive. */
-public record DeleteConsumer(DeleteConsumerProto proto) implements Command {
+record DeleteConsumer(DeleteConsumerProto proto) implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         Stream stream = state.streams().get(proto.getAccount(), proto.getStream());

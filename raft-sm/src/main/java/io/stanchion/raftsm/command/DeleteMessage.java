@@ -8,7 +8,7 @@ import io.stanchion.raftsm.model.ChannelStream;
 import io.stanchion.raftsm.model.Stream;
 
 /** Removes one message from a stream, which leaves a hole. */
-public record DeleteMessage(String account, String name, long sequence) implements Command {
+record DeleteMessage(String account, String name, long sequence) implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         Stream stream = state.streams().get(account, name);

@@ -11,7 +11,7 @@ import io.stanchion.raftsm.model.ChannelStream;
 import io.stanchion.raftsm.model.Stream;
 
 /** Deletes a stream with its messages and consumers. */
-public record DeleteStream(String account, String name) implements Command {
+record DeleteStream(String account, String name) implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         Stream stream = state.streams().get(account, name);

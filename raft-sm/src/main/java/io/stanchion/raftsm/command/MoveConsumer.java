@@ -13,7 +13,7 @@ import io.stanchion.raftsm.model.Stream;
 import io.stanchion.raftsm.model.StreamContent;
 
 /** An administrator moves a JetStream consumer to another position, as {@link MoveDurable} does for NATS Streaming. */
-public record MoveConsumer(String account, String name, MoveConsumerProto move) implements Command {
+record MoveConsumer(String account, String name, MoveConsumerProto move) implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         Stream stream = state.streams().get(account, name);

@@ -7,7 +7,7 @@ import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.Stream;
 
 /** Removes messages from a stream. One entry removes a limited number; the reply says whether the proposer must ask again. */
-public record PurgeStream(String account, String name, PurgeProto request) implements Command {
+record PurgeStream(String account, String name, PurgeProto request) implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         Stream stream = state.streams().get(account, name);

@@ -21,8 +21,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Creates a JetStream consumer, or updates the one that has this name. Repeating the same configuration succeeds. */
-public record PutConsumer(PutConsumerProto proto) implements Command {
-    public static String check(PutConsumerProto proto) {
+record PutConsumer(PutConsumerProto proto) implements Command {
+    static String check(PutConsumerProto proto) {
         boolean areFiltersValid =
                 JetStreamMemberState.filtersOf(proto.getConfig()).stream().noneMatch(String::isEmpty);
         return proto.getName().isEmpty() || !areFiltersValid

@@ -15,10 +15,10 @@ import java.util.List;
  *
  * @param publisher who is charged for the memory of a large message
  */
-public record StreamAppend(
+record StreamAppend(
         String account, String name, BudgetOwner publisher, ByteString records, List<PublishConditions> conditions)
         implements Command, AppendLarge.Message {
-    public static String check(PublishProto proto) {
+    static String check(PublishProto proto) {
         int count = StreamRecords.count(proto.getRecords());
         if (count <= 0) {
             return "a run with malformed records";

@@ -11,7 +11,7 @@ import io.stanchion.raftsm.model.ChannelStream;
 import io.stanchion.raftsm.model.Stream;
 
 /** Replaces the configuration of a stream. The new limits also apply to the stored messages. */
-public record UpdateStream(String account, StreamConfig config) implements Command {
+record UpdateStream(String account, StreamConfig config) implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         Stream stream = state.streams().get(account, config.getName());

@@ -74,7 +74,7 @@ public final class PendingIndex implements PendingMessages.Listener {
     }
 
     /** The first exhausted range that begins after this sequence; null if there is none. */
-    public @Nullable Range exhaustedAfter(long sequence) {
+    @Nullable Range exhaustedAfter(long sequence) {
         return byDeadline.higher(position(PendingMessages.EXHAUSTED, sequence));
     }
 

@@ -27,17 +27,17 @@ public final class RangeLimits {
     }
 
     /** How many of these messages one member gets in a row, so that distributing them takes bounded memory and time. */
-    public long runLength(long messages) {
+    long runLength(long messages) {
         return runLength(messages, available());
     }
 
     /** The same for messages that are pending. */
-    public long runLengthOfPending(List<PendingMessages.Range> ranges) {
+    long runLengthOfPending(List<PendingMessages.Range> ranges) {
         return runLength(size(ranges), available());
     }
 
     /** The same for messages that were taken from a member. They need their ranges again. */
-    public long runLengthOfReassigned(List<PendingMessages.Range> ranges) {
+    long runLengthOfReassigned(List<PendingMessages.Range> ranges) {
         return runLength(size(ranges), available() - ranges.size());
     }
 

@@ -170,7 +170,7 @@ public final class Channel extends StoredRow {
     }
 
     /** Records that a leader may deliver all messages that are stored now. */
-    public void markAllDeliverable() {
+    void markAllDeliverable() {
         if (deliverable < last()) {
             deliverable = last();
             changed();
@@ -242,7 +242,7 @@ public final class Channel extends StoredRow {
     }
 
     /** Whether no subscription is online. */
-    public boolean hasNoOnlineSubscription() {
+    boolean hasNoOnlineSubscription() {
         return online == 0;
     }
 
@@ -289,7 +289,7 @@ public final class Channel extends StoredRow {
     }
 
     /** Sets the next sequence of an empty channel. An imported channel need not start at 1. */
-    public void beginAt(long sequence) {
+    void beginAt(long sequence) {
         messages.beginAt(sequence);
         deliverable = last();
     }

@@ -93,7 +93,7 @@ public final class ChannelConfigs {
     }
 
     /** The limits that a configuration changes. A limit that it does not have stays as it is. */
-    public static OwnLimitsProto changedLimits(StreamConfig wanted, ChannelLimits present) {
+    static OwnLimitsProto changedLimits(StreamConfig wanted, ChannelLimits present) {
         OwnLimitsProto.Builder changed = OwnLimitsProto.newBuilder();
         ifChanged(wanted.getMaxConsumers(), present.maxSubscriptions(), changed::setMaxSubscriptions);
         ifChanged(wanted.getMaxMsgs(), present.maxMessages(), changed::setMaxMessages);

@@ -148,7 +148,7 @@ public final class ChannelStream extends Stream {
     }
 
     /** The channel has new messages, or has lost its oldest. */
-    public void onMessagesChanged(EffectCollector out) {
+    void onMessagesChanged(EffectCollector out) {
         long first = channel().first();
         long last = channel().last();
         if (last > reported.last && !isPublishing) {

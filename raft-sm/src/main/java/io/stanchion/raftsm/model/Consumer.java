@@ -225,12 +225,12 @@ public final class Consumer extends StoredRow {
         return jetStream;
     }
 
-    public void setJetStreamMember(JetStreamMember member) {
+    void setJetStreamMember(JetStreamMember member) {
         jetStream = member;
     }
 
     /** Removes the JetStream member from a consumer with subscriptions. They take over its pending messages. */
-    public void removeJetStreamMember() {
+    void removeJetStreamMember() {
         takeOverFromJetStream();
         jetStream = null;
     }

@@ -25,12 +25,12 @@ public final class EffectCollector {
     }
 
     /** The log's clock without the time between terms. */
-    public long activeNanos() {
+    long activeNanos() {
         return activeNanos;
     }
 
     /** Whether the leader of this term has taken over. */
-    public boolean isDelivering() {
+    boolean isDelivering() {
         return delivering;
     }
 
@@ -53,7 +53,7 @@ public final class EffectCollector {
     }
 
     /** The effect stands for all changes of a channel by one command. */
-    public void onMemberChanged(Channel channel) {
+    void onMemberChanged(Channel channel) {
         if (channel.stream() instanceof ChannelStream stream) {
             stream.onMessagesChanged(
                     this); // first, so that consumers of JetStream know the messages that their dispatcher delivers

@@ -169,7 +169,7 @@ public final class JetStreamMember extends StoredRow {
     }
 
     /** The effect that gives the leader this member. */
-    public Effect.JetStreamMemberChanged toEffect(boolean isCreated) {
+    Effect.JetStreamMemberChanged toEffect(boolean isCreated) {
         JetStreamMemberState state = new JetStreamMemberState(
                 id,
                 stream.account(),

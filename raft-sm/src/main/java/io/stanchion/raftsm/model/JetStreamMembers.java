@@ -192,7 +192,7 @@ public final class JetStreamMembers implements StreamConsumers {
     }
 
     /** The caller adds the successor in the same command, so the stream keeps its messages. */
-    public static void removeForMove(JetStreamMember member, EffectCollector out) {
+    static void removeForMove(JetStreamMember member, EffectCollector out) {
         of(member.stream()).remove(member);
         if (out.isDelivering()) {
             out.add(new Effect.JetStreamMemberLeft(member.id(), true));

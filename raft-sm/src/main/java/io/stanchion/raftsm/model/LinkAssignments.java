@@ -25,7 +25,7 @@ public final class LinkAssignments {
         all = stored.stream().map(LinkAssignment::from).toList();
     }
 
-    public List<LinkAssignmentRecord> toRecords() {
+    List<LinkAssignmentRecord> toRecords() {
         return all.stream().map(LinkAssignment::toRecord).toList();
     }
 

@@ -427,7 +427,7 @@ public final class MachineState {
     }
 
     /** A channel of NATS Streaming, or that of a stream. */
-    public @Nullable Channel channelById(long id) {
+    @Nullable Channel channelById(long id) {
         Stream stream = streams.byId(id);
         return stream == null ? channels.byId(id) : stream.channel();
     }

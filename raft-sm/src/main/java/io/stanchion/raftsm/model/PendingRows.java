@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * divided into blocks of sequences with a row each, so that a change is written and digested without the unchanged ranges. They stay in
  * blocks until none is left. Owned by the apply thread.
  */
-public final class PendingRows implements PendingMessages.Listener {
+final class PendingRows implements PendingMessages.Listener {
     private static final int INLINE_RANGES_MAX = 64;
 
     /** A block has the ranges that begin within this many sequences. Part of the format of the rows. */
@@ -39,7 +39,7 @@ public final class PendingRows implements PendingMessages.Listener {
 
     private boolean isRestoring;
 
-    public PendingRows(ChangeLog changeLog, StoredRow member, Supplier<ByteString> memberKey, Consumer consumer) {
+    PendingRows(ChangeLog changeLog, StoredRow member, Supplier<ByteString> memberKey, Consumer consumer) {
         this.changeLog = changeLog;
         this.member = member;
         this.memberKey = memberKey;
@@ -47,21 +47,21 @@ public final class PendingRows implements PendingMessages.Listener {
         this.charge = consumer.pendingCharge();
     }
 
-    public PendingMessages pending() {
+    PendingMessages pending() {
         return pending;
     }
 
     /** The numbers for the member's row. */
-    public List<Long> inline() {
+    List<Long> inline() {
         return blocks.isEmpty() ? RangeCodec.encode(pending.ranges()) : List.of();
     }
 
-    public Collection<? extends StoredRow> blocks() {
+    Collection<? extends StoredRow> blocks() {
         return blocks.values();
     }
 
     /** Reads the ranges of the stored rows, which need not be written again. */
-    public void restore(List<Long> inline, List<PendingBlockRecord> storedBlocks) {
+    void restore(List<Long> inline, List<PendingBlockRecord> storedBlocks) {
         isRestoring = true;
         RangeCodec.decode(inline).forEach(pending::restore);
         for (PendingBlockRecord stored : storedBlocks) {
@@ -74,7 +74,7 @@ public final class PendingRows implements PendingMessages.Listener {
     }
 
     /** Deletes the rows of all blocks, together with the member. */
-    public void delete() {
+    void delete() {
         blocks.values().forEach(StoredRow::delete);
         blocks.clear();
     }

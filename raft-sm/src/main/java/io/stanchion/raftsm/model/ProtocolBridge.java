@@ -100,7 +100,7 @@ public record ProtocolBridge(MachineState state) {
                 : null;
     }
 
-    public void onCreated(Channel channel, EffectCollector out) {
+    void onCreated(Channel channel, EffectCollector out) {
         QualifiedName name = QualifiedName.of(channel.name());
         if (exposure().includes(name)) {
             Stream viewed = streamTaking(name);

@@ -74,7 +74,7 @@ public sealed class Stream permits ChannelStream {
         count();
     }
 
-    public StreamRow toRow() {
+    StreamRow toRow() {
         StreamRow.Builder row = StreamRow.newBuilder()
                 .setAccount(account)
                 .setConfig(config)

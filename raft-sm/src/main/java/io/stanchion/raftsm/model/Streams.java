@@ -153,13 +153,13 @@ public final class Streams {
         return featureLevel.getAsInt() >= FeatureLevel.WORK_SHARES;
     }
 
-    public void beginEntry() {
+    void beginEntry() {
         askingWork.clear();
         work.clear();
     }
 
     /** Pays for asking each stream of an account whether it {@link Stream#takes} a subject. Returns false if the present entry has asked too much. */
-    public boolean trySpendOnSearch(String account, ByteString subject) {
+    boolean trySpendOnSearch(String account, ByteString subject) {
         if (!hasWorkShares()) {
             return true;
         }

@@ -80,7 +80,7 @@ public final class Subscriptions {
     }
 
     /** Adds a consumer that only JetStream knows. It is not among the consumers of its channel, and its JetStream member has its row. */
-    public Consumer newConsumerWithoutSubscriptions(long id, Channel channel, BudgetOwner owner, long lastSent) {
+    Consumer newConsumerWithoutSubscriptions(long id, Channel channel, BudgetOwner owner, long lastSent) {
         Consumer created = new Consumer(changeLog, id, channel, ConsumerName.NONE, owner, lastSent, lastSent);
         put(created);
         return created;
@@ -101,7 +101,7 @@ public final class Subscriptions {
     }
 
     /** Of all streams, the oldest first. */
-    public List<JetStreamMember> jetStreamMembers() {
+    List<JetStreamMember> jetStreamMembers() {
         return consumers.values().stream()
                 .map(Consumer::jetStreamMember)
                 .filter(Objects::nonNull)
@@ -126,7 +126,7 @@ public final class Subscriptions {
     }
 
     /** An ID for a consumer or a subscription. */
-    public long nextId() {
+    long nextId() {
         header.changed();
         return header.nextSubscription++;
     }

@@ -438,12 +438,12 @@ public final class StanchionStateMachine extends BaseStateMachine {
     }
 
     /** The sequence of the first message of a channel that can be read here; {@link #lastMessage} + 1 if there is none. */
-    public long firstMessage(long channelId) {
+    long firstMessage(long channelId) {
         return running().runs().first(channelId);
     }
 
     /** The sequence of the last message of a channel that can be read here. */
-    public long lastMessage(long channelId) {
+    long lastMessage(long channelId) {
         return running().runs().last(channelId);
     }
 

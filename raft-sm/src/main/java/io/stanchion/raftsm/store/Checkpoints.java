@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Makes checkpoints of this node's database, for other nodes and for backups. Thread-safe. */
-public final class Checkpoints {
+final class Checkpoints {
     private static final Logger log = LoggerFactory.getLogger(Checkpoints.class);
 
     /** Most checkpoints that can be open at a time: one per node that catches up. */

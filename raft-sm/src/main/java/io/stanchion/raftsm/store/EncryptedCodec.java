@@ -23,13 +23,13 @@ import java.nio.charset.StandardCharsets;
  * <p>Still visible are the number and the sizes of rows and messages, their channel IDs, and their timestamps. The keys of the index of
  * streams have a hash for each token of a subject, so they show which subjects begin with the same tokens.
  */
-public final class EncryptedCodec implements StorageCodec {
+final class EncryptedCodec implements StorageCodec {
     private final ValueCipher rows;
     private final ValueCipher runs;
     private final ValueCipher index;
     private final NameHash names;
 
-    public EncryptedCodec(DataKey key) {
+    EncryptedCodec(DataKey key) {
         rows = key.valueCipher("rows");
         runs = key.valueCipher("runs");
         index = key.valueCipher("index");

@@ -8,7 +8,7 @@ import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.nio.ByteBuffer;
 
 /** Rows and runs without encryption. */
-public final class PlainCodec implements StorageCodec {
+final class PlainCodec implements StorageCodec {
     @Override
     public byte[] key(Changes.Table table, ByteString rowKey) {
         return rowKey.toByteArray();

@@ -8,7 +8,7 @@ import org.rocksdb.RocksDBException;
  * Classifies read failures of RocksDB. Only reported corruption and unreadable sectors count as corruption. Other
  * failures may be transient, such as too many open files, and must not cause intact data to be quarantined.
  */
-public final class ReadFailures {
+final class ReadFailures {
     private ReadFailures() {}
 
     static IOException checked(String what, RocksDBException e) {
@@ -16,7 +16,7 @@ public final class ReadFailures {
         return Store.isUnreadable(e) ? new CorruptStoreException(message, e) : new IOException(message, e);
     }
 
-    public static RuntimeException unchecked(String what, RocksDBException e) {
+    static RuntimeException unchecked(String what, RocksDBException e) {
         return Store.isUnreadable(e)
                 ? new CorruptMessageException(what + ": " + e.getMessage())
                 : new UncheckedIOException(checked(what, e));

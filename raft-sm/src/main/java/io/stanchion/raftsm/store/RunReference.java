@@ -8,13 +8,13 @@ import java.nio.ByteBuffer;
  * The value of the messages table for a run that is stored as a blob: timestamp (8 bytes), count (4), size of the records (4). Trimming and
  * the search by time need nothing else, so apply never reads a blob. The value of a whole run is always longer.
  */
-public final class RunReference {
-    public static final int LENGTH = RunValue.HEADER_LENGTH;
+final class RunReference {
+    static final int LENGTH = RunValue.HEADER_LENGTH;
 
     private RunReference() {}
 
     /** Writes {@link #LENGTH} bytes and leaves the buffer ready to be read. */
-    public static void write(PutRun run, ByteBuffer to) {
+    static void write(PutRun run, ByteBuffer to) {
         to.clear()
                 .putLong(run.timestampNanos())
                 .putInt(run.count())
@@ -22,7 +22,7 @@ public final class RunReference {
                 .flip();
     }
 
-    public static Run read(long first, byte[] value) {
+    static Run read(long first, byte[] value) {
         ByteBuffer in = ByteBuffer.wrap(value);
         long timestampNanos = in.getLong();
         int count = in.getInt();

@@ -14,8 +14,8 @@ import java.util.zip.CRC32C;
  *
  * <p>The checksum covers the key too: a run that turns up under another key is as bad as a changed one.
  */
-public final class RunValue {
-    public static final int HEADER_LENGTH = Long.BYTES + Integer.BYTES + Integer.BYTES;
+final class RunValue {
+    static final int HEADER_LENGTH = Long.BYTES + Integer.BYTES + Integer.BYTES;
 
     private static final int CHECKSUM_AT = Long.BYTES + Integer.BYTES;
 
@@ -24,12 +24,12 @@ public final class RunValue {
 
     private RunValue() {}
 
-    public static int length(PutRun run) {
+    static int length(PutRun run) {
         return HEADER_LENGTH + run.records().size();
     }
 
     /** Writes {@link #length} bytes and leaves the buffer ready to be read. */
-    public static void write(PutRun run, ByteBuffer to) {
+    static void write(PutRun run, ByteBuffer to) {
         to.clear().putLong(run.timestampNanos()).putInt(run.count()).putInt(0);
         run.records().copyTo(to);
         to.flip();
@@ -66,7 +66,7 @@ public final class RunValue {
     }
 
     /** Hands the messages {@code from..to} of a run to the sink, as far as the run has them. */
-    public static void forEach(PutRun run, long from, long to, MessageReader.Sink sink) {
+    static void forEach(PutRun run, long from, long to, MessageReader.Sink sink) {
         ByteString records = run.records();
         long end = Math.min(to, run.first() + run.count() - 1);
         Records walk = new Records(records);
@@ -81,12 +81,12 @@ public final class RunValue {
     }
 
     /** Whether this record of a stream stands for a message that {@link #keepOnly} has removed. */
-    public static boolean isRemoved(ByteString record) {
+    static boolean isRemoved(ByteString record) {
         return record.size() == 1 && record.byteAt(0) == 0;
     }
 
     /** The same run without the bytes of the messages at other offsets. The kept messages have the same sequences. */
-    public static PutRun keepOnly(PutRun run, BitSet kept) {
+    static PutRun keepOnly(PutRun run, BitSet kept) {
         ByteString records = run.records();
         ByteBuffer rest = ByteBuffer.allocate(records.size() + run.count());
         Records walk = new Records(records);

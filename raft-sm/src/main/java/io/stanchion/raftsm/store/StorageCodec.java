@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
  * The encoding of rows and runs in RocksDB: plain or encrypted. Keys of runs are numbers, and are never encrypted.
  * Thread-safe.
  */
-public interface StorageCodec {
+interface StorageCodec {
     /** The key under which RocksDB has a row. */
     byte[] key(Changes.Table table, ByteString rowKey);
 

@@ -7,41 +7,41 @@ import java.nio.charset.StandardCharsets;
 import java.util.Set;
 
 /** Keys of the tables. Numbers are big-endian, so that a channel's runs are neighbours, in order. */
-public final class TableKeys {
-    public static final int RUN_LENGTH = 2 * Long.BYTES;
+final class TableKeys {
+    static final int RUN_LENGTH = 2 * Long.BYTES;
 
     /** Names in `meta` that are the store's own. */
-    public static final byte[] POSITION = "position".getBytes(StandardCharsets.UTF_8);
+    static final byte[] POSITION = "position".getBytes(StandardCharsets.UTF_8);
 
-    public static final byte[] FORMAT = "format".getBytes(StandardCharsets.UTF_8);
+    static final byte[] FORMAT = "format".getBytes(StandardCharsets.UTF_8);
 
     /** Holds the check value of the encryption key; absent if the database is not encrypted. */
-    public static final byte[] KEY_CHECK = "seal".getBytes(StandardCharsets.UTF_8);
+    static final byte[] KEY_CHECK = "seal".getBytes(StandardCharsets.UTF_8);
 
     private static final Set<ByteString> OWN =
             Set.of(ByteString.copyFrom(POSITION), ByteString.copyFrom(FORMAT), ByteString.copyFrom(KEY_CHECK));
 
     private TableKeys() {}
 
-    public static byte[] run(long channelId, long first) {
+    static byte[] run(long channelId, long first) {
         return ByteBuffer.allocate(RUN_LENGTH).putLong(channelId).putLong(first).array();
     }
 
     /** Where a channel's runs begin. */
-    public static byte[] channelStart(long channelId) {
+    static byte[] channelStart(long channelId) {
         return run(channelId, 0);
     }
 
     /** The exclusive upper bound of a channel's runs. */
-    public static byte[] channelEnd(long channelId) {
+    static byte[] channelEnd(long channelId) {
         return run(channelId + 1, 0);
     }
 
-    public static long channelOf(byte[] runKey) {
+    static long channelOf(byte[] runKey) {
         return ByteBuffer.wrap(runKey).getLong();
     }
 
-    public static long first(byte[] runKey) {
+    static long first(byte[] runKey) {
         return ByteBuffer.wrap(runKey).getLong(Long.BYTES);
     }
 
@@ -49,7 +49,7 @@ public final class TableKeys {
         return channelRowKey.asReadOnlyByteBuffer().getLong();
     }
 
-    public static boolean isOwn(Table table, ByteString key) {
+    static boolean isOwn(Table table, ByteString key) {
         return table == Table.META && OWN.contains(key);
     }
 }

@@ -65,7 +65,7 @@ public final class ForwardingTable {
      * The mode in which a link starts. A leaf node or another cluster sends each request to only one node, so that node serves it. A hub
      * or a server behind a route sends it to every node that asks for it, so the nodes must first agree on one.
      */
-    public static ServiceMode initialServiceMode(Hop link) {
+    static ServiceMode initialServiceMode(Hop link) {
         return link == LEAF || link == SUPER_CLUSTER ? ServiceMode.SERVED : ServiceMode.OFF;
     }
 }

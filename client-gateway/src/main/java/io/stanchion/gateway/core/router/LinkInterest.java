@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** What one link has announced for one pattern. The link belongs to this node or to another one. Thread-safe. */
 public final class LinkInterest {
     /** Limits each weight and each announced sum. A nats-server keeps one pointer for each unit of weight, with every subject that it caches. */
-    public static final int WEIGHT_MAX = 10_000;
+    static final int WEIGHT_MAX = 10_000;
 
     private final NextHop next;
     private final Origin origin;
@@ -99,7 +99,7 @@ public final class LinkInterest {
     }
 
     /** @param recipient null for a message that every subscriber receives */
-    public boolean receivesFor(@Nullable Recipient recipient) {
+    boolean receivesFor(@Nullable Recipient recipient) {
         return recipient == null || recipient.includes(login);
     }
 

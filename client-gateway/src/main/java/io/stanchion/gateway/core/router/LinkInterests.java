@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What links have announced for one pattern, or for all patterns that match one subject. Immutable; the lists are never written to. */
-public final class LinkInterests {
-    public static final LinkInterests NONE = new LinkInterests(List.of(), null);
+final class LinkInterests {
+    static final LinkInterests NONE = new LinkInterests(List.of(), null);
 
     private final List<LinkInterest> plain;
     private final @Nullable GroupTree groups;
@@ -27,43 +27,43 @@ public final class LinkInterests {
     }
 
     @SuppressWarnings("ReferenceEquality")
-    public boolean isEmpty() {
+    boolean isEmpty() {
         return this == NONE;
     }
 
     /** The plain interest, oldest first, except that entries with the same next hop are adjacent. */
-    public List<LinkInterest> plain() {
+    List<LinkInterest> plain() {
         return plain;
     }
 
-    public boolean hasGroups() {
+    boolean hasGroups() {
         return groups != null;
     }
 
     /** The number of entries. The count may stop above the limit. */
-    public int count(int limit) {
+    int count(int limit) {
         return plain.size() + GroupTree.countMembers(groups, limit);
     }
 
     /** @param queueGroup null for the plain interest */
-    public List<LinkInterest> members(@Nullable Subject queueGroup) {
+    List<LinkInterest> members(@Nullable Subject queueGroup) {
         return queueGroup == null ? plain : GroupTree.get(groups, queueGroup);
     }
 
     /** Calls the visitor with the name and the members of each queue group. */
-    public void forEachGroup(BiConsumer<Subject, List<LinkInterest>> visitor) {
+    void forEachGroup(BiConsumer<Subject, List<LinkInterest>> visitor) {
         GroupTree.forEach(groups, visitor);
     }
 
     /** The members of all queue groups. */
-    public List<LinkInterest> groupMembers() {
+    List<LinkInterest> groupMembers() {
         List<LinkInterest> all = new ArrayList<>();
         forEachGroup((name, members) -> all.addAll(members));
         return all;
     }
 
     /** The entry that {@link #with} would replace; null if there is none. */
-    public @Nullable LinkInterest find(LinkInterest changed) {
+    @Nullable LinkInterest find(LinkInterest changed) {
         for (LinkInterest known : members(changed.queueGroup())) {
             if (known.differsOnlyInWeight(changed)) {
                 return known;
@@ -73,7 +73,7 @@ public final class LinkInterests {
     }
 
     /** Adds, replaces or removes an entry. Returns this object if the weight has not changed. */
-    public LinkInterests with(LinkInterest changed) {
+    LinkInterests with(LinkInterest changed) {
         LinkInterest known = find(changed);
         if (changed.weight() == (known == null ? 0 : known.weight())) {
             return this;
@@ -100,7 +100,7 @@ public final class LinkInterests {
     }
 
     /** Returns this object if no entry has that next hop. */
-    public LinkInterests without(NextHop next) {
+    LinkInterests without(NextHop next) {
         if (isEmpty()) {
             return this;
         }
@@ -111,7 +111,7 @@ public final class LinkInterests {
     }
 
     /** Merges the entries of several patterns, none of which is empty. */
-    public static LinkInterests merge(List<LinkInterests> patterns) {
+    static LinkInterests merge(List<LinkInterests> patterns) {
         return switch (patterns.size()) {
             case 0 -> NONE;
             case 1 -> patterns.get(0);

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * The sums of what links have announced for one pattern and queue group. Thousands of leaf nodes may be in one group, and each of them is
  * told the sum of the others after every change. So the members are added up once, and each link subtracts its own part. Immutable.
  */
-public final class LinkWeights {
+final class LinkWeights {
     private static final Hop[] HOPS = Hop.values();
-    public static final LinkWeights NONE = new LinkWeights(List.of());
+    static final LinkWeights NONE = new LinkWeights(List.of());
 
     // Each array has one sum for each hop.
     private final long[] total = new long[HOPS.length];
@@ -33,12 +33,12 @@ public final class LinkWeights {
         }
     }
 
-    public static LinkWeights of(List<LinkInterest> members) {
+    static LinkWeights of(List<LinkInterest> members) {
         return members.isEmpty() ? NONE : new LinkWeights(members);
     }
 
     /** The weight of the members to which {@link ForwardingTable#allows(Origin, Origin)} a message of this link to go. */
-    public long reachableFrom(Origin link) {
+    long reachableFrom(Origin link) {
         long[] own = link.spokeCluster().isEmpty() ? byLink.get(link.link()) : bySpokeCluster.get(link.spokeCluster());
         return sum(link, total) - sum(link, own);
     }
@@ -48,16 +48,16 @@ public final class LinkWeights {
      *
      * @param spokeCluster empty for the members without one
      */
-    public long reachableFrom(Origin route, String spokeCluster) {
+    long reachableFrom(Origin route, String spokeCluster) {
         return sum(route, bySpokeCluster.get(spokeCluster));
     }
 
-    public Set<String> spokeClusters() {
+    Set<String> spokeClusters() {
         return bySpokeCluster.keySet();
     }
 
     /** Whether this link of this node is among the members. */
-    public boolean contains(Origin link) {
+    boolean contains(Origin link) {
         return byLink.containsKey(link.link());
     }
 

@@ -26,17 +26,17 @@ public record Origin(Hop kind, long link, String spokeCluster, boolean isRelayed
     }
 
     /** Whether it comes from a leaf node of this node, of another node, or of a server behind a route. */
-    public boolean isFromLeaf() {
+    boolean isFromLeaf() {
         return kind == Hop.LEAF || !spokeCluster.isEmpty();
     }
 
     /** The same link with the spoke cluster that a route has named. An empty name changes nothing. */
-    public Origin withSpokeCluster(String named) {
+    Origin withSpokeCluster(String named) {
         return named.isEmpty() ? this : new Origin(kind, link, named, isRelayed);
     }
 
     /** The origin of a message that this node publishes again. It may go everywhere, but not back to a leaf node that has sent it. */
-    public Origin republished() {
+    Origin republished() {
         return new Origin(Hop.LOCAL, hop() == Hop.LEAF ? link : 0, spokeCluster, false);
     }
 }

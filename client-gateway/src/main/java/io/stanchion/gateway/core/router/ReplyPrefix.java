@@ -12,7 +12,7 @@ import java.util.Arrays;
  */
 public final class ReplyPrefix {
     /** What a hub with gateways announces to its leaf nodes. */
-    public static final Subject ANY = Subject.of("_GR_.>");
+    static final Subject ANY = Subject.of("_GR_.>");
 
     private static final Subject START = Subject.of("_GR_.");
     private static final String DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
@@ -61,7 +61,7 @@ public final class ReplyPrefix {
     }
 
     /** Whether two prefixes or routed replies name the same cluster. */
-    public static boolean isSameCluster(Subject one, Subject other) {
+    static boolean isSameCluster(Subject one, Subject other) {
         return Arrays.equals(one.array(), 0, CLUSTER_END, other.array(), 0, CLUSTER_END);
     }
 

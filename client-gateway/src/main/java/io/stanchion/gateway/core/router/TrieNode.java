@@ -5,7 +5,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** One token of the {@link InterestTrie}, with everything below it. Immutable. */
-public final class TrieNode {
+final class TrieNode {
     static final TrieNode ROOT = newNode(new byte[0]);
 
     private final byte[] token;

@@ -146,7 +146,7 @@ public record Jwt(
     }
 
     /** @param expired the failure to report if the JWT has expired */
-    public void checkTime(Instant now, Failure expired) throws JwtException {
+    void checkTime(Instant now, Failure expired) throws JwtException {
         if (expires > 0 && now.getEpochSecond() >= expires) {
             throw new JwtException(expired, "has expired");
         }

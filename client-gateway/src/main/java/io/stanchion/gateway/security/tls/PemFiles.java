@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * Reads certificates and private keys in PEM format, as OpenSSL writes them. The parameter {@code key} is the name of the setting;
  * error messages start with it and name the file. Thread-safe.
  */
-public final class PemFiles {
+final class PemFiles {
     private static final Map<ASN1ObjectIdentifier, String> KEY_ALGORITHMS = Map.of(
             PKCSObjectIdentifiers.rsaEncryption, "RSA",
             X9ObjectIdentifiers.id_ecPublicKey, "EC",
@@ -50,7 +50,7 @@ public final class PemFiles {
     private PemFiles() {}
 
     /** All certificates of the file, in its order. At least one. Other content, such as a private key, is skipped. */
-    public static X509Certificate[] certificates(String key, String file) throws IOException {
+    static X509Certificate[] certificates(String key, String file) throws IOException {
         List<X509Certificate> found = new ArrayList<>();
         Reader text = read(key, file);
         try (PemReader reader = new PemReader(text)) {
@@ -73,7 +73,7 @@ public final class PemFiles {
     }
 
     /** The first private key of the file: RSA, EC or Ed25519, without a password. The format is PKCS #8, PKCS #1 or SEC 1. */
-    public static PrivateKey privateKey(String key, String file) throws IOException {
+    static PrivateKey privateKey(String key, String file) throws IOException {
         try {
             PrivateKeyInfo found = firstKey(read(key, file));
             if (found == null) {

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * Files that tell scripts about this process: its ID, from the beginning, and the ports that it listens on, while clients are accepted. The
  * files are deleted when the process exits normally. Thread-safe.
  */
-public final class ProcessFiles implements AutoCloseable {
+final class ProcessFiles implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ProcessFiles.class);
     private static final String PID_FILE = "pid_file";
     private static final String PORTS_FILE_DIR = "ports_file_dir";
@@ -39,12 +39,12 @@ public final class ProcessFiles implements AutoCloseable {
      * @param program the program that this process runs as: test harnesses written for nats-streaming-server look for the name of its
      *     executable
      */
-    public ProcessFiles(Program program) {
+    ProcessFiles(Program program) {
         this.program = program;
     }
 
     /** Writes the files that are wanted now, and deletes the others. */
-    public void replace(RunFiles wanted) throws IOException {
+    void replace(RunFiles wanted) throws IOException {
         checkDirectories(wanted);
         synchronized (changing) {
             RunFiles before = present;
@@ -63,7 +63,7 @@ public final class ProcessFiles implements AutoCloseable {
     }
 
     /** Called when clients are accepted: scripts that wait for the ports file may connect. */
-    public void showPorts(ListenAddresses listeners) throws IOException {
+    void showPorts(ListenAddresses listeners) throws IOException {
         synchronized (changing) {
             ports = json(listeners);
             writePorts();
@@ -71,7 +71,7 @@ public final class ProcessFiles implements AutoCloseable {
     }
 
     /** Called when clients are no longer accepted. */
-    public void hidePorts() throws IOException {
+    void hidePorts() throws IOException {
         synchronized (changing) {
             ports = "";
             delete(present.portsDirectory(), portsFile(present));
@@ -99,7 +99,7 @@ public final class ProcessFiles implements AutoCloseable {
      *
      * @throws IOException naming the setting, if the directory of a file does not exist
      */
-    public static void checkDirectories(RunFiles wanted) throws IOException {
+    static void checkDirectories(RunFiles wanted) throws IOException {
         if (!wanted.pidFile().isEmpty()) {
             Path file = path(PID_FILE, wanted.pidFile());
             checkDirectory(PID_FILE, file, file.toAbsolutePath().getParent());

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * Operating system signals. The JDK's only API for them is {@code sun.misc.Signal}. Its compiler warning cannot be suppressed, so this
  * class uses reflection.
  */
-public final class ProcessSignals {
+final class ProcessSignals {
     /** A shell reports a process that a signal has killed with this status plus the signal number. */
-    public static final int STATUS_BASE = 128;
+    static final int STATUS_BASE = 128;
 
     /**
      * Moves HotSpot's internal thread suspension from SIGUSR2 to another signal; the launcher sets this variable. Without it, SIGUSR2
@@ -25,7 +25,7 @@ public final class ProcessSignals {
     private final @Nullable SignalFiles files;
 
     /** @param endpointFile its directory receives the signals on Windows */
-    public ProcessSignals(EndpointFile endpointFile) {
+    ProcessSignals(EndpointFile endpointFile) {
         this.files = Platform.hasSignals() ? null : new SignalFiles(endpointFile);
     }
 
@@ -33,7 +33,7 @@ public final class ProcessSignals {
      * Replaces the default handling of a signal such as {@code HUP}. The action runs on a new thread each time. {@code USR2} is ignored
      * unless {@link #FREES_USR2} is set.
      */
-    public void on(String name, Runnable action) {
+    void on(String name, Runnable action) {
         if (files != null) {
             files.on(name, action);
             if (name.equals("INT") || name.equals("TERM")) { // the console sends these

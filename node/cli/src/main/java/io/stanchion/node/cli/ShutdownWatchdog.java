@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * Terminates the process if a node does not close in time, because a component may hang. No message on disk is lost: all messages are in
  * the Raft log, and the next start applies what the database lacks.
  */
-public final class ShutdownWatchdog {
+final class ShutdownWatchdog {
     private static final Logger log = LoggerFactory.getLogger(ShutdownWatchdog.class);
     private static final long SECONDS_MAX = 15;
     private static final int FRAMES_MAX = 20;
@@ -26,7 +26,7 @@ public final class ShutdownWatchdog {
      * @param closed counted down when the node is closed
      * @param status the exit status on timeout
      */
-    public static void begin(CountDownLatch closed, int status) {
+    static void begin(CountDownLatch closed, int status) {
         Thread guard = new Thread(
                 () -> {
                     try {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /** {@code -sl}: signals a running server, as nats-server does. */
-public final class SignalSender {
+final class SignalSender {
     private static final Map<String, String> SIGNALS = Map.of(
             "stop", "KILL",
             "quit", "INT",
@@ -31,7 +31,7 @@ public final class SignalSender {
      * @param main the class that a running server was started with
      * @throws IOException saying what is wrong
      */
-    public static void send(String text, Class<?> main) throws IOException, InterruptedException {
+    static void send(String text, Class<?> main) throws IOException, InterruptedException {
         int equals = text.indexOf('=');
         String command = equals < 0 ? text : text.substring(0, equals);
         String signal = SIGNALS.get(command);

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * with a client while it has time. That node has a temporary directory, and a loopback port that needs a random token. It logs nothing,
  * because scripts would take its lines for those of a takeover.
  */
-public final class StandbyWarmUp {
+final class StandbyWarmUp {
     private static final Logger log = LoggerFactory.getLogger(StandbyWarmUp.class);
     private static final String CLUSTER = "warm-up";
     private static final int MESSAGES = 100;
@@ -26,7 +26,7 @@ public final class StandbyWarmUp {
     private StandbyWarmUp() {}
 
     /** Returns at once. A takeover does not wait for the warm-up, and does not depend on it. */
-    public static void begin() {
+    static void begin() {
         Thread thread = new Thread(StandbyWarmUp::run, "standby-warm-up");
         thread.setDaemon(true);
         thread.start();

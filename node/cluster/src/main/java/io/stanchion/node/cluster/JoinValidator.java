@@ -11,13 +11,13 @@ import java.util.function.IntSupplier;
  * Checks which node answers at an address before the leader adds it to the group. Ratis caches the first address of each peer for the life
  * of the process, so a wrong address could not be corrected without a restart of the leader.
  */
-public final class JoinValidator implements RaftAdmin.PeerIdentifier {
+final class JoinValidator implements RaftAdmin.PeerIdentifier {
     private final String clusterId;
     private final AdminCalls calls;
     private final IntSupplier featureLevel;
 
     /** @param featureLevel of the cluster */
-    public JoinValidator(String clusterId, AdminCalls calls, IntSupplier featureLevel) {
+    JoinValidator(String clusterId, AdminCalls calls, IntSupplier featureLevel) {
         this.featureLevel = featureLevel;
         this.clusterId = clusterId;
         this.calls = calls;

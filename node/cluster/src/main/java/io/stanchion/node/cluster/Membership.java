@@ -147,22 +147,22 @@ public final class Membership {
     }
 
     /** Whether this node was never a member and waits for an operator to add it. Any thread. */
-    public boolean waitsToBeAdded() {
+    boolean waitsToBeAdded() {
         return data.stage() == DataDirectory.Stage.JOINING;
     }
 
     /** This node, with its peer ID. Any thread. */
-    public GroupMember localMember() {
+    GroupMember localMember() {
         return self.withRaftId(data.raftId());
     }
 
     /** The members according to other nodes, for a node whose own log does not list them. Any thread. */
-    public List<GroupMember> reportedMembers() {
+    List<GroupMember> reportedMembers() {
         return others.reportedMembers();
     }
 
     /** Why this node copies its data from the other nodes; empty if it does not. Any thread. */
-    public String rebuildReason() {
+    String rebuildReason() {
         String quarantineReason = data.quarantineReason();
         return quarantineReason.isEmpty() && data.stage() == DataDirectory.Stage.REJOINING
                 ? data.lastReason()
@@ -170,7 +170,7 @@ public final class Membership {
     }
 
     /** What the start is waiting for, in a few words; empty if it is not waiting. Any thread. */
-    public String waitingFor() {
+    String waitingFor() {
         return waitingFor;
     }
 
@@ -483,7 +483,7 @@ public final class Membership {
     }
 
     /** Monitors the members until the node stops, is removed or has moved; see {@link MembershipMonitor}. Blocks. */
-    public void monitorMembers(GroupRole role, MembershipMonitor.Events events)
+    void monitorMembers(GroupRole role, MembershipMonitor.Events events)
             throws IOException, InterruptedException {
         monitor.monitor(role, events);
     }

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * it. Every node reports its term and committed index. And this node notices that it was removed, or that the others have its old address:
  * both may never reach its own log.
  */
-public final class MembershipMonitor {
+final class MembershipMonitor {
     private static final Logger log = LoggerFactory.getLogger(MembershipMonitor.class);
     private static final long ROUND_MILLIS = 1_000;
     private static final int LEADERLESS_ROUNDS = 3;
@@ -36,7 +36,7 @@ public final class MembershipMonitor {
     private final Consumer<String> progress;
 
     /** What {@link #monitor} reports. It returns after a removal, and when the node must restart. */
-    public interface Events {
+    interface Events {
         /** A peer that did not answer at the start has shown that this node has lost data. Repeated while the condition lasts. */
         void onQuarantineRequired(String reason);
 

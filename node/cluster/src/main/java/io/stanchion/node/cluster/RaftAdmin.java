@@ -64,7 +64,7 @@ public final class RaftAdmin {
      * @return the ID of the new leader
      * @throws IOException as {@link #transfer}, and if no member is eligible
      */
-    public String transferAmong(Predicate<String> isEligible) throws IOException {
+    String transferAmong(Predicate<String> isEligible) throws IOException {
         return leadership.transferAmong(isEligible);
     }
 
@@ -234,7 +234,7 @@ public final class RaftAdmin {
      *
      * @param self this node at its present address
      */
-    public void stepDownIfMoved(GroupMember self) {
+    void stepDownIfMoved(GroupMember self) {
         RaftServer.Division running = node.division();
         if (running == null || !running.getInfo().isLeaderReady()) {
             return;
@@ -299,7 +299,7 @@ public final class RaftAdmin {
     }
 
     /** IDs of members that do not answer this leader, or have not done so yet. */
-    public List<String> silentMembers() throws IOException {
+    List<String> silentMembers() throws IOException {
         RaftServer.Division running = RaftAdminRequest.leading(node);
         return absent(running, members(running));
     }

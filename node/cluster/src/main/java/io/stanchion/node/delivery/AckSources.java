@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The gateways of all nodes. Each keeps the acks of its clients until the log has them, and may hold the next messages of its subscribers
  * in a {@link io.stanchion.raftsm.delivery.PrefetchBuffer}. Calls return at once.
  */
-public interface AckSources {
+interface AckSources {
     /**
      * Requests the acks that may be uncommitted. They arrive through {@link Leadership#onAcks}.
      *

@@ -24,7 +24,7 @@ import java.util.Map;
  * A dead letter as it is stored. Its data is that of the message. Its field {@code reply} describes the origin of the message in JSON,
  * because the streaming protocol has no headers, and all client libraries show this field.
  */
-public final class DeadLetterRecord {
+final class DeadLetterRecord {
     private static final String REASON = "max_deliveries";
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
@@ -37,7 +37,7 @@ public final class DeadLetterRecord {
      * @param original fields 3 and 4 of the message
      * @param bytesMax for reply and data
      */
-    public static ByteString of(
+    static ByteString of(
             ExhaustedMessage message, String clientId, long timestampNanos, ByteString original, long bytesMax) {
         try {
             ByteString reply = ByteString.EMPTY;
@@ -66,7 +66,7 @@ public final class DeadLetterRecord {
     }
 
     /** The same for a large message. The letter refers to the chunks of the message. */
-    public static ByteString of(
+    static ByteString of(
             ExhaustedMessage message, String clientId, long timestampNanos, LargeRecord original, long bytesMax) {
         ByteString withoutData =
                 of(message, clientId, timestampNanos, original.reply(), bytesMax - original.dataBytes());

@@ -80,7 +80,7 @@ public final class DeadLetterRules implements DeliveryLimit {
     }
 
     /** The channel for the dead letters of this consumer, in the same account; empty if there is none. */
-    public String targetOf(String channel, String durableName, String queueGroup) {
+    String targetOf(String channel, String durableName, String queueGroup) {
         Rule rule = find(channel, durableName, queueGroup);
         String target = rule == null ? "" : rule.target;
         if (target.isEmpty()) {

@@ -6,15 +6,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** One deadline per key, earliest first. Not thread-safe. */
-public final class Deadlines<K> {
+final class Deadlines<K> {
     /** {@link #earliest()} if there is none. */
-    public static final long NONE = Long.MAX_VALUE;
+    static final long NONE = Long.MAX_VALUE;
 
     private final Map<K, Entry<K>> byKey = new HashMap<>();
     private final TreeSet<Entry<K>> byTime = new TreeSet<>();
     private long entries;
 
-    public void set(K key, long nanos) {
+    void set(K key, long nanos) {
         Entry<K> entry = new Entry<>(key, nanos, entries++);
         Entry<K> before = byKey.put(key, entry);
         if (before != null) {
@@ -23,7 +23,7 @@ public final class Deadlines<K> {
         byTime.add(entry);
     }
 
-    public void remove(K key) {
+    void remove(K key) {
         Entry<K> removed = byKey.remove(key);
         if (removed != null) {
             byTime.remove(removed);
@@ -31,13 +31,13 @@ public final class Deadlines<K> {
     }
 
     /** The deadline of a key, or {@link #NONE}. */
-    public long of(K key) {
+    long of(K key) {
         Entry<K> entry = byKey.get(key);
         return entry == null ? NONE : entry.nanos;
     }
 
     /** Removes and returns the earliest key that is due, or null. */
-    public @Nullable K pollDue(long nowNanos) {
+    @Nullable K pollDue(long nowNanos) {
         if (earliest() > nowNanos) {
             return null;
         }
@@ -49,7 +49,7 @@ public final class Deadlines<K> {
         return due.key;
     }
 
-    public long earliest() {
+    long earliest() {
         return byTime.isEmpty() ? NONE : byTime.first().nanos;
     }
 

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * connection gets nothing while a large message is on its way to it. Nothing is sent unless the leader may deliver, which is asked again
  * after each read. Owned by the thread {@code leader-term}.
  */
-public final class JetStreamDeliveries implements JetStreamSink {
+final class JetStreamDeliveries implements JetStreamSink {
 
     private final Term term;
     private final JetStreamDeliveryContext ports;
@@ -97,7 +97,7 @@ public final class JetStreamDeliveries implements JetStreamSink {
      * @param tasks where the requests of clients wait for their turn
      * @param propose does not report the outcome
      */
-    public record Leader(
+    record Leader(
             Dispatchers dispatchers,
             MessageReader reader,
             LargeMessageMemory largeMemory,
@@ -107,7 +107,7 @@ public final class JetStreamDeliveries implements JetStreamSink {
             BooleanSupplier mayDeliver,
             Consumer<CommandProto> propose) {}
 
-    public JetStreamDeliveries(Term term, JetStreamDeliveryContext ports, Leader leader) {
+    JetStreamDeliveries(Term term, JetStreamDeliveryContext ports, Leader leader) {
         this.term = term;
         this.ports = ports;
         this.leader = leader;
@@ -122,16 +122,16 @@ public final class JetStreamDeliveries implements JetStreamSink {
                 ports.streams(), loader.threads(), leader.mailbox, new SkippedMessages(leader.dispatchers));
     }
 
-    public ViewLookups views() {
+    ViewLookups views() {
         return views;
     }
 
-    public JetStreamConsumers consumers() {
+    JetStreamConsumers consumers() {
         return consumers;
     }
 
     /** Does what is due, and a bounded part of what is queued. Returns whether there is more to send now. */
-    public boolean runOnce() {
+    boolean runOnce() {
         long now = leader.clocks.logNanos();
         for (Long member = timers.pollDue(now); member != null; member = timers.pollDue(now)) {
             BudgetOwner owner = consumers.ownerOf(member);
@@ -161,17 +161,17 @@ public final class JetStreamDeliveries implements JetStreamSink {
     }
 
     /** On the log's clock, or {@link Deadlines#NONE}. */
-    public long nextTimer() {
+    long nextTimer() {
         return timers.earliest();
     }
 
     /** Ends all waiting pulls, and sends their statuses at once. */
-    public void onShutdown() {
+    void onShutdown() {
         consumers.onShutdown();
         flush();
     }
 
-    public void close() {
+    void close() {
         scans.close();
         scanThreads.shutdown();
         loader.close();

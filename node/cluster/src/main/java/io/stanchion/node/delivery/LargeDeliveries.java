@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * {@link #isBusy busy} until its connection, or the link to its node, has taken the last byte. So later messages cannot pass the large one, and a
  * subscription holds at most one. Owned by the thread {@code leader-term}.
  */
-public final class LargeDeliveries {
+final class LargeDeliveries {
     private static final RateLimitedLog errors =
             new RateLimitedLog(LoggerFactory.getLogger(LargeDeliveries.class)::error);
 
@@ -31,7 +31,7 @@ public final class LargeDeliveries {
     private final Map<Long, Transfer> bySubscription = new HashMap<>();
 
     /** The subscription that waits for a message. */
-    public interface Receiver {
+    interface Receiver {
         /** Whether the message is still the next one, and can be sent now. If not, the caller starts again later. */
         boolean isReady();
 
@@ -47,7 +47,7 @@ public final class LargeDeliveries {
      * @param leader runs a task on the thread that owns this object
      * @param onIdle receives a subscription that is no longer busy
      */
-    public LargeDeliveries(
+    LargeDeliveries(
             MessageReader reader,
             LargeMessageMemory memory,
             FairExecutor loaders,
@@ -60,17 +60,17 @@ public final class LargeDeliveries {
         this.onIdle = onIdle;
     }
 
-    public LargeMessageMemory memory() {
+    LargeMessageMemory memory() {
         return memory;
     }
 
     /** Whether nothing else may be sent to this subscription at present. */
-    public boolean isBusy(long subscription) {
+    boolean isBusy(long subscription) {
         return !bySubscription.isEmpty() && bySubscription.containsKey(subscription);
     }
 
     /** Starts a delivery to a subscription that is not busy. */
-    public void start(long subscription, Owner owner, LargeMessage message, Receiver receiver) {
+    void start(long subscription, Owner owner, LargeMessage message, Receiver receiver) {
         int bytes = message.record().dataBytes();
         String problem = LargeMessageMemory.problem(bytes);
         if (!problem.isEmpty()) {
@@ -88,7 +88,7 @@ public final class LargeDeliveries {
     }
 
     /** Drops a delivery that still waits for memory. */
-    public void cancel(long subscription) {
+    void cancel(long subscription) {
         Transfer transfer = bySubscription.get(subscription);
         if (transfer != null && transfer.waiting != null) {
             bySubscription.remove(subscription);

@@ -13,9 +13,9 @@ import io.stanchion.raftsm.store.MessageReader;
  * @param head what the subscriber gets before the data
  * @param tail what it gets after the data
  */
-public record LargeMessage(String channel, long sequence, ByteString head, LargeRecord record, ByteString tail) {
+record LargeMessage(String channel, long sequence, ByteString head, LargeRecord record, ByteString tail) {
     /** The message as a pb.MsgProto. */
-    public static LargeMessage ofStreaming(
+    static LargeMessage ofStreaming(
             String channel, long sequence, long timestampNanos, int redeliveryCount, LargeRecord record) {
         ByteString head = MsgProto.newBuilder()
                 .setSequence(sequence)

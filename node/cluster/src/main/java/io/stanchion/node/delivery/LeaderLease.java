@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
  * old leader that has lost contact with the others. It stops by itself when it has not heard from a majority for a while; that is shorter
  * than an election takes. Owned by the thread {@code leader-term}.
  */
-public final class LeaderLease {
+final class LeaderLease {
     /** Polls per minimum election timeout. */
     private static final int POLLS_PER_ELECTION = 8;
 
@@ -18,7 +18,7 @@ public final class LeaderLease {
     private boolean isValid;
 
     /** @param isHeard whether a majority has answered within three quarters of the shortest election timeout */
-    public LeaderLease(BooleanSupplier isHeard, long electionNanosMin, Clocks clocks) {
+    LeaderLease(BooleanSupplier isHeard, long electionNanosMin, Clocks clocks) {
         this.isHeard = isHeard;
         this.clocks = clocks;
         this.pollNanos = electionNanosMin / POLLS_PER_ELECTION;
@@ -26,7 +26,7 @@ public final class LeaderLease {
     }
 
     /** To be called before each message. Queries Ratis only periodically, because the query is expensive. */
-    public boolean isValid() {
+    boolean isValid() {
         long now = clocks.monotonicNanos();
         if (now - nextPoll >= 0) {
             isValid = isHeard.getAsBoolean();
@@ -36,7 +36,7 @@ public final class LeaderLease {
     }
 
     /** When an expired lease may be valid again; {@link Deadlines#NONE} if it is valid. */
-    public long next() {
+    long next() {
         return isValid ? Deadlines.NONE : nextPoll;
     }
 }

@@ -25,9 +25,9 @@ public record LeaderSettings(
         int effectsMax,
         DeadLetterRules deadLetters,
         boolean queueGroupPrefetch) {
-    public static final long GRACE_MILLIS = 500;
-    public static final long TICK_MILLIS = 1_000;
-    public static final int EFFECTS_MAX = 4_096;
+    static final long GRACE_MILLIS = 500;
+    static final long TICK_MILLIS = 1_000;
+    static final int EFFECTS_MAX = 4_096;
 
     public static LeaderSettings of(
             SettingsProto machine, long heartbeatIntervalMillis, long heartbeatTimeoutMillis, long electionMillisMin) {

@@ -5,6 +5,6 @@ package io.stanchion.node.delivery;
  * operation posts once, and there is at most a handful of them per session and subscription, which bounds the mailbox.
  */
 @FunctionalInterface
-public interface Mailbox {
+interface Mailbox {
     void post(Runnable message);
 }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Loads pages of old messages into the store's cache on the threads {@code page-loader}, so that only their subscribers wait for the disk.
  * Accounts take turns. Owned by the thread {@code leader-term}. Only that thread starts a load, so loads do not run far ahead of deliveries.
  */
-public final class PageLoader {
+final class PageLoader {
     private static final Logger log = LoggerFactory.getLogger(PageLoader.class);
     private static final Slots LOADS = new Slots(12, 8, 8);
 
@@ -32,32 +32,32 @@ public final class PageLoader {
     private record Page(String account, long subscription, long channelId, long first, long last) {}
 
     /** @param onLoaded receives the subscription when its load has ended, successfully or not */
-    public PageLoader(MessageReader reader, Mailbox mailbox, LongConsumer onLoaded) {
+    PageLoader(MessageReader reader, Mailbox mailbox, LongConsumer onLoaded) {
         this.reader = reader;
         this.mailbox = mailbox;
         this.onLoaded = onLoaded;
     }
 
     /** Replaces a load for this subscription that has not started yet. */
-    public void load(String account, long subscription, long channelId, long first, long last) {
+    void load(String account, long subscription, long channelId, long first, long last) {
         waiting.put(subscription, new Page(account, subscription, channelId, first, last));
         turns.add(account, account, subscription);
         startNext();
     }
 
     /** The threads, for other reads from the disk. */
-    public FairExecutor threads() {
+    FairExecutor threads() {
         return threads;
     }
 
     /** Drops a load that has not started yet. */
-    public void cancel(long subscription) {
+    void cancel(long subscription) {
         waiting.remove(subscription);
         turns.remove(subscription);
     }
 
     /** Returns at once. Running loads end on their own. */
-    public void close() {
+    void close() {
         waiting.clear();
         turns.clear();
         threads.close();

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
  * One kind of work that accounts cause on the thread {@code leader-term}. It gets a slice of each iteration, in which accounts and their users take
  * turns by the time that they have used. Owned by that thread.
  */
-public final class Turns<T> {
+final class Turns<T> {
     private static final long SLICE_NANOS = 5_000_000L;
     private static final int SLICE_TURNS_MAX = 256;
 
@@ -18,24 +18,24 @@ public final class Turns<T> {
     private final Consumer<T> action;
 
     /** @param mayRun asked before each turn, and once in an empty slice */
-    public Turns(Clocks clocks, BooleanSupplier mayRun, Consumer<T> action) {
+    Turns(Clocks clocks, BooleanSupplier mayRun, Consumer<T> action) {
         this.clocks = clocks;
         this.mayRun = mayRun;
         this.action = action;
     }
 
     /** See {@link FairQueue#add}. */
-    public void add(String account, Object user, T item) {
+    void add(String account, Object user, T item) {
         queue.add(account, user, item);
     }
 
     /** For items that keep their order within the account. */
-    public void add(String account, T item) {
+    void add(String account, T item) {
         queue.add(account, account, item);
     }
 
     /** Returns whether more can run at once. */
-    public boolean runSlice() {
+    boolean runSlice() {
         long start = clocks.monotonicNanos();
         long now = start;
         for (int i = 0; i < SLICE_TURNS_MAX && now - start < SLICE_NANOS; i++) {
@@ -51,7 +51,7 @@ public final class Turns<T> {
         return !queue.isEmpty();
     }
 
-    public boolean isEmpty() {
+    boolean isEmpty() {
         return queue.isEmpty();
     }
 }

@@ -233,7 +233,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
     }
 
     /** All possibly uncommitted acks, for a new leader. The last frame is marked as the last. */
-    public List<AcksFrame> framesForNewLeader(long term) {
+    List<AcksFrame> framesForNewLeader(long term) {
         lock.lock();
         try {
             List<AcksFrame> answer = new ArrayList<>();

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * stream says which of them have the subject of the view. The deliveries of one subscription stay in order. Owned by the thread
  * {@code leader-term}; the index is read on other threads.
  */
-public final class ViewLookups {
+final class ViewLookups {
     private final StreamReader streams;
     private final FairExecutor loaders;
     private final Mailbox mailbox;
@@ -44,7 +44,7 @@ public final class ViewLookups {
     }
 
     /** @param send receives the parts of the delivery that belong to the view */
-    public void add(long consumer, Delivery delivery, Consumer<Delivery> send) {
+    void add(long consumer, Delivery delivery, Consumer<Delivery> send) {
         Request request = new Request(consumer, delivery, send);
         List<Request> queued = waiting.get(delivery.subscription());
         if (queued == null) {

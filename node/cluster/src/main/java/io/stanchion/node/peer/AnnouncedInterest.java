@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * new link can send {@link #all()} and then every change: a change that is sent twice does no harm. Thread-safe; the routers report changes in
  * order.
  */
-public final class AnnouncedInterest {
+final class AnnouncedInterest {
     private final Map<Key, Interest> present = new ConcurrentHashMap<>();
     private final List<Consumer<Interest>> links = new CopyOnWriteArrayList<>();
 
@@ -37,12 +37,12 @@ public final class AnnouncedInterest {
         links.remove(link);
     }
 
-    public Collection<Interest> all() {
+    Collection<Interest> all() {
         return present.values();
     }
 
     /** Learns the interest in one account. */
-    public InterestListener in(String account) {
+    InterestListener in(String account) {
         return (pattern, queueGroup, login, origin, count) ->
                 onInterest(account, pattern, queueGroup, login, origin, count);
     }

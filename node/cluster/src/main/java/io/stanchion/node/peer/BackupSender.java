@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sends a backup on a thread of its own. Tables and blob files never change, so those that the receiver has are only named. */
-public final class BackupSender implements Runnable {
+final class BackupSender implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(BackupSender.class);
 
     private final BackupSource source;
@@ -32,7 +32,7 @@ public final class BackupSender implements Runnable {
      * @param address of the caller
      * @param receiver the open call; nothing must have been sent on it, because its handlers are set here
      */
-    public BackupSender(
+    BackupSender(
             BackupSource source,
             BackupRequest request,
             String address,

@@ -12,7 +12,7 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the files of a checkpoint as they arrive. A stream that ends before the last file is an error. */
-public final class CheckpointFiles implements AutoCloseable {
+final class CheckpointFiles implements AutoCloseable {
     private final Path target;
     private @Nullable FileChannel open;
     private String name = "";
@@ -20,11 +20,11 @@ public final class CheckpointFiles implements AutoCloseable {
     private int files;
     private @Nullable CheckpointEnd end;
 
-    public CheckpointFiles(Path target) {
+    CheckpointFiles(Path target) {
         this.target = target;
     }
 
-    public void accept(CheckpointChunk chunk) throws IOException {
+    void accept(CheckpointChunk chunk) throws IOException {
         switch (chunk.getChunkCase()) {
             case FILE -> begin(chunk.getFile());
             case DATA -> write(chunk.getData().asReadOnlyByteBuffer());
@@ -68,7 +68,7 @@ public final class CheckpointFiles implements AutoCloseable {
         close();
     }
 
-    public LogPosition end() throws IOException {
+    LogPosition end() throws IOException {
         CheckpointEnd known = end;
         if (known == null || known.getFiles() != files) {
             throw new IOException("the checkpoint ended early, after " + files + " files");

@@ -13,12 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sends one checkpoint on a thread of its own, as fast as the receiver reads. */
-public final class CheckpointSender implements Runnable {
+final class CheckpointSender implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(CheckpointSender.class);
 
     /** Makes a checkpoint. */
     @FunctionalInterface
-    public interface Source {
+    interface Source {
         Checkpoint newCheckpoint() throws IOException;
     }
 
@@ -28,7 +28,7 @@ public final class CheckpointSender implements Runnable {
     private final ChunkStream chunks;
 
     /** @param receiver the open call; nothing must have been sent on it, because its handlers are set here */
-    public CheckpointSender(Source source, long atLeastIndex, ServerCallStreamObserver<CheckpointChunk> receiver) {
+    CheckpointSender(Source source, long atLeastIndex, ServerCallStreamObserver<CheckpointChunk> receiver) {
         this.source = source;
         this.atLeastIndex = atLeastIndex;
         this.receiver = receiver;

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * the oldest handshake of the {@link ClientNetwork} with the most handshakes is closed. Authenticated connections do not count, and are
  * never closed.
  */
-public final class ConnectionQuota implements TransportSettings.Quota {
+final class ConnectionQuota implements TransportSettings.Quota {
     static final int HANDSHAKES_MAX = 1_000;
 
     private static final Logger log = LoggerFactory.getLogger(ConnectionQuota.class);

@@ -10,10 +10,10 @@ import java.util.concurrent.TimeUnit;
  * The threads for gRPC callbacks. The threads of gRPC's default pool can outlive a closed node by a minute. This pool is never shut down,
  * because gRPC still reports cancelled calls after a close; instead, its idle threads end soon.
  */
-public final class GrpcThreads {
+final class GrpcThreads {
     private static final long IDLE_SECONDS = 3;
 
-    public static final Executor POOL = new ThreadPoolExecutor(
+    static final Executor POOL = new ThreadPoolExecutor(
             0,
             Integer.MAX_VALUE,
             IDLE_SECONDS,

@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The stream of a peer to this node. Owned by the event loop of its connection, which also passes the messages to the routers. */
-public final class InboundMeshStream implements StreamObserver<MeshFrame> {
+final class InboundMeshStream implements StreamObserver<MeshFrame> {
     private static final Logger log = LoggerFactory.getLogger(InboundMeshStream.class);
 
     /**
@@ -58,7 +58,7 @@ public final class InboundMeshStream implements StreamObserver<MeshFrame> {
     private boolean isAnswering = true;
 
     /** @param nanoTime a monotonic clock, as System.nanoTime */
-    public InboundMeshStream(
+    InboundMeshStream(
             PeerMesh mesh, StreamObserver<MeshReply> answers, ScheduledExecutorService loop, LongSupplier nanoTime) {
         this.inboxes = new AccountInboxes(loop, nanoTime, this::fail);
         this.nanoTime = nanoTime;

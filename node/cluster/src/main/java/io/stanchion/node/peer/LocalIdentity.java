@@ -11,7 +11,7 @@ import io.stanchion.proto.peer.Hello;
  * @param clients where clients can connect; empty while they can't
  */
 public record LocalIdentity(String clusterId, String nodeId, long process, ClientAddresses clients) {
-    public LocalIdentity withClients(ClientAddresses addresses) {
+    LocalIdentity withClients(ClientAddresses addresses) {
         return new LocalIdentity(clusterId, nodeId, process, addresses);
     }
 
@@ -30,7 +30,7 @@ public record LocalIdentity(String clusterId, String nodeId, long process, Clien
                 .build();
     }
 
-    public ClientUrls clientUrlsProto() {
+    ClientUrls clientUrlsProto() {
         return ClientUrls.newBuilder()
                 .addAllUrls(clients.nats())
                 .addAllWebSocketUrls(clients.webSocket())

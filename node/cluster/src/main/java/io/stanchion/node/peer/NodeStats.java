@@ -12,7 +12,7 @@ import io.stanchion.proto.peer.NodeStatsProto;
  */
 public record NodeStats(long uptimeMillis, long syncMicros, long applyMicros, boolean stopping) {
     public static final NodeStats UNKNOWN = new NodeStats(0, 0, 0, false);
-    public static final NodeStats STOPPED = new NodeStats(0, 0, 0, true);
+    static final NodeStats STOPPED = new NodeStats(0, 0, 0, true);
 
     /** Whether the node is connected to this one, and has sent its measurements. */
     public boolean isConnected() {

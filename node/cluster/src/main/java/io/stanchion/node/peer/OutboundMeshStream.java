@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * <p>While the peer is unreachable, messages for it are dropped. Core NATS does not guarantee more, and the streaming service redelivers.
  * A slow peer slows the publishers down, see {@link MeshQueue}. The stream is replaced only if the peer has stopped reading.
  */
-public final class OutboundMeshStream implements AutoCloseable {
+final class OutboundMeshStream implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(OutboundMeshStream.class);
     private static final RateLimitedLog drops = new RateLimitedLog(log::warn);
 
@@ -471,11 +471,11 @@ public final class OutboundMeshStream implements AutoCloseable {
         }
     }
 
-    public static Subject subject(ByteString bytes) {
+    static Subject subject(ByteString bytes) {
         return Subject.ofBytes(bytes.toByteArray());
     }
 
-    public static @Nullable Subject subjectOrNull(ByteString bytes) {
+    static @Nullable Subject subjectOrNull(ByteString bytes) {
         return bytes.isEmpty() ? null : subject(bytes);
     }
 }

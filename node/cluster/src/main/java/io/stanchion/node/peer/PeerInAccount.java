@@ -10,7 +10,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Another node, as the router of one account sees it. All accounts share the link to that node. */
-public record PeerInAccount(OutboundMeshStream link, String account) implements Peer {
+record PeerInAccount(OutboundMeshStream link, String account) implements Peer {
     @Override
     public String nodeId() {
         return link.nodeId();

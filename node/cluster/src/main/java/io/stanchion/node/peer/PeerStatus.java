@@ -22,7 +22,7 @@ public record PeerStatus(
         Count received,
         Count sent) {
     /** A node to which there is no connection yet. */
-    public static PeerStatus ofUnconnected(PeerAddress address) {
+    static PeerStatus ofUnconnected(PeerAddress address) {
         Count none = new Count(0, 0);
         return new PeerStatus(address.nodeId(), address.host(), address.port(), false, null, 0, none, none);
     }

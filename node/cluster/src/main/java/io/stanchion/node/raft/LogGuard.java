@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  * Keeps the {@link LogMarks} of a follower, and refuses the requests that contradict them. Raft assumes that no disk forgets anything. If
  * one has, a leader may lack committed entries, and Ratis would overwrite their last copy or reject that leader silently. Thread-safe.
  */
-public final class LogGuard implements RequestGuard {
+final class LogGuard implements RequestGuard {
     private final LogMarks marks;
     private final Consumer<LostCommitsException> onLoss;
     private final AtomicReference<@Nullable LostCommitsException> loss = new AtomicReference<>();
 
     /** @param onLoss called once, when a leader lacks committed entries. All entries are refused from then on */
-    public LogGuard(LogMarks marks, Consumer<LostCommitsException> onLoss) {
+    LogGuard(LogMarks marks, Consumer<LostCommitsException> onLoss) {
         this.marks = marks;
         this.onLoss = onLoss;
     }

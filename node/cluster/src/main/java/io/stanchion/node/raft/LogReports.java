@@ -32,7 +32,7 @@ public final class LogReports {
                 .orElse(LogReport.getDefaultInstance());
     }
 
-    public static LogReport whileRunning(
+    static LogReport whileRunning(
             RaftServer.Division running, BooleanSupplier isHeardByMajority, LogMarks marks) {
         LogReport.State state = running.getInfo().isLeaderReady() && isHeardByMajority.getAsBoolean()
                 ? LogReport.State.LEADING

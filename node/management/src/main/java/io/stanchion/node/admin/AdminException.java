@@ -3,12 +3,12 @@ package io.stanchion.node.admin;
 import io.stanchion.proto.admin.Refused;
 
 /** Why a request was refused, in a sentence for the operator. */
-public final class AdminException extends Exception {
+final class AdminException extends Exception {
     private static final long serialVersionUID = 1;
 
     private final Refused kind;
 
-    public AdminException(Refused kind, String reason) {
+    AdminException(Refused kind, String reason) {
         super(reason);
         this.kind = kind;
     }

@@ -121,7 +121,7 @@ public final class AdminQueries {
     }
 
     /** The first items, as far as they fit into {@link #LIST_BYTES_MAX}. */
-    public static <T extends Message> List<T> fitting(List<T> items) {
+    static <T extends Message> List<T> fitting(List<T> items) {
         long bytes = 0;
         for (int i = 0; i < items.size(); i++) {
             bytes += items.get(i).getSerializedSize();

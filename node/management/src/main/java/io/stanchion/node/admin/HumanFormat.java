@@ -77,7 +77,7 @@ public final class HumanFormat {
     }
 
     /** {@code ; did you mean "a" or "b"?}, or another end of a sentence if no name is similar. */
-    public static String didYouMean(String word, List<String> known, String otherwise) {
+    static String didYouMean(String word, List<String> known, String otherwise) {
         List<String> near = near(word, known);
         return near.isEmpty()
                 ? otherwise

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Converts a request to change a channel's limits into a log command, and the log's reply into a sentence. */
-public final class LimitsChange {
+final class LimitsChange {
     private static final long MILLIS_MAX = TimeUnit.DAYS.toMillis(100 * 365);
 
     private LimitsChange() {}
@@ -63,14 +63,14 @@ public final class LimitsChange {
         return wanted;
     }
 
-    public static long nanos(long millis) throws AdminException {
+    static long nanos(long millis) throws AdminException {
         if (millis > MILLIS_MAX) {
             throw new AdminException(Refused.INVALID, "no time can be longer than a hundred years; 0 is unlimited");
         }
         return TimeUnit.MILLISECONDS.toNanos(checked(millis));
     }
 
-    public static long checked(long limit) throws AdminException {
+    static long checked(long limit) throws AdminException {
         if (limit < 0) {
             throw new AdminException(Refused.INVALID, "a limit cannot be less than 0, which is unlimited");
         }
@@ -105,7 +105,7 @@ public final class LimitsChange {
     }
 
     /** The end of a sentence that says that limits were set. */
-    public static String describe(Map<String, String> former, Map<String, String> present) {
+    static String describe(Map<String, String> former, Map<String, String> present) {
         List<String> changes = new ArrayList<>();
         present.forEach((name, value) -> {
             String before = former.getOrDefault(name, "");

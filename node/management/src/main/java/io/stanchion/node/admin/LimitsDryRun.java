@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /** Says what new limits would delete. */
-public final class LimitsDryRun {
+final class LimitsDryRun {
     private final LimitChannelRequest.Builder limits;
     private final List<String> sentences = new ArrayList<>();
 
@@ -83,15 +83,15 @@ public final class LimitsDryRun {
         }
     }
 
-    public static String ofAge(long limitMillis) {
+    static String ofAge(long limitMillis) {
         return "max_age deletes all messages that are older than " + duration(limitMillis) + ".";
     }
 
-    public static String ofMessages(long excess) {
+    static String ofMessages(long excess) {
         return "max_msgs deletes " + count(excess, "message") + " at once.";
     }
 
-    public static String ofBytes(long excess) {
+    static String ofBytes(long excess) {
         return "max_bytes deletes about " + count(excess, "byte") + " of the oldest messages at once.";
     }
 

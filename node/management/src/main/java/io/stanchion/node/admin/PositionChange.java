@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Converts a request to move a durable or a consumer into a log command, and the log's reply into a sentence. */
-public final class PositionChange {
+final class PositionChange {
     private PositionChange() {}
 
     static MoveDurableProto.Builder of(MoveDurableRequest request) throws AdminException {
@@ -34,7 +34,7 @@ public final class PositionChange {
                 .setTimeNanos(timeNanos(request.getToTimeMillis(), request.getToAgeMillis()));
     }
 
-    public static MoveConsumerProto.Builder of(MoveConsumerRequest request) throws AdminException {
+    static MoveConsumerProto.Builder of(MoveConsumerRequest request) throws AdminException {
         boolean hasTime = request.getToTimeMillis() != 0;
         boolean hasAge = request.getToAgeMillis() != 0;
         requireOne("consumer", request.getToSequence() != 0, hasTime, hasAge, request.getToStart(), request.getToEnd());

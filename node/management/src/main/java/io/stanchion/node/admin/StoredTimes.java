@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * When messages were stored. Caches the timestamps, because monitoring asks every few seconds for the oldest message of each consumer,
  * which is often an old one on disk. Thread-safe.
  */
-public final class StoredTimes {
+final class StoredTimes {
     private static final Logger log = LoggerFactory.getLogger(StoredTimes.class);
 
     /** The cache is cleared when it is full, at a few megabytes. */
@@ -26,7 +26,7 @@ public final class StoredTimes {
     /** A channel that is created again has another ID, so the time of a message never changes. */
     private record Key(long channelId, long sequence) {}
 
-    public StoredTimes(MessageReader messages) {
+    StoredTimes(MessageReader messages) {
         this.messages = messages;
     }
 
@@ -35,7 +35,7 @@ public final class StoredTimes {
      *
      * @param mayRead asked before a message is read from disk. If it refuses, the answer is 0 as well.
      */
-    public long nanosOf(long channelId, long sequence, BooleanSupplier mayRead) {
+    long nanosOf(long channelId, long sequence, BooleanSupplier mayRead) {
         Key key = new Key(channelId, sequence);
         Long remembered = known.get(key);
         if (remembered != null) {

@@ -25,7 +25,7 @@ import io.stanchion.proto.stream.StreamReply;
  * The admin operations that change or delete streams, their messages and their consumers. They need no login to the account, and also work while
  * JetStream is off. Each returns a sentence that says what was done. Thread-safe; the methods block.
  */
-public final class StreamCommands {
+final class StreamCommands {
     private static final long AGE_MILLIS_MIN = 100;
 
     private final StreamQueries queries;
@@ -33,17 +33,17 @@ public final class StreamCommands {
 
     /** Appends a command, and waits for its reply. */
     @FunctionalInterface
-    public interface Log {
+    interface Log {
         /** @throws AdminException if the log refuses it */
         ReplyProto append(CommandProto.Builder command) throws AdminException, InterruptedException;
     }
 
-    public StreamCommands(StreamInventory inventory, Log log) {
+    StreamCommands(StreamInventory inventory, Log log) {
         this.queries = new StreamQueries(inventory);
         this.log = log;
     }
 
-    public String deleteStream(DeleteStreamRequest request) throws AdminException, InterruptedException {
+    String deleteStream(DeleteStreamRequest request) throws AdminException, InterruptedException {
         StoredStream stream = find(request.getStream(), request.getStreamId());
         append(stream, StreamCommand.newBuilder().setDelete(DeleteStreamProto.getDefaultInstance()));
         return "deleted stream " + stream.qualifiedName() + " with "
@@ -52,7 +52,7 @@ public final class StreamCommands {
     }
 
     /** @param nanosMax after this time the purge stops, and the answer is marked as unfinished */
-    public String purge(PurgeStreamRequest request, long nanosMax, AdminReply.Builder answer)
+    String purge(PurgeStreamRequest request, long nanosMax, AdminReply.Builder answer)
             throws AdminException, InterruptedException {
         if (!request.getAll() && request.getUpTo() <= 0) {
             throw new AdminException(Refused.INVALID, "specify which messages to delete: all, or up to a sequence");
@@ -73,7 +73,7 @@ public final class StreamCommands {
                 + (reply.hasResume() ? ", and more are to follow" : "");
     }
 
-    public String deleteConsumer(DeleteConsumerRequest request) throws AdminException, InterruptedException {
+    String deleteConsumer(DeleteConsumerRequest request) throws AdminException, InterruptedException {
         StoredStream stream = find(request.getStream(), request.getStreamId());
         DeleteConsumerProto.Builder delete = DeleteConsumerProto.newBuilder()
                 .setAccount(stream.account())
@@ -88,7 +88,7 @@ public final class StreamCommands {
     }
 
     /** Updates the configuration as a client does, so the limits of the account apply. */
-    public String limit(LimitStreamRequest request) throws AdminException, InterruptedException {
+    String limit(LimitStreamRequest request) throws AdminException, InterruptedException {
         if (!request.hasMaxMsgs() && !request.hasMaxBytes() && !request.hasMaxAgeMillis()) {
             throw new AdminException(Refused.INVALID, "specify the limits to set");
         }
@@ -133,7 +133,7 @@ public final class StreamCommands {
         return LimitsChange.checked(limit) == 0 ? AccountLimits.NO_LIMIT : limit;
     }
 
-    public String moveConsumer(MoveConsumerRequest request) throws AdminException, InterruptedException {
+    String moveConsumer(MoveConsumerRequest request) throws AdminException, InterruptedException {
         StreamCommand.Builder move = StreamCommand.newBuilder().setMoveConsumer(PositionChange.of(request));
         StoredStream stream = find(request.getStream(), request.getStreamId());
         StreamReply reply = append(stream, move);

@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
  * Says in sentences why a consumer of JetStream gets no messages, and what an operator can do. The sentences never contain a deliver
  * subject, because everybody who reaches the monitoring port can read them.
  */
-public final class StreamConsumerDiagnosis {
+final class StreamConsumerDiagnosis {
     /** If a message was redelivered this often, the client probably cannot process it. */
     private static final int REDELIVERIES_MANY = 3;
 
@@ -44,7 +44,7 @@ public final class StreamConsumerDiagnosis {
     }
 
     /** The explanation for a stream without consumers. */
-    public static String ofUnread(StoredStream stream) {
+    static String ofUnread(StoredStream stream) {
         boolean keepsNothing = stream.config().getRetention() == StreamConfig.Retention.INTEREST;
         return "Stream %s stores %s, and has no consumer."
                         .formatted(stream.qualifiedName(), count(stream.state().getMessages(), "message"))

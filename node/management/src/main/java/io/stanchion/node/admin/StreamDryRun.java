@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /** Says what the requests of {@link StreamCommands} would do, and binds each to the stream that it describes. See {@link DryRun}. */
-public record StreamDryRun(DryRun.Cluster cluster) {
-    public String describe(DeleteStreamRequest.Builder delete) throws IOException {
+record StreamDryRun(DryRun.Cluster cluster) {
+    String describe(DeleteStreamRequest.Builder delete) throws IOException {
         StreamSummary stream = find(delete.getStream());
         delete.setStreamId(stream.getStreamId());
         return "This deletes %s with %s and %s."
@@ -30,7 +30,7 @@ public record StreamDryRun(DryRun.Cluster cluster) {
     }
 
     /** Sets {@code up_to} to 0 if there is nothing to delete. */
-    public String describe(PurgeStreamRequest.Builder purge) throws IOException {
+    String describe(PurgeStreamRequest.Builder purge) throws IOException {
         StreamSummary stream = find(purge.getStream());
         long last =
                 purge.getUpTo() > 0 ? Math.min(purge.getUpTo(), stream.getLastSequence()) : stream.getLastSequence();
@@ -40,7 +40,7 @@ public record StreamDryRun(DryRun.Cluster cluster) {
                 .formatted(deleted, count(stream.getMessages(), "message"), title(stream));
     }
 
-    public String describe(DeleteConsumerRequest.Builder delete) throws IOException {
+    String describe(DeleteConsumerRequest.Builder delete) throws IOException {
         StreamSummary stream = find(delete.getStream());
         delete.setStreamId(stream.getStreamId());
         StreamConsumerSummary consumer = find(stream, delete.getName());
@@ -51,7 +51,7 @@ public record StreamDryRun(DryRun.Cluster cluster) {
                         : "");
     }
 
-    public String describe(LimitStreamRequest.Builder limits) throws IOException {
+    String describe(LimitStreamRequest.Builder limits) throws IOException {
         StreamSummary stream = find(limits.getStream());
         limits.setStreamId(stream.getStreamId());
         StringJoiner text = new StringJoiner(" ");
@@ -70,7 +70,7 @@ public record StreamDryRun(DryRun.Cluster cluster) {
     }
 
     /** Also replaces the end of the stream with its present sequence, so that no later message is skipped. */
-    public String describe(MoveConsumerRequest.Builder move) throws IOException {
+    String describe(MoveConsumerRequest.Builder move) throws IOException {
         StreamSummary stream = find(move.getStream());
         StreamConsumerSummary consumer = find(stream, move.getName());
         move.setStreamId(stream.getStreamId());

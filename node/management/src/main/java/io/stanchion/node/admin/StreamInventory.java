@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
  */
 public final class StreamInventory {
     /** The consumers that one listing reads. */
-    public static final int CONSUMERS_MAX = 10_000;
+    static final int CONSUMERS_MAX = 10_000;
 
     /** How long a list may read the index and old messages to learn their age. */
     private static final long READ_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);

@@ -9,21 +9,21 @@ import java.util.List;
 import java.util.concurrent.TimeoutException;
 
 /** Answers the admin requests about the streams and consumers of JetStream. */
-public final class StreamQueries {
+final class StreamQueries {
     /** Further consumers of a list have no explanation, so that the reply stays small. */
     private static final int EXPLAINED_MAX = 1_000;
 
     private final StreamInventory inventory;
 
-    public StreamQueries(StreamInventory inventory) {
+    StreamQueries(StreamInventory inventory) {
         this.inventory = inventory;
     }
 
-    public boolean exists(String name) {
+    boolean exists(String name) {
         return !inventory.streams(name).isEmpty();
     }
 
-    public void listStreams(String name, AdminReply.Builder reply) throws AdminException {
+    void listStreams(String name, AdminReply.Builder reply) throws AdminException {
         List<StoredStream> streams = find(name);
         reply.addAllStreams(AdminQueries.fitting(streams.stream()
                 .limit(Inventory.LIST_MAX)
@@ -32,7 +32,7 @@ public final class StreamQueries {
         reply.setLeftOut(streams.size() - reply.getStreamsCount()).setJetstream(inventory.isServed());
     }
 
-    public void listConsumers(StreamConsumersRequest request, AdminReply.Builder reply)
+    void listConsumers(StreamConsumersRequest request, AdminReply.Builder reply)
             throws AdminException, InterruptedException {
         List<StoredStream> streams = find(request.getStream());
         List<StreamConsumer> consumers = consumersOf(streams);
@@ -51,7 +51,7 @@ public final class StreamQueries {
      *
      * @param consumer empty for all
      */
-    public List<String> explain(String name, String consumer) throws AdminException, InterruptedException {
+    List<String> explain(String name, String consumer) throws AdminException, InterruptedException {
         List<StoredStream> streams = find(name);
         List<StreamConsumer> all = consumersOf(streams);
         if (all.isEmpty()) {
@@ -77,7 +77,7 @@ public final class StreamQueries {
     }
 
     /** A sentence about the stream that may be meant by a channel that does not exist; empty if there is none. */
-    public String suggestionFor(String channel) {
+    String suggestionFor(String channel) {
         if (exists(channel)) {
             return channel
                     + " is a stream: \"stanchion streams\" shows it, and \"limit-stream\", \"purge-stream\", \"delete-stream\" and \"move-consumer\" change it";
@@ -99,7 +99,7 @@ public final class StreamQueries {
     }
 
     /** @throws AdminException unless exactly one stream has this name */
-    public StoredStream findOne(String name) throws AdminException {
+    StoredStream findOne(String name) throws AdminException {
         if (name.isEmpty()) {
             throw new AdminException(Refused.INVALID, "name a stream");
         }

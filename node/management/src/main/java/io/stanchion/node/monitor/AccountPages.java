@@ -16,12 +16,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code /accountz} page of nats-server, which describes the accounts. */
-public final class AccountPages {
+final class AccountPages {
     private final NodeInfo nodeInfo;
     private final NodeView node;
     private final InstantSource clock;
 
-    public AccountPages(NodeInfo nodeInfo, NodeView node, InstantSource clock) {
+    AccountPages(NodeInfo nodeInfo, NodeView node, InstantSource clock) {
         this.nodeInfo = nodeInfo;
         this.node = node;
         this.clock = clock;

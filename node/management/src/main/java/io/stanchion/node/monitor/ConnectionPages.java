@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code /connz} and {@code /subsz} pages of nats-server, which list this node's clients and their subscriptions. */
-public final class ConnectionPages {
+final class ConnectionPages {
     private static final Pattern INBOX = Pattern.compile("^(_INBOX\\.|_STAN\\.acks\\.).*", Pattern.DOTALL);
 
     private final NodeInfo nodeInfo;
@@ -55,13 +55,13 @@ public final class ConnectionPages {
         }
     }
 
-    public ConnectionPages(NodeInfo nodeInfo, NodeView node, InstantSource clock) {
+    ConnectionPages(NodeInfo nodeInfo, NodeView node, InstantSource clock) {
         this.nodeInfo = nodeInfo;
         this.node = node;
         this.clock = clock;
     }
 
-    public Page connections(Query query) throws BadQueryException {
+    Page connections(Query query) throws BadQueryException {
         State state = state(query.text("state"));
         Instant now = clock.instant();
         Comparator<ConnectionStatus> order = order(query.text("sort"), state, now);
@@ -201,7 +201,7 @@ public final class ConnectionPages {
                 status.connectionId());
     }
 
-    public Page subscriptions(Query query) throws BadQueryException {
+    Page subscriptions(Query query) throws BadQueryException {
         boolean listed = query.flag("subs");
         int offset = query.offset();
         int limit = query.limit();

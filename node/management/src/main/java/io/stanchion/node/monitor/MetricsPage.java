@@ -15,14 +15,14 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
 /** The metrics of a node for Prometheus. Built at the first scrape, so that other nodes do not load the library. */
-public final class MetricsPage {
+final class MetricsPage {
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final PrometheusTextFormatWriter writer =
             PrometheusTextFormatWriter.builder().build();
     private final NodeInfo nodeInfo;
     private final NodeView node;
 
-    public MetricsPage(NodeInfo nodeInfo, NodeView node) {
+    MetricsPage(NodeInfo nodeInfo, NodeView node) {
         this.nodeInfo = nodeInfo;
         this.node = node;
         FaultToleranceStatus.State state = node.faultTolerance().state();
@@ -264,7 +264,7 @@ public final class MetricsPage {
                 .register(registry);
     }
 
-    public Page render() {
+    Page render() {
         ByteArrayOutputStream page = new ByteArrayOutputStream();
         try {
             writer.write(page, registry.scrape());

@@ -47,7 +47,7 @@ public final class NetworkPages {
         this.clock = clock;
     }
 
-    public Page leafs(Query query) throws BadQueryException {
+    Page leafs(Query query) throws BadQueryException {
         boolean listsSubjects = listsSubjects(query);
         Predicate<String> account = nameFilter(query, "acc");
         List<LinkStatus> links = node.network().links(LinkProtocol.LEAF).stream()

@@ -21,7 +21,7 @@ public record NodeInfo(
         int metricsMax,
         Instant start) {
     /** In the words of nats-streaming-server. */
-    public String streamingState(FaultToleranceStatus faultTolerance) {
+    String streamingState(FaultToleranceStatus faultTolerance) {
         return switch (faultTolerance.state()) {
             case ACTIVE -> "FT_ACTIVE";
             case STANDBY -> "FT_STANDBY";

@@ -17,15 +17,15 @@ public record Page(int status, String contentType, String body, Map<String, Stri
 
     public static final int OK = 200;
     static final int NO_CONTENT = 204;
-    public static final int MOVED = 308;
+    static final int MOVED = 308;
     public static final int BAD_REQUEST = 400;
-    public static final int UNAUTHORIZED = 401;
+    static final int UNAUTHORIZED = 401;
     public static final int FORBIDDEN = 403;
     public static final int NOT_FOUND = 404;
     public static final int METHOD_NOT_ALLOWED = 405;
-    public static final int CONFLICT = 409;
-    public static final int UNSUPPORTED_TYPE = 415;
-    public static final int TOO_MANY_REQUESTS = 429;
+    static final int CONFLICT = 409;
+    static final int UNSUPPORTED_TYPE = 415;
+    static final int TOO_MANY_REQUESTS = 429;
     public static final int FAILED = 500;
     public static final int UNAVAILABLE = 503;
 
@@ -42,7 +42,7 @@ public record Page(int status, String contentType, String body, Map<String, Stri
     }
 
     /** JSONP: wraps the JSON into a call of a JavaScript function, for pages that load it as a script from another origin. */
-    public Page calling(String function) {
+    Page calling(String function) {
         return new Page(status, "application/javascript", function + "(" + body + ")");
     }
 
@@ -50,12 +50,12 @@ public record Page(int status, String contentType, String body, Map<String, Stri
         return new Page(status, contentType + "; charset=utf-8", body);
     }
 
-    public static Page notFound() {
+    static Page notFound() {
         return text(NOT_FOUND, "text/plain", "404 page not found\n");
     }
 
     /** This page without the CORS header, so that other origins cannot read it. */
-    public Page forSameOrigin() {
+    Page forSameOrigin() {
         return headers.equals(OPEN) ? with(SAME_ORIGIN) : this;
     }
 

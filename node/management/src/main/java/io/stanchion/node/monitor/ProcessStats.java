@@ -13,11 +13,11 @@ public final class ProcessStats {
     private ProcessStats() {}
 
     /** Java version, for the field in which nats-server has its Go version. */
-    public static String runtime() {
+    static String runtime() {
         return "java" + Runtime.version().feature();
     }
 
-    public static String javaVersion() {
+    static String javaVersion() {
         return Runtime.version().toString();
     }
 
@@ -25,17 +25,17 @@ public final class ProcessStats {
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 
-    public static long heapBytesMax() {
+    static long heapBytesMax() {
         return Runtime.getRuntime().maxMemory();
     }
 
-    public static long collections() {
+    static long collections() {
         return ManagementFactory.getGarbageCollectorMXBeans().stream()
                 .mapToLong(GarbageCollectorMXBean::getCollectionCount)
                 .sum();
     }
 
-    public static double collectionSeconds() {
+    static double collectionSeconds() {
         return ManagementFactory.getGarbageCollectorMXBeans().stream()
                         .mapToLong(GarbageCollectorMXBean::getCollectionTime)
                         .sum()
@@ -43,14 +43,14 @@ public final class ProcessStats {
     }
 
     /** 0 if the operating system does not report it. */
-    public static long openFiles() {
+    static long openFiles() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                 ? system.getOpenFileDescriptorCount()
                 : 0;
     }
 
     /** 0 if the operating system does not report it. */
-    public static long openFilesMax() {
+    static long openFilesMax() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                 ? system.getMaxFileDescriptorCount()
                 : 0;

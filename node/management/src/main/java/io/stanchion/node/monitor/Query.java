@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** The query parameters of a request. If a name occurs twice, the first value counts. */
-public final class Query {
+final class Query {
     /** Default number of items in a list. */
     static final int LIMIT = 1024;
 
@@ -18,7 +18,7 @@ public final class Query {
     private final Map<String, String> values;
 
     /** An invalid request. The message is for the client. */
-    public static final class BadQueryException extends Exception {
+    static final class BadQueryException extends Exception {
         private static final long serialVersionUID = 1;
 
         private final String reason;
@@ -28,12 +28,12 @@ public final class Query {
             this.reason = reason;
         }
 
-        public String reason() {
+        String reason() {
             return reason;
         }
     }
 
-    public Query(Map<String, String> values) {
+    Query(Map<String, String> values) {
         this.values = Map.copyOf(values);
     }
 
@@ -55,7 +55,7 @@ public final class Query {
     }
 
     /** Each parameter with its value. */
-    public Map<String, List<String>> all() {
+    Map<String, List<String>> all() {
         Map<String, List<String>> all = new TreeMap<>();
         values.forEach((name, value) -> all.put(name, List.of(value)));
         all.remove("", List.of("")); // there is no parameter at all
@@ -63,7 +63,7 @@ public final class Query {
     }
 
     /** Empty if the parameter is missing. */
-    public String text(String name) {
+    String text(String name) {
         return values.getOrDefault(name, "");
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param path without escapes, repeated slashes and dots
  */
-public record RequestTarget(String path, Query query) {
+record RequestTarget(String path, Query query) {
     /** A parameter of two bytes takes more than a hundred while its request waits. No page has more than twenty. */
     private static final int PARAMETERS_MAX = 100;
 
@@ -25,7 +25,7 @@ public record RequestTarget(String path, Query query) {
      * @param text as Netty's decoder has it: one character for each byte
      * @throws BadQueryException if the path has a broken escape, or there are too many parameters
      */
-    public static RequestTarget parse(String text) throws BadQueryException {
+    static RequestTarget parse(String text) throws BadQueryException {
         String target = new String(text.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
         int question = target.indexOf('?');
         String path = question < 0 ? target : target.substring(0, question);
@@ -42,7 +42,7 @@ public record RequestTarget(String path, Query query) {
      *
      * @param basePath such as {@code /nats}; empty for none
      */
-    public @Nullable RequestTarget tryBelow(String basePath) {
+    @Nullable RequestTarget tryBelow(String basePath) {
         if (STREAMING_PAGE.matcher(path).matches()) {
             return this;
         } else if (path.equals(basePath)) {
@@ -52,7 +52,7 @@ public record RequestTarget(String path, Query query) {
     }
 
     /** Whether the page can become large, because it lists subscriptions or streams or has no usual limit, or whether it waits for the leader. */
-    public boolean isLong() {
+    boolean isLong() {
         return path.equals("/jsz")
                 || !query.text("consumer").isEmpty()
                 || !query.text("subs").isEmpty()

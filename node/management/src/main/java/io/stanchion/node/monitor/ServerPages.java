@@ -39,7 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** The pages of nats-server about the server itself. */
-public final class ServerPages {
+final class ServerPages {
     private final NodeInfo nodeInfo;
     private final NodeInfo.Monitor monitor;
     private final NodeView node;
@@ -47,7 +47,7 @@ public final class ServerPages {
     private final Supplier<Map<String, Long>> requests;
 
     /** @param requests number of requests by path */
-    public ServerPages(
+    ServerPages(
             NodeInfo nodeInfo,
             NodeInfo.Monitor monitor,
             NodeView node,
@@ -64,7 +64,7 @@ public final class ServerPages {
      * For liveness probes, which restart a process that does not answer. The state of the cluster has no influence, because a restart cannot
      * bring back a majority or free disk space.
      */
-    public Page liveness() {
+    Page liveness() {
         return Page.json(Page.OK, "{\"status\":\"ok\"}");
     }
 
@@ -72,7 +72,7 @@ public final class ServerPages {
      * For readiness probes. While nothing can be published, consumers still need the node. Kubernetes continues a rolling update only when a pod
      * is ready, so its probe accepts the wait for an import.
      */
-    public Page readiness(Query query) throws BadQueryException {
+    Page readiness(Query query) throws BadQueryException {
         String reason = node.closedReason();
         if (query.flag("allow-import-wait") && reason.equals(ImportWait.REASON)) {
             return warning(reason);
@@ -81,7 +81,7 @@ public final class ServerPages {
     }
 
     /** For people, alerts and scripts. The Helm chart of NATS uses {@code js-enabled-only} for liveness, and {@code js-server-only} for readiness. */
-    public Page health(Query query) throws BadQueryException {
+    Page health(Query query) throws BadQueryException {
         for (String flag : List.of("js-enabled-only", "js-enabled", "js-server-only", "js-meta-only", "details")) {
             query.flag(flag);
         }
@@ -146,7 +146,7 @@ public final class ServerPages {
         }));
     }
 
-    public Page server() {
+    Page server() {
         Instant now = clock.instant();
         GatewayMetrics gateway = node.gateway();
         NetworkStatus network = node.network();
@@ -244,7 +244,7 @@ public final class ServerPages {
                 Remote.of(routes));
     }
 
-    public Page jetStream(Query query) throws BadQueryException {
+    Page jetStream(Query query) throws BadQueryException {
         Optional<JetStreamPages> pages = JetStreamPages.of(nodeInfo, node);
         if (pages.isPresent()) {
             return pages.get().server(query, clock);
@@ -255,7 +255,7 @@ public final class ServerPages {
     }
 
     /** What {@code /jsz} reports about the account {@code acc}. */
-    public Page jetStreamAccount(Query query) throws BadQueryException {
+    Page jetStreamAccount(Query query) throws BadQueryException {
         return JetStreamPages.of(nodeInfo, node)
                 .orElseThrow(() -> new BadQueryException("jetstream not enabled"))
                 .account(query);

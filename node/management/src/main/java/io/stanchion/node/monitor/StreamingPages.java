@@ -35,7 +35,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** The pages below {@code /streaming}. They have the same fields in the same order as those of nats-streaming-server. */
-public final class StreamingPages {
+final class StreamingPages {
     private static final String INDEX = """
             <html lang="en">
               <head>
@@ -55,23 +55,23 @@ public final class StreamingPages {
     private final NodeView node;
     private final InstantSource clock;
 
-    public StreamingPages(NodeInfo nodeInfo, NodeView node, InstantSource clock) {
+    StreamingPages(NodeInfo nodeInfo, NodeView node, InstantSource clock) {
         this.nodeInfo = nodeInfo;
         this.node = node;
         this.clock = clock;
     }
 
-    public Page index() {
+    Page index() {
         return Page.text(Page.OK, "text/html", INDEX);
     }
 
     /** Status 200 on the active server of a fault-tolerance group, and 204 on any other server. */
-    public Page faultTolerance() {
+    Page faultTolerance() {
         return new Page(node.faultTolerance().isActive() ? Page.OK : Page.NO_CONTENT, "text/plain; charset=utf-8", "");
     }
 
     /** The readiness probes of existing deployments request this page, so it does not wait for {@link JsonRecords} to load. */
-    public Page server() {
+    Page server() {
         return JsonPage.page(json -> {
             json.writeStringField("cluster_id", nodeInfo.names().clusterId());
             json.writeStringField("server_id", nodeInfo.names().streamingId());
@@ -119,21 +119,21 @@ public final class StreamingPages {
         json.writeNumberField("out_bytes", counters.bytesOut());
     }
 
-    public Page store() {
+    Page store() {
         MachineTotals totals = node.replica().totals();
         StoreLimits limits = StoreLimits.of(node.replica().settings());
         return JsonRecords.page(new Storez(head(), nodeInfo.storeType(), limits, totals.messages(), totals.bytes()));
     }
 
     /** Shows what uses the memory budget. nats-streaming-server has no such page. */
-    public Page memory(Query query) {
+    Page memory(Query query) {
         MemoryStatus memory = node.replica().memory(query.lenientLimit());
         long maxBytes = node.replica().settings().maxMemoryBytes();
         return JsonRecords.page(
                 new Memoryz(head(), maxBytes, MemoryPart.of(memory.objects()), MemoryPart.of(memory.pending())));
     }
 
-    public Page clients(Query query) {
+    Page clients(Query query) {
         boolean withSubscriptions = query.lenientNumber("subs") == 1;
         String wanted = query.text("client");
         ReplicaView replica = node.replica();
@@ -162,7 +162,7 @@ public final class StreamingPages {
         return new Client(session.clientId(), shown(session.heartbeatInbox()), session.subscriptions(), byChannel);
     }
 
-    public Page channels(Query query) {
+    Page channels(Query query) {
         boolean withSubscriptions = query.lenientNumber("subs") == 1;
         String wanted = query.text("channel");
         ReplicaView replica = node.replica();

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * <p>A node that was not running misses a change. So each node regularly asks another one for all accounts, and keeps the latest JWT of
  * each.
  */
-public final class ClaimRequests implements AccountResolver {
+final class ClaimRequests implements AccountResolver {
     private static final Logger log = LoggerFactory.getLogger(ClaimRequests.class);
 
     /** The retry interval until another node has answered for the first time. */
@@ -53,7 +53,7 @@ public final class ClaimRequests implements AccountResolver {
     private volatile long comparedNanos = System.nanoTime();
 
     /** @param system the system account */
-    public ClaimRequests(JwtDirectory dir, Router system, ClaimReplies claimReplies) {
+    ClaimRequests(JwtDirectory dir, Router system, ClaimReplies claimReplies) {
         this.directory = dir;
         this.endpoints = new ClaimEndpoints(system);
         this.claimReplies = claimReplies;

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * The JWTs of all accounts, one file for each, as nats-server keeps them. Clients are checked against the {@link AccountJwtCache} in memory, so a
  * login never waits for the disk. Owned by the thread that changes it; {@link #jwtAuthenticator()} is for any thread.
  */
-public final class JwtDirectory {
+final class JwtDirectory {
     private static final Logger log = LoggerFactory.getLogger(JwtDirectory.class);
     private static final String DELETED = ".deleted";
 
@@ -45,7 +45,7 @@ public final class JwtDirectory {
     }
 
     /** Reads the directory, creating it if necessary. */
-    public static JwtDirectory open(ResolverConfig config, JwtAuthenticator jwtAuthenticator) throws IOException {
+    static JwtDirectory open(ResolverConfig config, JwtAuthenticator jwtAuthenticator) throws IOException {
         JwtDirectory opened = new JwtDirectory(config, jwtAuthenticator);
         try {
             PrivateDirectory.create(opened.directory);
@@ -57,7 +57,7 @@ public final class JwtDirectory {
     }
 
     /** Loads the accounts of the directory before clients are checked against other operators. */
-    public void change(JwtAuthenticator changed) throws IOException {
+    void change(JwtAuthenticator changed) throws IOException {
         fill(changed);
         jwtAuthenticator = changed;
     }

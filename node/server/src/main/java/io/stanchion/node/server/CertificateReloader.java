@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Polls the certificate, key and CA files of all ports, of links and of {@code resolver_tls}, and reloads those that have changed. It never reads the
  * configuration file, which an operator may be editing. It has a thread of its own, because a mounted secret can block. Thread-safe.
  */
-public final class CertificateReloader implements AutoCloseable {
+final class CertificateReloader implements AutoCloseable {
     private static final long POLL_MILLIS = 1_000;
 
     private final WatchedFiles clientFiles;
@@ -39,7 +39,7 @@ public final class CertificateReloader implements AutoCloseable {
     private NodeConfig peerConfig;
 
     /** Create it before the ports load their files. */
-    public CertificateReloader(NodeConfig config) {
+    CertificateReloader(NodeConfig config) {
         this.peerConfig = config;
         this.clientFiles = new WatchedFiles("tls", config.gateway().tls().files());
         this.webSocketFiles = new WatchedFiles(
@@ -56,7 +56,7 @@ public final class CertificateReloader implements AutoCloseable {
      *
      * @param resolver null without an operator
      */
-    public void start(
+    void start(
             NatsServer gateway, ClusterPeers links, NodeLinks serverLinks, @Nullable AccountResolver resolver) {
         Runnable poll = () -> {
             poll(clientFiles, gateway.clientPort(ConnectionType.STANDARD));
@@ -86,7 +86,7 @@ public final class CertificateReloader implements AutoCloseable {
      *
      * @throws IOException if they are unusable; then nothing changes
      */
-    public synchronized void reconfigure(ClusterPeers links, NodeConfig changed) throws IOException {
+    synchronized void reconfigure(ClusterPeers links, NodeConfig changed) throws IOException {
         links.renewCertificates(changed);
         if (changed.cluster().security().isOn() == links.tls().isOn()) { // only a restart turns TLS on or off
             peerConfig = changed;

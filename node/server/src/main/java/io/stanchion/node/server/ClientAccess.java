@@ -6,7 +6,7 @@ import io.stanchion.gateway.stan.partition.PartitionPatterns;
  * How the streaming service reaches its clients: through the NATS server of this node, or through an external NATS server. Any thread may
  * call.
  */
-public interface ClientAccess extends AutoCloseable {
+interface ClientAccess extends AutoCloseable {
     /** Starts accepting streaming requests. */
     void start();
 

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * start or by a second signal. Many libraries then stop waiting and return while they are still writing. The next component would be
  * closed, or its files deleted, while still in use.
  */
-public final class CloseStack implements AutoCloseable {
+final class CloseStack implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CloseStack.class);
 
     private final Deque<Part> parts = new ArrayDeque<>();
@@ -23,7 +23,7 @@ public final class CloseStack implements AutoCloseable {
     /** @param closeForExit used instead of closing the component when the process exits right afterwards */
     private record Part(String name, AutoCloseable part, AutoCloseable closeForExit) {}
 
-    public <T extends AutoCloseable> T add(String name, T part) {
+    <T extends AutoCloseable> T add(String name, T part) {
         return add(name, part, part);
     }
 
@@ -31,17 +31,17 @@ public final class CloseStack implements AutoCloseable {
      * @param end closed instead of the component if the process exits right afterwards. It does only what the disk and the other nodes
      *     need, and leaves the rest to the process exit
      */
-    public <T extends AutoCloseable> T add(String name, T part, AutoCloseable end) {
+    <T extends AutoCloseable> T add(String name, T part, AutoCloseable end) {
         parts.push(new Part(name, part, end));
         return part;
     }
 
     /** Removes a component without closing it. */
-    public void forget(String name) {
+    void forget(String name) {
         parts.removeIf(part -> part.name.equals(name));
     }
 
-    public boolean isClosing() {
+    boolean isClosing() {
         return closing;
     }
 

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>While the cluster waits for an import, no node subscribes. So the old server may still serve the clients of the same NATS server.
  */
-public final class ExternalClientAccess implements ClientAccess {
+final class ExternalClientAccess implements ClientAccess {
     private static final Logger log = LoggerFactory.getLogger(ExternalClientAccess.class);
     private static final long PROBE_MILLIS = 250;
 
@@ -74,7 +74,7 @@ public final class ExternalClientAccess implements ClientAccess {
      * @param claim null without partitioning; closed by its owner, after this
      * @param newService creates the service for one term of leadership, on the given bus
      */
-    public ExternalClientAccess(
+    ExternalClientAccess(
             NodeConfig config,
             ExternalNats nats,
             RaftNode raft,
@@ -103,7 +103,7 @@ public final class ExternalClientAccess implements ClientAccess {
      *
      * @throws IOException if there is no connection, or another streaming server serves these clients
      */
-    public static ExternalNats connect(NodeConfig config, BiConsumer<String, Throwable> onFault)
+    static ExternalNats connect(NodeConfig config, BiConsumer<String, Throwable> onFault)
             throws IOException, InterruptedException {
         String name = "_NSS-" + config.streaming().clusterId() + "-general";
         ExternalNats nats = ExternalNats.connect(

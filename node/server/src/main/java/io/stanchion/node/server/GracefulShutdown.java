@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * nodes and disconnects them one by one. Then it waits until everything that they have sent is answered. No data depends on these steps,
  * and each has a time limit.
  */
-public final class GracefulShutdown {
+final class GracefulShutdown {
     private static final Logger log = LoggerFactory.getLogger(GracefulShutdown.class);
 
     /** Limit for clients that keep writing, and for answers to clients that do not reconnect. */
@@ -42,7 +42,7 @@ public final class GracefulShutdown {
 
     /** Tells the other nodes to send no clients here, and transfers leadership. */
     @FunctionalInterface
-    public interface Resignation {
+    interface Resignation {
         void run() throws InterruptedException;
     }
 
@@ -52,7 +52,7 @@ public final class GracefulShutdown {
      * @param answeredAll whether no answer waits for a client that is just changing its connection
      * @param electionTimeoutMillis the longest time that a follower without a leader waits before it starts an election
      */
-    public GracefulShutdown(
+    GracefulShutdown(
             Resignation resignation,
             NatsServer gateway,
             LongSupplier parkedBytes,
@@ -67,7 +67,7 @@ public final class GracefulShutdown {
         this.leaderlessMillisMax = ELECTION_TIMEOUTS * electionTimeoutMillis;
     }
 
-    public void run(DrainDeadline drainDeadline) throws InterruptedException {
+    void run(DrainDeadline drainDeadline) throws InterruptedException {
         resignation.run();
         gateway.becomeLameDuck();
         boolean anyElsewhere = !gateway.peerAddresses().nats().isEmpty();

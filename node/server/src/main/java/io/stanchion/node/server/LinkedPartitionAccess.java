@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>The first check needs the links, so they open before the port for clients.
  */
-public final class LinkedPartitionAccess implements ClientAccess {
+final class LinkedPartitionAccess implements ClientAccess {
     /** Nobody knows how many links will come. Other servers dial every one to two seconds. */
     private static final long DIAL_MILLIS = 2_000;
 
@@ -30,7 +30,7 @@ public final class LinkedPartitionAccess implements ClientAccess {
      * @param claim closed by its owner, after this
      * @param router that of the claim
      */
-    public LinkedPartitionAccess(ClientAccess local, PartitionClaim claim, Router router) {
+    LinkedPartitionAccess(ClientAccess local, PartitionClaim claim, Router router) {
         this.router = router;
         this.local = local;
         this.claim = claim;
@@ -49,13 +49,13 @@ public final class LinkedPartitionAccess implements ClientAccess {
     }
 
     /** The links have opened. The leader begins its check when the other servers have had time to connect. */
-    public void onLinksOpened() {
+    void onLinksOpened() {
         var unused = dialled.completeOnTimeout(true, DIAL_MILLIS, TimeUnit.MILLISECONDS);
         unused = waitedAlone.completeOnTimeout(true, ALONE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Whether the channels have passed the check, on this node or on the leader. */
-    public boolean hasChannels() {
+    boolean hasChannels() {
         return claim.isServable();
     }
 

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Verifies a {@link StoreLock} periodically, on its own thread, until the lock is lost or this is closed. */
-public final class LockWatcher implements AutoCloseable {
+final class LockWatcher implements AutoCloseable {
     private static final long INTERVAL_MILLIS = 250;
 
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -15,7 +15,7 @@ public final class LockWatcher implements AutoCloseable {
     private LockWatcher() {}
 
     /** @param onLost called at most once, on the watcher's thread */
-    public static LockWatcher start(StoreLock lock, Consumer<IOException> onLost) {
+    static LockWatcher start(StoreLock lock, Consumer<IOException> onLost) {
         LockWatcher watcher = new LockWatcher();
         Thread thread = new Thread(() -> watcher.watch(lock, onLost), "store-lock");
         thread.setDaemon(true);

@@ -124,12 +124,12 @@ public final class NodeDatabase {
         return gate == null ? raft : gate.guard(raft);
     }
 
-    public Admission admission() {
+    Admission admission() {
         return store == null || mirror == null ? Admission.ALL : new SqlAdmission(store.capacity(), mirror::isDown);
     }
 
     /** Runs the task when the store has everything that is applied now. Without {@code store: SQL}, that is at once. */
-    public void whenStored(Runnable task) {
+    void whenStored(Runnable task) {
         if (gate == null) {
             task.run();
         } else {

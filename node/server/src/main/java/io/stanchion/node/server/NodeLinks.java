@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * The leaf nodes, gateways and routes of a node. Their ports are reserved at the start, and open with the port for clients. Thread-safe:
  * the threads that open, reload and stop the node take turns.
  */
-public final class NodeLinks implements AutoCloseable {
+final class NodeLinks implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeLinks.class);
 
     private final ClusterIdentity identity;
@@ -52,7 +52,7 @@ public final class NodeLinks implements AutoCloseable {
      * @param missingFeature why the cluster cannot have links yet; empty once all nodes support them
      * @throws IOException if a port is in use, or a certificate is unusable
      */
-    public NodeLinks(
+    NodeLinks(
             NodeConfig node,
             NatsServer server,
             NodeFacts facts,
@@ -82,7 +82,7 @@ public final class NodeLinks implements AutoCloseable {
     }
 
     /** Why the links must not open yet; empty if they may, or if there are none. */
-    public String unreadyReason() {
+    String unreadyReason() {
         return config.isOn() ? missingPrecondition() : "";
     }
 
@@ -92,7 +92,7 @@ public final class NodeLinks implements AutoCloseable {
     }
 
     /** Starts accepting and dialling, unless the node is stopping. Clients are served even if another process has taken a port. */
-    public void open() {
+    void open() {
         lock.lock();
         try {
             if (!isStopping) {
@@ -113,7 +113,7 @@ public final class NodeLinks implements AutoCloseable {
      *
      * @throws IOException if {@link #reconfigure} would refuse these settings
      */
-    public void check(LinksConfig changed) throws IOException {
+    void check(LinksConfig changed) throws IOException {
         checkPrecondition(changed);
         changed.readFiles();
     }
@@ -130,7 +130,7 @@ public final class NodeLinks implements AutoCloseable {
      *
      * @throws IOException if a certificate is unusable; then nothing changes
      */
-    public void reconfigure(LinksConfig changed) throws IOException {
+    void reconfigure(LinksConfig changed) throws IOException {
         lock.lock();
         try {
             if (!isStopping && (config.isOn() || changed.isOn())) {
@@ -144,12 +144,12 @@ public final class NodeLinks implements AutoCloseable {
     }
 
     /** The PEM files of the settings in force. */
-    public List<String> tlsFiles() {
+    List<String> tlsFiles() {
         return config.tlsFiles();
     }
 
     /** @throws IOException if a certificate is unusable; then nothing changes */
-    public void reloadTls() throws IOException {
+    void reloadTls() throws IOException {
         lock.lock();
         try {
             reconfigure(config);
@@ -158,23 +158,23 @@ public final class NodeLinks implements AutoCloseable {
         }
     }
 
-    public LinkCertificates certificates() {
+    LinkCertificates certificates() {
         return links.certificates();
     }
 
     /** Logs a warning now and each day for each certificate that expires soon. */
-    public void watchExpiry(ScheduledExecutorService timers) {
+    void watchExpiry(ScheduledExecutorService timers) {
         Runnable warn = () -> certificates().expiryWarnings(Instant.now()).forEach(log::warn);
         var unused = timers.scheduleWithFixedDelay(
                 new PeriodicTask("watching the certificates for links", warn), 0, 1, TimeUnit.DAYS);
     }
 
-    public NetworkStatus status() {
+    NetworkStatus status() {
         return links.status();
     }
 
     /** The ports at which other servers connect. */
-    public List<LinkPort> ports() throws IOException {
+    List<LinkPort> ports() throws IOException {
         List<LinkPort> ports = new ArrayList<>();
         for (LinkServiceStatus service : status().services()) {
             if (service.port() > 0) {
@@ -186,12 +186,12 @@ public final class NodeLinks implements AutoCloseable {
         return ports;
     }
 
-    public LinkContext context() {
+    LinkContext context() {
         return context;
     }
 
     /** Stops accepting links, and withdraws the addresses of this node. The links stay until {@link #close}. */
-    public void becomeLameDuck() {
+    void becomeLameDuck() {
         lock.lock();
         try {
             isStopping = true;

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>Only the leader checks. It repeats its list, and the followers take it over, so a failover needs no check. Owned by the thread {@code
  * partition-check}; the methods that are not private may be called from any thread.
  */
-public final class PartitionClaim implements AutoCloseable {
+final class PartitionClaim implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PartitionClaim.class);
     private static final long POLL_MILLIS = 100;
     private static final long ANNOUNCE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -46,7 +46,7 @@ public final class PartitionClaim implements AutoCloseable {
     private static final long BLOCK_MILLIS_MAX = 30_000;
 
     /** The node, as the overlap check sees it. Thread-safe. */
-    public interface Node {
+    interface Node {
         /** Identifies this process. */
         String serverId();
 
@@ -98,7 +98,7 @@ public final class PartitionClaim implements AutoCloseable {
     private long announceNanos = System.nanoTime();
 
     /** Starts to answer the checks of other servers. */
-    public PartitionClaim(
+    PartitionClaim(
             Partition partition, PartitionPatterns configured, StanSubjects subjects, MessageBus nats, Node node) {
         this.partition = partition;
         this.configured = configured;
@@ -113,7 +113,7 @@ public final class PartitionClaim implements AutoCloseable {
         return checkSubject;
     }
 
-    public Partition partition() {
+    Partition partition() {
         return partition;
     }
 
@@ -122,7 +122,7 @@ public final class PartitionClaim implements AutoCloseable {
      *
      * @throws IOException if there is an overlap
      */
-    public void claimAtStart() throws IOException, InterruptedException {
+    void claimAtStart() throws IOException, InterruptedException {
         claimed = configured;
         Optional<Overlap> overlap = await(check.claim(configured, PATIENCE_MILLIS));
         if (overlap.isPresent()) {

@@ -29,11 +29,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The starting thread calls {@link #open} and {@link #await}. Any thread may call the other methods.
  */
-public final class StandbyActivation {
+final class StandbyActivation {
     /** The lines of nats-streaming-server, which scripts look for. */
-    public static final String STANDBY_LINE = "STREAM: Starting in standby mode";
+    static final String STANDBY_LINE = "STREAM: Starting in standby mode";
 
-    public static final String ACTIVE_LINE = "STREAM: Server is active";
+    static final String ACTIVE_LINE = "STREAM: Server is active";
 
     private static final Logger log = LoggerFactory.getLogger(StandbyActivation.class);
     private static final long LOCK_POLL_MILLIS = 50;
@@ -89,7 +89,7 @@ public final class StandbyActivation {
      * @param databaseLock empty if the store is a directory
      * @throws IOException if the store is unusable, the route port is taken, or the external NATS server is unreachable
      */
-    public static StandbyActivation open(
+    static StandbyActivation open(
             NodeConfig config,
             String serverId,
             Optional<StoreLock> databaseLock,
@@ -142,7 +142,7 @@ public final class StandbyActivation {
      *
      * @throws IOException if the store cannot be prepared
      */
-    public void await() throws IOException, InterruptedException {
+    void await() throws IOException, InterruptedException {
         log.info(STANDBY_LINE);
         boolean isTakeover = awaitLock();
         closeStack.add("watch of the store lock", LockWatcher.start(lock, this::onLockLost));
@@ -271,7 +271,7 @@ public final class StandbyActivation {
     }
 
     /** Passes the client addresses of the other members to the listener, now and whenever they change. */
-    public synchronized void advertiseStandbys(Consumer<ClientAddresses> listener) {
+    synchronized void advertiseStandbys(Consumer<ClientAddresses> listener) {
         advertiser = listener;
         advertised = ClientAddresses.NONE;
         advertise();
@@ -290,7 +290,7 @@ public final class StandbyActivation {
      *
      * @throws UncheckedIOException if the lock is lost, after the fault was reported
      */
-    public void guardWrite() {
+    void guardWrite() {
         try {
             lock.guardWrite();
         } catch (IOException e) {
@@ -303,7 +303,7 @@ public final class StandbyActivation {
         events.onFault("ft: lost the store lock, aborting", new ExternalFailure(String.valueOf(reason.getMessage())));
     }
 
-    public FaultToleranceStatus status() {
+    FaultToleranceStatus status() {
         return isActive
                 ? new FaultToleranceStatus(
                         FaultToleranceStatus.State.ACTIVE, probe.anyRival(false).isPresent())
@@ -311,7 +311,7 @@ public final class StandbyActivation {
     }
 
     /** Why this process serves no clients before its node has started, in a few words. */
-    public String notServingReason() {
+    String notServingReason() {
         if (isActive) {
             return "this server has become active, and opens its store";
         }

@@ -9,11 +9,11 @@ import java.sql.SQLException;
  * @param messageBytesMax of an encoded message
  * @param isUnicode if not, only ASCII text is certain to be stored unchanged
  */
-public record DatabaseCapacity(long messageBytesMax, boolean isUnicode) {
+record DatabaseCapacity(long messageBytesMax, boolean isUnicode) {
     /** The columns hold 1 024 characters. But PostgreSQL counts bytes in an index, and also in a column with the encoding SQL_ASCII. */
     private static final int NAME_BYTES_MAX = 1_024;
 
-    public static DatabaseCapacity of(SqlConnection connection) throws SQLException {
+    static DatabaseCapacity of(SqlConnection connection) throws SQLException {
         String query = connection.source().dialect() == SqlDialect.POSTGRES
                 ? "SELECT current_setting('server_encoding') IN ('UTF8', 'SQL_ASCII')"
                 : "SELECT character_set_name = 'utf8mb4' FROM information_schema.columns WHERE table_schema = DATABASE()"
@@ -24,7 +24,7 @@ public record DatabaseCapacity(long messageBytesMax, boolean isUnicode) {
     }
 
     /** Whether a text column can hold this name. PostgreSQL stores no NUL character. */
-    public boolean canStore(String name) {
+    boolean canStore(String name) {
         boolean isAscii = true;
         for (int i = 0; i < name.length(); i++) {
             char c = name.charAt(i);

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /** A summary of the channels and subscriptions in a database. Reading it costs a few index lookups for each channel, and no scan of messages. */
-public final class DatabaseContent {
+final class DatabaseContent {
     private static final String CHANNELS = "SELECT id, name, maxseq, deleted,"
             + " (SELECT seq FROM Messages m WHERE m.id = c.id ORDER BY seq LIMIT 1),"
             + " (SELECT seq FROM Messages m WHERE m.id = c.id ORDER BY seq DESC LIMIT 1),"
@@ -28,7 +28,7 @@ public final class DatabaseContent {
     private DatabaseContent() {}
 
     /** Reads in the open transaction. Nobody may write meanwhile. */
-    public static DatabaseContent scan(SqlConnection connection) throws SQLException {
+    static DatabaseContent scan(SqlConnection connection) throws SQLException {
         DatabaseContent content = new DatabaseContent();
         connection.forEach(CHANNELS, content::addChannel);
         connection.forEach(
@@ -95,12 +95,12 @@ public final class DatabaseContent {
      * Covers the names and sequence ranges of channels, and the subscriptions. The mirror stores it with each transaction, so a difference
      * shows that another program has written since. It does not cover payloads.
      */
-    public long checksum() {
+    long checksum() {
         return channels.values().stream().mapToLong(MirroredChannel::checksum).sum();
     }
 
     /** Whether messages are missing between the first and the last one of a channel. Unlike the summary, this scans all messages. */
-    public boolean hasGaps(SqlConnection connection) throws SQLException {
+    boolean hasGaps(SqlConnection connection) throws SQLException {
         for (MirroredChannel channel : channels.values()) {
             for (long first = channel.first; first <= channel.last; first += COUNTED_MESSAGES_MAX) {
                 long end = Math.min(channel.last + 1, first + COUNTED_MESSAGES_MAX);

@@ -55,7 +55,7 @@ public final class DirectoryLoader {
     }
 
     /** As {@link #load}, for a caller that holds the lock of the directory. */
-    public DatabaseCopy.Content loadLocked(SqlSource source, String passphrase, List<Command> afterwards)
+    DatabaseCopy.Content loadLocked(SqlSource source, String passphrase, List<Command> afterwards)
             throws IOException, InterruptedException {
         return directory.createLocked(0, filler(source, passphrase, afterwards));
     }

@@ -16,7 +16,7 @@ import java.util.Optional;
  * the database. StanchionChannels tells a channel from an earlier one of the same name. Both also keep the limits that administrators have set.
  * A store also has StanchionHistory, with the last commit of each earlier origin. Only the methods that create tables commit.
  */
-public final class MirrorTables {
+final class MirrorTables {
     private static final String FENCED = "another server has become its writer, or it was restored from a dump";
 
     private final SqlConnection connection;
@@ -30,14 +30,14 @@ public final class MirrorTables {
      * @param logIndex the database has the changes of all entries up to this one
      * @param checksum see {@link DatabaseContent#checksum}
      */
-    public record State(long origin, long term, long writer, long logIndex, long checksum) {}
+    record State(long origin, long term, long writer, long logIndex, long checksum) {}
 
-    public MirrorTables(SqlConnection connection) {
+    MirrorTables(SqlConnection connection) {
         this.connection = connection;
     }
 
     /** Creates the tables if they are missing. */
-    public void create() throws SQLException {
+    void create() throws SQLException {
         String limits = "limits " + connection.source().dialect().bytesType();
         create(
                 "StanchionMirror",
@@ -47,7 +47,7 @@ public final class MirrorTables {
     }
 
     /** Creates the table that only a store needs, if it is missing. */
-    public void createHistory() throws SQLException {
+    void createHistory() throws SQLException {
         create("StanchionHistory", "id BIGINT, logindex BIGINT");
     }
 
@@ -72,7 +72,7 @@ public final class MirrorTables {
     }
 
     /** Reads the row and locks it. So this waits for a former writer that is about to commit. */
-    public Optional<State> lockState() throws SQLException {
+    Optional<State> lockState() throws SQLException {
         return connection
                 .list(
                         "SELECT origin, term, writer, logindex, checksum FROM StanchionMirror FOR UPDATE",
@@ -83,28 +83,28 @@ public final class MirrorTables {
     }
 
     /** Adds the row. Fails if another writer has added it meanwhile. */
-    public void addState(State state) throws SQLException {
+    void addState(State state) throws SQLException {
         write(
                 "INSERT INTO StanchionMirror (id, origin, term, writer, logindex, checksum) VALUES (1, ?, ?, ?, ?, ?)",
                 state);
     }
 
     /** Replaces the row that {@link #lockState} has returned. */
-    public void replaceState(State state) throws SQLException {
+    void replaceState(State state) throws SQLException {
         write("UPDATE StanchionMirror SET origin = ?, term = ?, writer = ?, logindex = ?, checksum = ?", state);
     }
 
     /** Records where an origin has ended, before its state is replaced. */
-    public void addToHistory(State last) throws SQLException {
+    void addToHistory(State last) throws SQLException {
         connection.update("INSERT INTO StanchionHistory (id, logindex) VALUES (?, ?)", last.origin, last.logIndex);
     }
 
-    public void clearHistory() throws SQLException {
+    void clearHistory() throws SQLException {
         connection.update("DELETE FROM StanchionHistory");
     }
 
     /** Whether the database has had the changes of this origin up to this entry. A dump from before that commit has not. */
-    public boolean hasReached(long origin, long logIndex) throws SQLException {
+    boolean hasReached(long origin, long logIndex) throws SQLException {
         String sql = "SELECT logindex FROM StanchionMirror WHERE origin = " + origin
                 + " UNION SELECT logindex FROM StanchionHistory WHERE id = " + origin;
         return connection.list(sql, row -> row.getLong(1)).stream().anyMatch(reached -> reached >= logIndex);
@@ -157,7 +157,7 @@ public final class MirrorTables {
     }
 
     /** After the state was loaded from the database, its channels have new IDs. The mirror then finds them by name. */
-    public void forgetChannelIds() throws SQLException {
+    void forgetChannelIds() throws SQLException {
         connection.update("UPDATE StanchionChannels SET channel = 0");
         connection.update("DELETE FROM StanchionChannels WHERE id NOT IN (SELECT id FROM Channels)");
     }
@@ -185,7 +185,7 @@ public final class MirrorTables {
     }
 
     /** The limits that administrators have set for patterns. */
-    public List<SetPatternLimitsProto> patternLimits() throws SQLException {
+    List<SetPatternLimitsProto> patternLimits() throws SQLException {
         List<SetPatternLimitsProto> all = new ArrayList<>();
         forEachLimits(
                 "StanchionMirror",
@@ -194,7 +194,7 @@ public final class MirrorTables {
     }
 
     /** The limits that administrators have set for single channels. */
-    public List<SetChannelLimitsProto> channelLimits() throws SQLException {
+    List<SetChannelLimitsProto> channelLimits() throws SQLException {
         List<SetChannelLimitsProto> all = new ArrayList<>();
         forEachLimits("StanchionChannels", bytes -> all.add(SetChannelLimitsProto.parseFrom(bytes)));
         all.removeIf(channel -> channel.getLimits().getSerializedSize() == 0);

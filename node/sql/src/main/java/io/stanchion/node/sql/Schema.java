@@ -102,7 +102,7 @@ public final class Schema {
     }
 
     /** Whether none of the tables exists. */
-    public boolean hasNoTables() throws SQLException {
+    boolean hasNoTables() throws SQLException {
         for (Table table : TABLES) {
             if (columnsOf(table).isPresent()) {
                 return false;

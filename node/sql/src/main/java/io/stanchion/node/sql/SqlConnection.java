@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * A connection on which neither side waits forever for the other. The database ends a transaction that is idle for 5 s, so a frozen process
  * does not keep its row locks; MySQL then ends an idle connection, too. For one thread, except for {@link #close}.
  */
-public final class SqlConnection implements AutoCloseable {
+final class SqlConnection implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SqlConnection.class);
     private static final int FETCHED_ROWS = 1_000;
 
@@ -21,12 +21,12 @@ public final class SqlConnection implements AutoCloseable {
     private final Connection jdbc;
 
     /** Receives the rows of a query. */
-    public interface RowVisitor {
+    interface RowVisitor {
         void visit(ResultSet row) throws SQLException;
     }
 
     /** Converts the rows of a query. */
-    public interface RowMapper<T> {
+    interface RowMapper<T> {
         T map(ResultSet row) throws SQLException;
     }
 
@@ -36,7 +36,7 @@ public final class SqlConnection implements AutoCloseable {
     }
 
     /** @param timeoutMillis for each answer of the database */
-    public static SqlConnection open(SqlSource source, int timeoutMillis) throws SQLException {
+    static SqlConnection open(SqlSource source, int timeoutMillis) throws SQLException {
         SqlConnection connection = new SqlConnection(source, source.connect());
         try {
             connection.jdbc.setNetworkTimeout(Runnable::run, timeoutMillis);
@@ -52,16 +52,16 @@ public final class SqlConnection implements AutoCloseable {
         }
     }
 
-    public SqlSource source() {
+    SqlSource source() {
         return source;
     }
 
-    public Connection jdbc() {
+    Connection jdbc() {
         return jdbc;
     }
 
     /** Returns the number of rows that the statement has matched. */
-    public int update(String sql, Object... values) throws SQLException {
+    int update(String sql, Object... values) throws SQLException {
         try (PreparedStatement statement = jdbc.prepareStatement(sql)) {
             for (int i = 0; i < values.length; i++) {
                 statement.setObject(i + 1, values[i]);
@@ -71,7 +71,7 @@ public final class SqlConnection implements AutoCloseable {
     }
 
     /** Streams the result, so that it may be large. */
-    public void forEach(String query, RowVisitor visitor) throws SQLException {
+    void forEach(String query, RowVisitor visitor) throws SQLException {
         try (PreparedStatement statement = jdbc.prepareStatement(query)) {
             statement.setFetchSize(FETCHED_ROWS);
             try (ResultSet rows = statement.executeQuery()) {
@@ -82,13 +82,13 @@ public final class SqlConnection implements AutoCloseable {
         }
     }
 
-    public <T> List<T> list(String query, RowMapper<T> mapper) throws SQLException {
+    <T> List<T> list(String query, RowMapper<T> mapper) throws SQLException {
         List<T> all = new ArrayList<>();
         forEach(query, row -> all.add(mapper.map(row)));
         return all;
     }
 
-    public void commit() throws SQLException {
+    void commit() throws SQLException {
         jdbc.commit();
     }
 

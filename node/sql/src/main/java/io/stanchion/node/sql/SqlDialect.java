@@ -40,22 +40,22 @@ public enum SqlDialect {
     }
 
     /** The column type for bytes of any length. */
-    public String bytesType() {
+    String bytesType() {
         return bytesType;
     }
 
     /** The column type for sequences. */
-    public String sequenceType() {
+    String sequenceType() {
         return sequenceType;
     }
 
     /** The column {@code row} of SubsPending, which is a reserved word in MySQL. */
-    public String rowColumn() {
+    String rowColumn() {
         return rowColumn;
     }
 
     /** A statement that inserts a row, or updates the one with the same key. Its parameters are the keys, then the other columns. */
-    public String upsert(String table, List<String> keys, List<String> others) {
+    String upsert(String table, List<String> keys, List<String> others) {
         List<String> columns = Stream.concat(keys.stream(), others.stream()).toList();
         String insert = "INSERT INTO " + table + " (" + String.join(", ", columns) + ") VALUES ("
                 + String.join(", ", Collections.nCopies(columns.size(), "?")) + ")";

@@ -151,7 +151,7 @@ public final class SqlReader implements AutoCloseable {
     }
 
     /** Unix nanoseconds; 0 if there is no message. */
-    public long newestTimestampNanos() throws SQLException {
+    long newestTimestampNanos() throws SQLException {
         return number("SELECT MAX(timestamp) FROM Messages");
     }
 

@@ -100,7 +100,7 @@ public final class SqlRowWriter implements AutoCloseable {
      * @param record as {@link MessageReader.Sink} gets it
      * @throws SQLDataException if the message is too large for the database
      */
-    public void addMessage(ChannelRow channel, long sequence, long timestampNanos, ByteString record)
+    void addMessage(ChannelRow channel, long sequence, long timestampNanos, ByteString record)
             throws SQLException {
         if (!codec.channel().equals(channel.name())) {
             codec = new MessageCodec(channel.name(), encryption);
@@ -143,19 +143,19 @@ public final class SqlRowWriter implements AutoCloseable {
      * Adds an empty message in place of a deleted last one. nats-streaming-server skips a gap, but takes the last sequence of a channel from its
      * last row, and would use it again.
      */
-    public void addPlaceholder(ChannelRow channel, long sequence, long timestampNanos) throws SQLException {
+    void addPlaceholder(ChannelRow channel, long sequence, long timestampNanos) throws SQLException {
         addMessage(channel, sequence, timestampNanos, ByteString.EMPTY);
     }
 
-    public void deleteMessages(int channelId, long first, long last) throws SQLException {
+    void deleteMessages(int channelId, long first, long last) throws SQLException {
         batches.add("DELETE FROM Messages WHERE id = ? AND seq >= ? AND seq <= ?", channelId, first, last);
     }
 
-    public void deleteMessagesBefore(int channelId, long first) throws SQLException {
+    void deleteMessagesBefore(int channelId, long first) throws SQLException {
         batches.add("DELETE FROM Messages WHERE id = ? AND seq < ?", channelId, first);
     }
 
-    public void deleteMessagesAfter(int channelId, long last) throws SQLException {
+    void deleteMessagesAfter(int channelId, long last) throws SQLException {
         batches.add("DELETE FROM Messages WHERE id = ? AND seq > ?", channelId, last);
     }
 
@@ -194,7 +194,7 @@ public final class SqlRowWriter implements AutoCloseable {
         }
     }
 
-    public void deleteSubscriptions(Collection<SubscriptionRow> subscriptions) throws SQLException {
+    void deleteSubscriptions(Collection<SubscriptionRow> subscriptions) throws SQLException {
         deletePending(subscriptions);
         for (SubscriptionRow row : subscriptions) {
             batches.add(
@@ -210,7 +210,7 @@ public final class SqlRowWriter implements AutoCloseable {
         }
     }
 
-    public void deleteAllSubscriptions() throws SQLException {
+    void deleteAllSubscriptions() throws SQLException {
         batches.add("DELETE FROM SubsPending");
         batches.add("DELETE FROM Subscriptions");
     }
@@ -226,13 +226,13 @@ public final class SqlRowWriter implements AutoCloseable {
         }
     }
 
-    public void deleteClients(Collection<String> clientIds) throws SQLException {
+    void deleteClients(Collection<String> clientIds) throws SQLException {
         for (String clientId : clientIds) {
             batches.add("DELETE FROM Clients WHERE id = ?", clientId);
         }
     }
 
-    public void deleteAllClients() throws SQLException {
+    void deleteAllClients() throws SQLException {
         batches.add("DELETE FROM Clients");
     }
 

@@ -37,7 +37,7 @@ public final class ChannelRuns {
     }
 
     /** The channel has deleted its messages below {@code first}. */
-    public void onTrimmed(long first) {
+    void onTrimmed(long first) {
         changeLog.largeMessages().onRemoved(channelId, 0, first);
         if (holes != null) {
             holes.headMap(first).clear();
@@ -72,7 +72,7 @@ public final class ChannelRuns {
     }
 
     /** The run that holds {@code sequence}. The sequence must be stored; a missing run means lost messages, and throws. */
-    public Run runContaining(long sequence) {
+    Run runContaining(long sequence) {
         Run run = isWaiting(sequence) ? summary(waiting.get(waitingAt(sequence))) : stored.runAt(channelId, sequence);
         if (run == null || run.first() > sequence || run.last() < sequence) {
             throw new IllegalStateException(

@@ -33,7 +33,7 @@ public interface RunIndex {
         }
 
         /** The first sequence with at least {@code wanted} bytes before it, by the same estimate. */
-        public long firstAfterBytes(long wanted) {
+        long firstAfterBytes(long wanted) {
             long messages = (wanted * count + bytes - 1) / bytes;
             return Math.min(last() + 1, first + messages);
         }

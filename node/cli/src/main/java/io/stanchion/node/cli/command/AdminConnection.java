@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param how a sentence that says how the nodes were found; empty if the operator has named them
  */
-public record AdminConnection(List<PeerAddress> nodes, PeerTls tls, AdminCalls calls, String how) {
+record AdminConnection(List<PeerAddress> nodes, PeerTls tls, AdminCalls calls, String how) {
     private static final int ATTEMPTS_MAX = 3;
 
     /** A query to one node. */
     @FunctionalInterface
-    public interface Query<T> {
+    interface Query<T> {
         T ask(AdminCalls calls, PeerAddress node) throws IOException;
     }
 
@@ -31,30 +31,30 @@ public record AdminConnection(List<PeerAddress> nodes, PeerTls tls, AdminCalls c
      * @param configFile of any node, for the secret or the certificates; null to take those of a node on this machine
      * @throws IllegalArgumentException with a sentence, if one of them is no address
      */
-    public static AdminConnection to(List<String> peers, @Nullable String configFile) throws IOException {
+    static AdminConnection to(List<String> peers, @Nullable String configFile) throws IOException {
         List<PeerAddress> nodes = peers.stream().map(AdminConnection::address).toList();
         return of(nodes, configFile, LocalNodes.securityOf(nodes), "");
     }
 
     /** The node that has this configuration; for null, the cluster or the single node on this machine. */
-    public static AdminConnection configuredOrLocal(@Nullable String configFile) throws IOException {
+    static AdminConnection configuredOrLocal(@Nullable String configFile) throws IOException {
         return configFile == null ? localOrStandalone(null) : configured(configFile);
     }
 
     /** The nodes of the cluster that runs on this machine. */
-    public static AdminConnection local(@Nullable String configFile) throws IOException {
+    static AdminConnection local(@Nullable String configFile) throws IOException {
         LocalNodes.Found found = LocalNodes.find(configFile);
         return of(found.addresses(), configFile, found.security(), found.how());
     }
 
     /** As {@link #local}, also if it is a single node. */
-    public static AdminConnection localOrStandalone(@Nullable String configFile) throws IOException {
+    static AdminConnection localOrStandalone(@Nullable String configFile) throws IOException {
         LocalNodes.Found found = LocalNodes.findAny(configFile);
         return of(found.addresses(), found.isStandalone() ? null : configFile, found.security(), found.how());
     }
 
     /** The node that has this configuration. */
-    public static AdminConnection configured(String configFile) throws IOException {
+    static AdminConnection configured(String configFile) throws IOException {
         LocalNodes.Found found = LocalNodes.configured(configFile);
         return of(found.addresses(), null, found.security(), "");
     }
@@ -90,7 +90,7 @@ public record AdminConnection(List<PeerAddress> nodes, PeerTls tls, AdminCalls c
      *
      * @throws IOException also if it is unknown whether the change was made
      */
-    public <T> T change(Query<T> change) throws IOException {
+    <T> T change(Query<T> change) throws IOException {
         PeerAddress alive = findAlive();
         try {
             return change.ask(calls, alive);
@@ -100,7 +100,7 @@ public record AdminConnection(List<PeerAddress> nodes, PeerTls tls, AdminCalls c
     }
 
     /** The first node that answers. */
-    public PeerAddress findAlive() throws IOException {
+    PeerAddress findAlive() throws IOException {
         return ask((known, node) -> {
             known.firstStatus(node.host(), node.port());
             return node;
@@ -108,7 +108,7 @@ public record AdminConnection(List<PeerAddress> nodes, PeerTls tls, AdminCalls c
     }
 
     /** The state of the cluster. A node that has just started on a busy machine may need longer than one call may take. */
-    public StatusReply firstAnswer() throws IOException {
+    StatusReply firstAnswer() throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
                 return ask((known, node) -> known.firstStatus(node.host(), node.port()));
@@ -121,7 +121,7 @@ public record AdminConnection(List<PeerAddress> nodes, PeerTls tls, AdminCalls c
     }
 
     /** Asks one node after the other until one answers. */
-    public <T> T ask(Query<T> query) throws IOException {
+    <T> T ask(Query<T> query) throws IOException {
         IOException failure = new IOException("no node was named");
         for (PeerAddress address : nodes) {
             try {

@@ -15,7 +15,7 @@ import java.util.List;
  *
  * @param seen the answer of the node that was asked
  */
-public record ClusterStatus(StatusReply seen, List<Row> rows) {
+record ClusterStatus(StatusReply seen, List<Row> rows) {
     private static final String TABLE = "%-12s %-28s %-10s %-9s %12s %12s  %s%n";
 
     /**
@@ -38,7 +38,7 @@ public record ClusterStatus(StatusReply seen, List<Row> rows) {
     }
 
     /** Asks each member. */
-    public static ClusterStatus of(StatusReply seen, AdminCalls calls) {
+    static ClusterStatus of(StatusReply seen, AdminCalls calls) {
         List<Row> rows = new ArrayList<>();
         for (Member member : seen.getMembersList()) {
             try {
@@ -50,7 +50,7 @@ public record ClusterStatus(StatusReply seen, List<Row> rows) {
         return new ClusterStatus(seen, rows);
     }
 
-    public void print(PrintWriter out) {
+    void print(PrintWriter out) {
         out.printf("members of %s, as node %s sees them%n", seen.getClusterId(), seen.getNodeId());
         out.printf(TABLE, "node", "peer port", "role", "version", "applied", "equal at", "state");
         for (Row row : rows) {
@@ -96,7 +96,7 @@ public record ClusterStatus(StatusReply seen, List<Row> rows) {
                 : "the nodes run different versions; what is new in the latest one can be used when all run it";
     }
 
-    public String json() throws IOException {
+    String json() throws IOException {
         List<MemberReport> members = rows.stream().map(MemberReport::of).toList();
         return JsonMapper.builder()
                 .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)

@@ -10,7 +10,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /** The options of a destructive command. Such a command says what it would do, and continues only if the operator agrees. */
-public final class Confirmation {
+final class Confirmation {
     @Option(
             names = {"-y", "--yes"},
             description = "Does not ask for a confirmation. Scripts need this.")
@@ -55,11 +55,11 @@ public final class Confirmation {
     }
 
     /** Whether the operator has agreed in advance, so that the effect need not be determined. */
-    public boolean isGiven() {
+    boolean isGiven() {
         return isGiven && !isDryRun;
     }
 
-    public boolean isDryRun() {
+    boolean isDryRun() {
         return isDryRun;
     }
 
@@ -70,7 +70,7 @@ public final class Confirmation {
      * @return whether to continue; false in a dry run
      * @throws IOException if the operator does not agree, or cannot be asked
      */
-    public boolean obtain(CommandLine commandLine, String effect) throws IOException {
+    boolean obtain(CommandLine commandLine, String effect) throws IOException {
         if (isGiven()) {
             return true;
         }

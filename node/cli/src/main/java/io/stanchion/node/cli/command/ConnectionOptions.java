@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
 /** The options that name the cluster for a command. */
-public final class ConnectionOptions {
+final class ConnectionOptions {
     private static final String PEER = "--peer";
     private static final String CONFIG = "--config";
 
@@ -37,7 +37,7 @@ public final class ConnectionOptions {
     private @Nullable String configFile;
 
     /** Makes the subcommands of a command accept these options too. */
-    public static final class Inherited implements IModelTransformer {
+    static final class Inherited implements IModelTransformer {
         @Override
         public CommandSpec transform(CommandSpec command) {
             for (String name : List.of(PEER, CONFIG)) {
@@ -51,15 +51,15 @@ public final class ConnectionOptions {
     }
 
     /** Finds the nodes on this machine. */
-    public interface Lookup {
+    interface Lookup {
         AdminConnection find(@Nullable String configFile) throws IOException;
     }
 
-    public Optional<String> configFile() {
+    Optional<String> configFile() {
         return Optional.ofNullable(configFile);
     }
 
-    public boolean isGiven() {
+    boolean isGiven() {
         return !peers.isEmpty() || configFile != null;
     }
 
@@ -68,7 +68,7 @@ public final class ConnectionOptions {
      *
      * @throws CommandLine.ParameterException if a peer is not an address
      */
-    public AdminConnection connect(CommandLine command, Lookup local) throws IOException {
+    AdminConnection connect(CommandLine command, Lookup local) throws IOException {
         if (peers.isEmpty()) {
             return local.find(configFile);
         }

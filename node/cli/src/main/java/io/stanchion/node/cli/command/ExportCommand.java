@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
-public final class ExportCommand implements Callable<Integer> {
+final class ExportCommand implements Callable<Integer> {
     private static final String KEY_VARIABLE = ImportRequirements.KEY_VARIABLE;
 
     private enum Cipher {

@@ -8,11 +8,11 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
 /** Collects everything that an import lacks, so that one error names all of it, together with the completed command line. */
-public final class ImportRequirements {
+final class ImportRequirements {
     /** The old server reads its key from this variable, too. */
-    public static final String KEY_VARIABLE = "NATS_STREAMING_ENCRYPTION_KEY";
+    static final String KEY_VARIABLE = "NATS_STREAMING_ENCRYPTION_KEY";
 
-    public static final String KEY_OPTION = "--encryption-key";
+    static final String KEY_OPTION = "--encryption-key";
 
     private static final Pattern NEEDS_NO_QUOTES = Pattern.compile("[\\w@%+=:,./-]+");
 
@@ -24,7 +24,7 @@ public final class ImportRequirements {
     private boolean needsLimits;
 
     /** @param given what the operator has typed; a key or an SQL source in it is not repeated */
-    public ImportRequirements(ParseResult given) {
+    ImportRequirements(ParseResult given) {
         given.matchedPositionalsSet().stream()
                 .flatMap(positional -> positional.originalStringValues().stream())
                 .forEach(directory -> directories.add(quoted(directory)));
@@ -51,11 +51,11 @@ public final class ImportRequirements {
     }
 
     /** Something that the command line cannot supply. */
-    public void add(String explanation) {
+    void add(String explanation) {
         missing.add(explanation);
     }
 
-    public void addKey(String explanation) {
+    void addKey(String explanation) {
         add(explanation);
         needsKey = true;
     }
@@ -80,7 +80,7 @@ public final class ImportRequirements {
     }
 
     /** @throws IOException if anything is missing */
-    public void check() throws IOException {
+    void check() throws IOException {
         if (missing.isEmpty()) {
             return;
         }

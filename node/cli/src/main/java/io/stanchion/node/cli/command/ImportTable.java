@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /** Shows on a terminal how far an import is, and at its end what was moved. */
-public final class ImportTable implements StoreImporter.Progress {
+final class ImportTable implements StoreImporter.Progress {
     private static final long LINE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int NAME_WIDTH_MIN = 8;
 
@@ -23,7 +23,7 @@ public final class ImportTable implements StoreImporter.Progress {
     private final long beganNanos = System.nanoTime();
     private long nextLineNanos = beganNanos + LINE_NANOS;
 
-    public ImportTable(PrintWriter out, PrintWriter err, OldStore store) throws IOException {
+    ImportTable(PrintWriter out, PrintWriter err, OldStore store) throws IOException {
         this.out = out;
         this.err = err;
         this.store = store;
@@ -45,7 +45,7 @@ public final class ImportTable implements StoreImporter.Progress {
     }
 
     /** Returns whether every channel could be moved completely. */
-    public boolean print(List<ChannelReport> channels, boolean isCheck) {
+    boolean print(List<ChannelReport> channels, boolean isCheck) {
         int width = channels.stream()
                 .mapToInt(channel -> channel.channel().length())
                 .reduce(NAME_WIDTH_MIN, Math::max);

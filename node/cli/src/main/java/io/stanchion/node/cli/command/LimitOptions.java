@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of {@code stanchion limit-channel}, and what it shows without them. */
-public final class LimitOptions {
+final class LimitOptions {
     @Mixin
     private MessageLimitOptions messages = new MessageLimitOptions();
 
@@ -30,12 +30,12 @@ public final class LimitOptions {
     private boolean isReset;
 
     /** Whether the operator only wants to see the limits. */
-    public boolean areMissing() {
+    boolean areMissing() {
         return messages.areMissing() && inactivity == null && subscriptions == null && !isReset;
     }
 
     /** @throws IllegalArgumentException with a sentence about an option that cannot be understood */
-    public LimitChannelRequest request(String channel) {
+    LimitChannelRequest request(String channel) {
         LimitChannelRequest.Builder request =
                 LimitChannelRequest.newBuilder().setChannel(channel).setReset(isReset);
         messages.read(request::setMaxMsgs, request::setMaxBytes, request::setMaxAgeMillis);
@@ -49,7 +49,7 @@ public final class LimitOptions {
     }
 
     /** Whether these limits can delete messages, now or later. */
-    public static boolean canDelete(LimitChannelRequest limits) {
+    static boolean canDelete(LimitChannelRequest limits) {
         return limits.getMaxMsgs() > 0
                 || limits.getMaxBytes() > 0
                 || limits.getMaxAgeMillis() > 0
@@ -57,7 +57,7 @@ public final class LimitOptions {
                 || limits.getReset();
     }
 
-    public static void print(AdminReply reply, PrintWriter out) {
+    static void print(AdminReply reply, PrintWriter out) {
         Table table = new Table("LIMIT", ":VALUE", "SET BY");
         for (ChannelInfo channel : reply.getChannelsList()) {
             LimitsInfo limits = channel.getLimits();
@@ -78,7 +78,7 @@ public final class LimitOptions {
     }
 
     /** What was set for patterns. */
-    public static void printPatterns(AdminReply reply, PrintWriter out) {
+    static void printPatterns(AdminReply reply, PrintWriter out) {
         if (reply.getPatternsCount() == 0) {
             out.println("no limits are set for a pattern that matches such channels");
             return;

@@ -12,12 +12,12 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** The lists of {@code stanchion channels}, {@code durables} and {@code clients} as tables. */
-public final class ListTables {
+final class ListTables {
     private static final String[] UNITS = {"B", "kB", "MB", "GB", "TB"};
 
     private ListTables() {}
 
-    public static void printChannels(AdminReply reply, PrintWriter out) {
+    static void printChannels(AdminReply reply, PrintWriter out) {
         if (reply.getChannelsCount() == 0) {
             out.println("there are no channels yet");
             return;
@@ -38,7 +38,7 @@ public final class ListTables {
         printLeftOut(reply, out);
     }
 
-    public static void printConsumers(AdminReply reply, PrintWriter out) {
+    static void printConsumers(AdminReply reply, PrintWriter out) {
         if (reply.getConsumersCount() == 0) {
             out.println("no subscriptions or durables");
             return;
@@ -84,7 +84,7 @@ public final class ListTables {
         return node.isEmpty() ? " (not connected)" : "@" + node;
     }
 
-    public static void printClients(AdminReply reply, PrintWriter out) {
+    static void printClients(AdminReply reply, PrintWriter out) {
         if (reply.getClientsCount() == 0) {
             out.println("no streaming client is connected");
             return;
@@ -109,7 +109,7 @@ public final class ListTables {
     }
 
     /** {@code 512 B}, {@code 1.5 kB} or {@code 120 MB}. */
-    public static String size(long bytes) {
+    static String size(long bytes) {
         double size = bytes;
         int unit = 0;
         while (size >= 1000 && unit < UNITS.length - 1) {

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /** Shows on a terminal the lag of an import from a running server, and at its end what is stored. */
-public final class LiveImportTable implements LiveImport.Listener {
+final class LiveImportTable implements LiveImport.Listener {
     private static final long LINE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int CLIENTS_NAMED_MAX = 3;
 
@@ -18,7 +18,7 @@ public final class LiveImportTable implements LiveImport.Listener {
     private long nextLineNanos = System.nanoTime();
     private String lastLine = "";
 
-    public LiveImportTable(PrintWriter out, PrintWriter err) {
+    LiveImportTable(PrintWriter out, PrintWriter err) {
         this.out = out;
         this.err = err;
     }
@@ -53,7 +53,7 @@ public final class LiveImportTable implements LiveImport.Listener {
      *
      * @param verb begins the summary
      */
-    public boolean print(List<LiveImport.Result> channels, String verb) {
+    boolean print(List<LiveImport.Result> channels, String verb) {
         Table table = new Table("CHANNEL", ":MESSAGES", ":SEQUENCES", ":DURABLES");
         for (LiveImport.Result channel : channels) {
             String sequences = channel.messages() == 0 ? "-" : channel.first() + ".." + channel.last();

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options for the limits that both channels and streams have. */
-public final class MessageLimitOptions {
+final class MessageLimitOptions {
     @Option(
             names = "--max-msgs",
             paramLabel = "NUMBER",
@@ -24,12 +24,12 @@ public final class MessageLimitOptions {
     @Option(names = "--max-age", paramLabel = "DURATION", description = "Age of a message: 90s, 15m, 12h, 7d.")
     private @Nullable String age;
 
-    public boolean areMissing() {
+    boolean areMissing() {
         return messages == null && bytes == null && age == null;
     }
 
     /** @throws IllegalArgumentException with a sentence about an option that cannot be understood */
-    public LimitStreamRequest forStream(String stream) {
+    LimitStreamRequest forStream(String stream) {
         LimitStreamRequest.Builder request = LimitStreamRequest.newBuilder().setStream(stream);
         read(request::setMaxMsgs, request::setMaxBytes, request::setMaxAgeMillis);
         return request.build();

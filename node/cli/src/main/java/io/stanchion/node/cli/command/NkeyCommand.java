@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
         },
         sortOptions = false,
         mixinStandardHelpOptions = true)
-public final class NkeyCommand implements Callable<Integer> {
+final class NkeyCommand implements Callable<Integer> {
     private static final int STATUS_FAILED = 1;
 
     @Spec

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of {@code stanchion import} for what the directories of the old server do not record: its Raft logs and its limits. */
-public final class OldServerOptions {
+final class OldServerOptions {
     private static final String DEFAULT = "default";
     private static final Pattern LIMIT = Pattern.compile("max_(msgs|bytes|age)=.+");
 
@@ -69,7 +69,7 @@ public final class OldServerOptions {
      *
      * @param canDecrypt false if the logs cannot be read, because the key is missing
      */
-    public void readCluster(
+    void readCluster(
             OldStore store,
             ReadOptions options,
             boolean canDecrypt,
@@ -101,7 +101,7 @@ public final class OldServerOptions {
     }
 
     /** Applies the old server's limits to the store. A check can do without them, and then counts deleted messages too. */
-    public void applyLimits(OldStore store, boolean isCheck, ImportRequirements required, Consumer<String> notes)
+    void applyLimits(OldStore store, boolean isCheck, ImportRequirements required, Consumer<String> notes)
             throws IOException {
         if (configFile != null || !limits.isEmpty()) {
             store.limit(loadLimits());

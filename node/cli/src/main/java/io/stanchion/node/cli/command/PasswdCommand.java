@@ -31,7 +31,7 @@ import picocli.CommandLine.Unmatched;
             "Without -p or --stdin, it generates a password and prints it too."
         },
         mixinStandardHelpOptions = true)
-public final class PasswdCommand implements Runnable {
+final class PasswdCommand implements Runnable {
     private static final int COST_MIN = 4;
     private static final int COST_MAX = 31;
 
@@ -66,7 +66,7 @@ public final class PasswdCommand implements Runnable {
     @Unmatched
     private List<String> unexpected = new ArrayList<>();
 
-    public PasswdCommand() {
+    PasswdCommand() {
         this(System.in);
     }
 

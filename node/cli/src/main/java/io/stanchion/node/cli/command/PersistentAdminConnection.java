@@ -12,14 +12,14 @@ import java.io.IOException;
 import java.util.List;
 
 /** Keeps a connection to one node open, for a command that has thousands of queries. {@link AdminConnection} connects anew for each. */
-public final class PersistentAdminConnection implements TargetReader.Queries, AutoCloseable {
+final class PersistentAdminConnection implements TargetReader.Queries, AutoCloseable {
     private static final String NODE = "node";
 
     private final AdminConnection adminConnection;
     private final PeerChannels channels;
     private final PeerCalls calls;
 
-    public PersistentAdminConnection(AdminConnection connection) throws IOException {
+    PersistentAdminConnection(AdminConnection connection) throws IOException {
         LocalIdentity self =
                 new LocalIdentity(connection.firstAnswer().getClusterId(), "admin", 0, ClientAddresses.NONE);
         PeerAddress alive = connection.findAlive();

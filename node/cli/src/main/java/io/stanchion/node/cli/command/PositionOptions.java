@@ -7,7 +7,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /** The options that say where a durable or a consumer continues. */
-public final class PositionOptions {
+final class PositionOptions {
     @Option(names = "--to", paramLabel = "SEQUENCE", description = "This message is the next.")
     private long sequence;
 
@@ -28,7 +28,7 @@ public final class PositionOptions {
      *
      * @throws CommandLine.ParameterException unless exactly one position is given
      */
-    public MoveDurableRequest.Builder toRequest(CommandLine command) {
+    MoveDurableRequest.Builder toRequest(CommandLine command) {
         if (Stream.of(sequence > 0, time != null, isToStart, isToEnd)
                         .filter(isSet -> isSet)
                         .count()

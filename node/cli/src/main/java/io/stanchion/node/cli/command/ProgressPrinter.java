@@ -11,7 +11,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Prints a line when a step begins, and every few seconds while it lasts. Thread-safe. */
-public final class ProgressPrinter implements ProgressListener, AutoCloseable {
+final class ProgressPrinter implements ProgressListener, AutoCloseable {
     private static final long PERIOD_SECONDS = 3;
 
     private final PrintWriter err;
@@ -20,7 +20,7 @@ public final class ProgressPrinter implements ProgressListener, AutoCloseable {
 
     private record Step(String name, long bytes, AtomicLong readBytes, long beginNanos) {}
 
-    public ProgressPrinter(PrintWriter err) {
+    ProgressPrinter(PrintWriter err) {
         this.err = err;
         timer.scheduleWithFixedDelay(this::print, PERIOD_SECONDS, PERIOD_SECONDS, TimeUnit.SECONDS);
     }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Option;
 
 /** The options of {@code stanchion import} that name a running nats-streaming-server. */
-public final class SourceOptions {
+final class SourceOptions {
     private static final String PASSWORD_VARIABLE = "STANCHION_FROM_PASSWORD";
     private static final String TOKEN_VARIABLE = "STANCHION_FROM_TOKEN";
     private static final int USUAL_MONITOR_PORT = 8222;
@@ -91,12 +91,12 @@ public final class SourceOptions {
     @Option(names = "--tlskey", paramLabel = "FILE", description = "The key of that certificate.")
     private String keyFile = "";
 
-    public boolean isGiven() {
+    boolean isGiven() {
         return !urls.isEmpty();
     }
 
     /** Refuses options of the command that would have no effect. */
-    public void check(CommandLine command) {
+    void check(CommandLine command) {
         PositionalParamSpec directories = command.getParseResult().matchedPositional(0);
         // Errors about a directory show its name, and a URL or an SQL source may have a password.
         boolean hasUrlAsDirectory = directories != null
@@ -143,7 +143,7 @@ public final class SourceOptions {
         }
     }
 
-    public LiveImport.End end() {
+    LiveImport.End end() {
         if (!finishes) {
             return LiveImport.End.NEVER;
         }
@@ -151,11 +151,11 @@ public final class SourceOptions {
     }
 
     /** Without logins. */
-    public String shownUrls(CommandLine command) {
+    String shownUrls(CommandLine command) {
         return config(command).shownUrls();
     }
 
-    public RunningServer connect(CommandLine command) throws IOException, InterruptedException {
+    RunningServer connect(CommandLine command) throws IOException, InterruptedException {
         ExternalNatsConfig config = config(command);
         try {
             return RunningServer.connect(config, monitors(config, command));

@@ -8,8 +8,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /** The options that name databases in the schema of nats-streaming-server. */
-public final class SqlOptions {
-    public static final String OPTION = "--sql";
+final class SqlOptions {
+    static final String OPTION = "--sql";
     private static final String VARIABLE = "STANCHION_SQL_SOURCE";
 
     /** A value that was left out. */
@@ -39,12 +39,12 @@ public final class SqlOptions {
         return text.replaceAll("(?i)(?<=password=)\\S+|(?<=:)\\S+(?=@(tcp\\(|unix\\(|/))", "***");
     }
 
-    public boolean isGiven() {
+    boolean isGiven() {
         return !sources.isEmpty();
     }
 
     /** @throws CommandLine.ParameterException if one is malformed */
-    public List<SqlSource> sources(CommandLine command) {
+    List<SqlSource> sources(CommandLine command) {
         List<SqlSource> parsed = new ArrayList<>();
         for (String given : sources) {
             String source = given.equals(FROM_VARIABLE) ? System.getenv().getOrDefault(VARIABLE, "") : given;
@@ -61,7 +61,7 @@ public final class SqlOptions {
     }
 
     /** @throws CommandLine.ParameterException if no option tells it */
-    public SqlDialect dialect(CommandLine command) {
+    SqlDialect dialect(CommandLine command) {
         try {
             return isGiven() ? sources(command).get(0).dialect() : SqlDialect.ofDriver(driver);
         } catch (IllegalArgumentException e) {

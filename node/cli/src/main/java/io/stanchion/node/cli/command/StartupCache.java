@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /** Records a training run in a second JVM: as a class data sharing archive, or as an AOT cache from Java 25 on. */
-public final class StartupCache {
+final class StartupCache {
     /** By name, because it runs the whole program, of which this command is a part. */
     private static final String MAIN_CLASS = "io.stanchion.node.cli.TrainingRun";
 
@@ -25,7 +25,7 @@ public final class StartupCache {
     private StartupCache() {}
 
     /** Creates or replaces the file atomically. The cache is valid for the options and the class path of this JVM. */
-    public static void create(Path file) throws IOException, InterruptedException {
+    static void create(Path file) throws IOException, InterruptedException {
         Path work =
                 createWorkDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent()));
         try {

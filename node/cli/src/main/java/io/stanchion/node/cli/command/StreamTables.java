@@ -11,11 +11,11 @@ import java.io.PrintWriter;
 import java.util.List;
 
 /** The lists of {@code stanchion streams} and {@code consumers} as tables. */
-public final class StreamTables {
+final class StreamTables {
 
     private StreamTables() {}
 
-    public static void printStreams(AdminReply reply, PrintWriter out) {
+    static void printStreams(AdminReply reply, PrintWriter out) {
         if (reply.getStreamsCount() > 0) {
             printTable(reply.getStreamsList(), out);
             ListTables.printLeftOut(reply, out);
@@ -44,7 +44,7 @@ public final class StreamTables {
         table.print(out);
     }
 
-    public static void printLimits(AdminReply reply, PrintWriter out) {
+    static void printLimits(AdminReply reply, PrintWriter out) {
         Table table = new Table("STREAM", "LIMIT", ":VALUE");
         for (StreamSummary stream : reply.getStreamsList()) {
             String name = StoredStream.qualifiedName(stream.getAccount(), stream.getName());
@@ -53,7 +53,7 @@ public final class StreamTables {
         table.print(out);
     }
 
-    public static void printConsumers(AdminReply reply, PrintWriter out) {
+    static void printConsumers(AdminReply reply, PrintWriter out) {
         if (reply.getStreamConsumersCount() == 0) {
             out.println("no consumers of JetStream; \"stanchion durables\" lists those of channels");
             return;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** Prints rows under a heading, each column as wide as its longest cell. Text is cut only if a terminal is too narrow for it. */
-public final class Table {
+final class Table {
     /** The launcher sets it to the width of the terminal, if there is one. */
     private static final String WIDTH_PROPERTY = "stanchion.columns";
 
@@ -17,11 +17,11 @@ public final class Table {
     private final List<String[]> rows = new ArrayList<>();
 
     /** @param heading a colon before a name aligns the column to the right, as numbers are */
-    public Table(String... heading) {
+    Table(String... heading) {
         rows.add(heading);
     }
 
-    public void add(Object... cells) {
+    void add(Object... cells) {
         rows.add(Arrays.stream(cells).map(Table::cell).toArray(String[]::new));
     }
 
@@ -29,7 +29,7 @@ public final class Table {
         return TerminalEscapes.of(String.valueOf(content)).replace('\n', ' ');
     }
 
-    public void print(PrintWriter out) {
+    void print(PrintWriter out) {
         print(out, terminalWidth(0));
     }
 

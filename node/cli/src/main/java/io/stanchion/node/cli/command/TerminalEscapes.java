@@ -3,13 +3,13 @@ package io.stanchion.node.cli.command;
 import java.util.regex.Pattern;
 
 /** Clients choose the names of channels and durables. Control characters in them could change what an operator sees on a terminal. */
-public final class TerminalEscapes {
+final class TerminalEscapes {
     private static final Pattern CONTROLS = Pattern.compile("[\\p{Cc}&&[^\n]]");
 
     private TerminalEscapes() {}
 
     /** The text with a dot for each control character but line ends. */
-    public static String of(String text) {
+    static String of(String text) {
         return CONTROLS.matcher(text).replaceAll("\u00b7");
     }
 }

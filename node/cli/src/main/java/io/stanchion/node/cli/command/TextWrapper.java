@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Breaks sentences into lines that are easy to read. */
-public final class TextWrapper {
+final class TextWrapper {
     private static final int WIDTH = 100;
 
     /** A number stays on the line of its unit. */
@@ -13,7 +13,7 @@ public final class TextWrapper {
     private TextWrapper() {}
 
     /** The paragraphs, with an empty line between two of them. */
-    public static String of(List<String> paragraphs) {
+    static String of(List<String> paragraphs) {
         int width = Math.min(WIDTH, Table.terminalWidth(WIDTH));
         return paragraphs.stream().map(text -> lines(text, width)).collect(Collectors.joining("\n\n"));
     }

@@ -7,8 +7,8 @@ import java.util.Optional;
 import picocli.CommandLine;
 
 /** Reads the arguments of a command that are a time or an age. A wrong one is a usage error. */
-public record TimeArguments(CommandLine commandLine) {
-    public long millis(String duration) {
+record TimeArguments(CommandLine commandLine) {
+    long millis(String duration) {
         try {
             long millis = DurationConverter.millis(duration);
             if (millis > 0) {
@@ -20,7 +20,7 @@ public record TimeArguments(CommandLine commandLine) {
         }
     }
 
-    public void setTime(MoveDurableRequest.Builder move, String time) {
+    void setTime(MoveDurableRequest.Builder move, String time) {
         Optional<OffsetDateTime> moment = moment(time);
         if (moment.isPresent()) {
             move.setToTimeMillis(moment.get().toInstant().toEpochMilli());

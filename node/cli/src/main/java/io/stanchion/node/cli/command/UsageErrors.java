@@ -8,11 +8,11 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Prints usage errors with the reason in the last lines, so that the reason does not scroll away. */
-public final class UsageErrors {
+final class UsageErrors {
     private UsageErrors() {}
 
     /** Installs the handler in a command and in the subcommands that it has now. */
-    public static CommandLine install(CommandLine command) {
+    static CommandLine install(CommandLine command) {
         return command.setParameterExceptionHandler((mistake, arguments) -> explain(mistake));
     }
 
@@ -33,7 +33,7 @@ public final class UsageErrors {
     }
 
     /** The operator has used a command wrongly, or the subcommand that was called. */
-    public static ParameterException error(CommandLine commandLine, String problem) {
+    static ParameterException error(CommandLine commandLine, String problem) {
         ParseResult used = commandLine.getParseResult().subcommand();
         return new ParameterException(
                 used == null ? commandLine : used.commandSpec().commandLine(), problem);

@@ -54,7 +54,7 @@ public final class VerificationPrinter implements Consumer<ImportVerifier.Result
     }
 
     /** Returns whether there is no difference. */
-    public boolean printSummary() {
+    boolean printSummary() {
         String agreement = uncertain == 0
                 ? "no difference"
                 : "the messages are equal, but the position of " + count(uncertain, "durable")

@@ -11,8 +11,8 @@ import java.util.List;
  * <p>The monitoring endpoint shows how many messages are pending, but not which. "Last sent minus pending" would be wrong, because a client may
  * acknowledge thousands of messages after one that it cannot handle. So the floor only rises at a moment when nothing is pending.
  */
-public record AckFloor(SourceDurable durable, long sequence) {
-    public static AckFloor of(SourceDurable durable) {
+record AckFloor(SourceDurable durable, long sequence) {
+    static AckFloor of(SourceDurable durable) {
         return new AckFloor(durable, durable.pending() == 0 ? durable.lastSent() : 0);
     }
 
@@ -44,7 +44,7 @@ public record AckFloor(SourceDurable durable, long sequence) {
     }
 
     /** The position in a channel that has the messages from {@code first} to {@code last}. */
-    public StoredDurable position(long first, long last) {
+    StoredDurable position(long first, long last) {
         long from = resumesAt(first);
         long lastSent = Math.min(last, isFlagged(first) ? durable.lastSent() : from - 1);
         return new StoredDurable(

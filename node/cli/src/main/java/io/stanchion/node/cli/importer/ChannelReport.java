@@ -19,10 +19,10 @@ public final class ChannelReport {
     public boolean isDropped;
 
     /** The first message that the cluster has. */
-    public long keptFirst = 1;
+    long keptFirst = 1;
 
     /** The first message that it should have. */
-    public long expectedFirst = 1;
+    long expectedFirst = 1;
 
     /** The last sequence that the cluster has of this channel, and the timestamp of that message. */
     public long restoredUntil;

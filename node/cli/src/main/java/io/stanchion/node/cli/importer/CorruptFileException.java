@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /** A file or a row of the old store is corrupt. The message names it. */
-public final class CorruptFileException extends IOException {
+final class CorruptFileException extends IOException {
     private static final long serialVersionUID = 1;
 
     CorruptFileException(Path file, long offset, String corruption) {
@@ -16,7 +16,7 @@ public final class CorruptFileException extends IOException {
     }
 
     /** @param place a file, a directory or a database */
-    public CorruptFileException(String place, String corruption) {
+    CorruptFileException(String place, String corruption) {
         super(place + ": " + corruption);
     }
 }

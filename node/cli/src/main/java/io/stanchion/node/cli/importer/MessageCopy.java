@@ -6,7 +6,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** The messages that one {@link ServerStore} has of one channel, in order. */
-public interface MessageCopy extends Closeable {
+interface MessageCopy extends Closeable {
     /** The first message that has at least this sequence; null if there is none. Earlier messages cannot be read afterwards. */
     @Nullable
     StoredMessage seek(long sequence) throws IOException;

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * message that is in no source counts as corruption. If corruption is skipped, an empty message replaces it, also at the end: otherwise new
  * messages would get sequences that the old server has used.
  */
-public final class OldChannelMessages implements Closeable {
+final class OldChannelMessages implements Closeable {
     /** The most data that a message can have, whatever {@code max_payload} of the cluster is. */
-    public static final int MESSAGE_BYTES_MAX = LargeRecord.DATA_BYTES_MAX;
+    static final int MESSAGE_BYTES_MAX = LargeRecord.DATA_BYTES_MAX;
 
     private final String place;
     private final List<MessageCopy> copies;
@@ -115,7 +115,7 @@ public final class OldChannelMessages implements Closeable {
     }
 
     /** The next message; null behind the last. */
-    public @Nullable StoredMessage next() throws IOException {
+    @Nullable StoredMessage next() throws IOException {
         StoredMessage found = find();
         if (next > end || (found == null && next > usedUntil)) {
             return null;

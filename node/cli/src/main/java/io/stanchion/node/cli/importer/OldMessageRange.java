@@ -10,7 +10,7 @@ import java.io.IOException;
  * @param oldBytes their size for the limit {@code max_bytes} of nats-streaming-server
  * @param bytes their size for that limit of Stanchion
  */
-public record OldMessageRange(long first, long last, long oldBytes, long bytes) {
+record OldMessageRange(long first, long last, long oldBytes, long bytes) {
     /** The old server also counts the header of a record and its entry in the index. */
     private static final int OLD_OVERHEAD = RecordFile.HEADER_LENGTH + SliceReader.INDEX_RECORD_LENGTH;
 

@@ -127,7 +127,7 @@ public final class OldStore {
         leavesDurables = true;
     }
 
-    public boolean leavesDurables() {
+    boolean leavesDurables() {
         return leavesDurables;
     }
 

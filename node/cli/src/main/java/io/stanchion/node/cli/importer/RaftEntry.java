@@ -10,12 +10,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** An entry of the old server's Raft log: a MessagePack map from names to values. */
-public record RaftEntry(long index, long term, long type, ByteString data) {
+record RaftEntry(long index, long term, long type, ByteString data) {
     /** The type of entries that hold an operation. The other types concern the Raft group. */
-    public static final long COMMAND = 0;
+    static final long COMMAND = 0;
 
     /** The type of entries that list the members of the cluster. */
-    public static final long CONFIGURATION = 5;
+    static final long CONFIGURATION = 5;
 
     private static final long VOTER = 0;
 

@@ -14,7 +14,7 @@ public record ReadOptions(String passphrase, boolean skipsCorrupt) {
      *
      * @throws CorruptFileException if corruption may not be skipped
      */
-    public void skipOrThrow(CorruptFileException corruption, Consumer<String> notes) throws CorruptFileException {
+    void skipOrThrow(CorruptFileException corruption, Consumer<String> notes) throws CorruptFileException {
         if (!skipsCorrupt) {
             throw corruption;
         }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** The store of one nats-streaming-server: a directory or a database. It is only read. */
-public interface ServerStore {
+interface ServerStore {
     /** The path or address, for messages. */
     String place();
 

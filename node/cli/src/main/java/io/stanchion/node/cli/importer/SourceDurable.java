@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param pending how many of the messages up to {@code lastSent} are not acknowledged. The endpoint does not say which
  * @param ackInboxes of its members. Each subscription request gets a new one, and an offline durable keeps its last one
  */
-public record SourceDurable(
+record SourceDurable(
         ConsumerName name, long lastSent, long pending, int maxInFlight, int ackWaitSecs, Set<String> ackInboxes) {
 
     /** The durables among the subscriptions of a channel, sorted by name. */
@@ -64,7 +64,7 @@ public record SourceDurable(
     }
 
     /** As operators know it. */
-    public static String describe(ConsumerName name) {
+    static String describe(ConsumerName name) {
         return name.queueGroup().isEmpty()
                 ? "durable " + name.durableName() + " of client " + name.clientId()
                 : "durable queue group " + name.durableName() + ":" + name.queueGroup();

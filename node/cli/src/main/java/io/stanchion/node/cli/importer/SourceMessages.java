@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The messages of one channel of a running server, in order. A sequence is skipped only if the server has deleted that message and all earlier
  * ones. Any other gap is filled with empty messages, as {@link io.stanchion.node.cli.importer.OldChannelMessages} does.
  */
-public final class SourceMessages {
+final class SourceMessages {
     /** Pages grow from here, because the average size says little about the next messages. */
     private static final long FIRST_PAGE_MESSAGES = 64;
 
@@ -40,7 +40,7 @@ public final class SourceMessages {
     }
 
     /** The next message; null behind the last. */
-    public @Nullable StoredMessage next() throws SourceException, InterruptedException {
+    @Nullable StoredMessage next() throws SourceException, InterruptedException {
         while (page.isEmpty() && next <= channel.last()) {
             fill();
         }

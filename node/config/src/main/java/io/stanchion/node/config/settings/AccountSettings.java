@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The accounts of clients, and in which of them streaming is served. */
-public final class AccountSettings {
-    public static final Setting<ConfiguredAccounts> ACCOUNTS = Setting.of(
+final class AccountSettings {
+    static final Setting<ConfiguredAccounts> ACCOUNTS = Setting.of(
             Section.TOP,
             ReloadScope.CLIENTS,
             "accounts",
@@ -58,7 +58,7 @@ public final class AccountSettings {
         return values.get(ACCOUNTS).users().findAny().isPresent();
     }
 
-    public static void check(SettingValues values, ConfigErrors errors) {
+    static void check(SettingValues values, ConfigErrors errors) {
         values.check(() -> checkMoreStreaming(values, errors));
         if (OperatorSettings.areOn(values)) {
             return; // accounts are not in the configuration
@@ -95,7 +95,7 @@ public final class AccountSettings {
     }
 
     /** Whether an account is built in or in the block {@code accounts}. */
-    public static boolean exists(String name, SettingValues values) {
+    static boolean exists(String name, SettingValues values) {
         return name.equals(Account.GLOBAL)
                 || name.equals(Account.SYSTEM)
                 || values.get(ACCOUNTS).contain(name);
@@ -148,14 +148,14 @@ public final class AccountSettings {
     }
 
     /** All users that can log in with a name. */
-    public static Stream<User> users(SettingValues values) {
+    static Stream<User> users(SettingValues values) {
         Authorization authorization = values.find(Settings.AUTHORIZATION);
         return Stream.concat(
                 authorization == null ? Stream.empty() : authorization.users().stream(),
                 values.get(ACCOUNTS).users());
     }
 
-    public static AccountsConfig build(SettingValues values) {
+    static AccountsConfig build(SettingValues values) {
         Map<String, AccountRules> rules = new TreeMap<>();
         values.get(ACCOUNTS).accounts().forEach(account -> rules.put(account.name(), account.rules()));
         return new AccountsConfig(

@@ -12,7 +12,7 @@ import io.stanchion.node.config.settings.Setting.Section;
 import java.util.List;
 
 /** The settings that decide who may administer a node. */
-public final class AdminSettings {
+final class AdminSettings {
     static final Setting<List<User>> HTTP_ADMINS = Setting.of(
             Section.TOP,
             ReloadScope.CLIENTS,
@@ -23,7 +23,7 @@ public final class AdminSettings {
 
     private AdminSettings() {}
 
-    public static AdminConfig build(SettingValues values) {
+    static AdminConfig build(SettingValues values) {
         return new AdminConfig(
                 haveLogins(values), new Authenticator(httpAdmins(values), "", Authenticator.TIMEOUT_MILLIS));
     }
@@ -34,7 +34,7 @@ public final class AdminSettings {
     }
 
     /** Whether any port of this node, or the external NATS server, requires authentication. */
-    public static boolean haveLogins(SettingValues values) {
+    static boolean haveLogins(SettingValues values) {
         return values.isSet(HTTP_ADMINS)
                 || OperatorSettings.areOn(values)
                 || AccountSettings.users(values).findAny().isPresent()

@@ -64,7 +64,7 @@ public final class AutoConfiguration {
     }
 
     /** Warns of the settings of auto configuration in a node that does not use it. */
-    public static void warnOfUnused(SettingValues values, ConfigErrors errors) {
+    static void warnOfUnused(SettingValues values, ConfigErrors errors) {
         Stream.of(
                         ClusterSettings.BOOTSTRAP,
                         ClusterSettings.BOOTSTRAP_EXPECT,

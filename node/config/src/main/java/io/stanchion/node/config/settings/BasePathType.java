@@ -7,7 +7,7 @@ import io.stanchion.node.config.type.ValueTypes;
 import java.util.regex.Pattern;
 
 /** Reads a prefix of HTTP paths. The value is empty for the root; otherwise it has a slash at its start, and none at its end. */
-public final class BasePathType implements ValueType<String> {
+final class BasePathType implements ValueType<String> {
     /** Needs no escapes, neither in a URL nor in HTML. */
     private static final Pattern SEGMENT = Pattern.compile("[\\w.~:@+=,-]+");
 

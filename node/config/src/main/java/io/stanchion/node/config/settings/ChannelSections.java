@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The block {@code channels} of {@code store_limits}: limits of single channels, or of all channels that match a pattern. */
-public record ChannelSections(TreeMap<ChannelPattern, Section> byPattern) {
+record ChannelSections(TreeMap<ChannelPattern, Section> byPattern) {
     /** The limits that a section may set; other limits in a section are ignored. */
     static final List<Setting<?>> LIMITS = List.of(
             StoreLimitSettings.MAX_SUBS,
@@ -30,7 +30,7 @@ public record ChannelSections(TreeMap<ChannelPattern, Section> byPattern) {
      * Resolves all limits of all sections. A section inherits an unset limit from the most specific section that covers all its channels
      * and sets the limit, or else from the global limits.
      */
-    public List<ChannelLimits> resolve(SettingValues values) {
+    List<ChannelLimits> resolve(SettingValues values) {
         List<ChannelLimits> resolved = new ArrayList<>();
         for (ChannelPattern pattern : byPattern.keySet()) {
             List<Long> limits =
@@ -57,7 +57,7 @@ public record ChannelSections(TreeMap<ChannelPattern, Section> byPattern) {
     }
 
     /** Reports an error if more literal channels are listed than may exist. */
-    public void check(SettingValues values, ConfigErrors errors) {
+    void check(SettingValues values, ConfigErrors errors) {
         int max = values.get(StoreLimitSettings.MAX_CHANNELS);
         List<Section> named = byPattern.entrySet().stream()
                 .filter(entry -> !entry.getKey().isWildcard())

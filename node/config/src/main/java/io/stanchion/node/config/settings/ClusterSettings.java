@@ -10,66 +10,66 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The settings in {@code streaming.cluster}: members, elections, and the security of the peer ports. */
-public final class ClusterSettings {
-    public static final Setting<Boolean> CLUSTERED =
+final class ClusterSettings {
+    static final Setting<Boolean> CLUSTERED =
             cluster("", ValueTypes.BOOL, false, "run as a member of a cluster", "clustered");
-    public static final Setting<String> NODE_ID =
+    static final Setting<String> NODE_ID =
             cluster("node_id", ValueTypes.NAME, "", "name of this node", "cluster_node_id");
-    public static final Setting<Peers> PEERS =
+    static final Setting<Peers> PEERS =
             cluster("peers", Peers.TYPE, null, "all members: a=host:port,b=host:port,...", "cluster_peers");
-    public static final Setting<Boolean> BOOTSTRAP = cluster(
+    static final Setting<Boolean> BOOTSTRAP = cluster(
             "bootstrap",
             ValueTypes.BOOL,
             false,
             "without peers: found the cluster if there is none",
             "cluster_bootstrap");
-    public static final Setting<Integer> BOOTSTRAP_EXPECT = cluster(
+    static final Setting<Integer> BOOTSTRAP_EXPECT = cluster(
             "bootstrap_expect",
             ValueTypes.count(0, 99),
             0,
             "members before a new cluster serves clients; 0 for a majority of the routes",
             "cluster_bootstrap_expect");
-    public static final Setting<Duration> BOOTSTRAP_WAIT = cluster(
+    static final Setting<Duration> BOOTSTRAP_WAIT = cluster(
             "bootstrap_wait",
             ValueTypes.duration(Duration.ZERO),
             Duration.ofSeconds(5),
             "looking for a cluster before founding one");
-    public static final Setting<List<String>> SEEDS = cluster(
+    static final Setting<List<String>> SEEDS = cluster(
             "seeds",
             new StringListType("a list like [\"10.0.0.1:6222\", ...]"),
             List.of(),
             "without peers: host:port,... of nodes to join, instead of routes",
             "cluster_seeds");
-    public static final Setting<Integer> PEER_PORT = cluster(
+    static final Setting<Integer> PEER_PORT = cluster(
             "peer_port", ValueTypes.PEER_PORT, 0, "without peers: port for the other nodes, instead of the route port");
-    public static final Setting<Integer> RAFT_PORT = cluster(
+    static final Setting<Integer> RAFT_PORT = cluster(
             "raft_port",
             ValueTypes.PEER_PORT,
             0,
             "for the Raft log; if not given, the peer port + 1, or + 10000 without peers");
-    public static final Setting<String> CLUSTER_LISTEN =
+    static final Setting<String> CLUSTER_LISTEN =
             cluster("listen", ValueTypes.TEXT, "", "address for the peers; the host in peers if not given");
-    public static final Setting<Duration> ELECTION_TIMEOUT_MIN = cluster(
+    static final Setting<Duration> ELECTION_TIMEOUT_MIN = cluster(
             "election_timeout_min",
             ValueTypes.duration(Duration.ofMillis(50)),
             Duration.ofMillis(300),
             "without a leader before a vote");
-    public static final Setting<Duration> ELECTION_TIMEOUT_MAX = cluster(
+    static final Setting<Duration> ELECTION_TIMEOUT_MAX = cluster(
             "election_timeout_max",
             ValueTypes.duration(Duration.ofMillis(50)),
             Duration.ofMillis(600),
             "without a leader before a vote");
-    public static final Setting<Duration> ELECTION_TIMEOUT_FIRST = cluster(
+    static final Setting<Duration> ELECTION_TIMEOUT_FIRST = cluster(
             "election_timeout_first",
             ValueTypes.duration(Duration.ofMillis(50)),
             Duration.ZERO,
             "the same after the start of a node; election_timeout_min if not given");
-    public static final Setting<Duration> COMPARE_INTERVAL = cluster(
+    static final Setting<Duration> COMPARE_INTERVAL = cluster(
             "compare_interval",
             ValueTypes.duration(Duration.ZERO),
             Duration.ofSeconds(20),
             "between two comparisons of the replicas, 0 for none");
-    public static final Setting<Boolean> ALLOW_ADD_REMOVE_NODE = cluster(
+    static final Setting<Boolean> ALLOW_ADD_REMOVE_NODE = cluster(
             "allow_add_remove_node",
             ValueTypes.BOOL,
             false,
@@ -82,7 +82,7 @@ public final class ClusterSettings {
             ValueTypes.SECRET,
             Secret.NONE,
             "the same on all nodes; refuses peers that do not have it");
-    public static final Setting<String> PEER_CERT_FILE =
+    static final Setting<String> PEER_CERT_FILE =
             peerTls("cert_file", "file with the certificate of this node for the others, instead of a secret");
     static final Setting<String> PEER_KEY_FILE = peerTls("key_file", "file with the key of this certificate");
     static final Setting<String> PEER_CA_FILE =
@@ -93,7 +93,7 @@ public final class ClusterSettings {
             ValueTypes.duration(Duration.ofMillis(50)),
             null,
             "without a leader before a vote; up to twice as long");
-    public static final Setting<Boolean> RAFT_LOGGING = cluster(
+    static final Setting<Boolean> RAFT_LOGGING = cluster(
             ReloadScope.LOG,
             "raft_logging",
             ValueTypes.BOOL,
@@ -127,7 +127,7 @@ public final class ClusterSettings {
     private ClusterSettings() {}
 
     /** Whether this is a cluster node that discovers the others, because it has no {@code peers}. */
-    public static boolean isAutoConfigured(SettingValues values) {
+    static boolean isAutoConfigured(SettingValues values) {
         Peers peers = values.find(PEERS);
         return values.get(CLUSTERED) && (peers == null || peers.members().isEmpty());
     }

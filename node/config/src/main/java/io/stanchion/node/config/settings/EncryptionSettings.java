@@ -13,7 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of encryption at rest, which depend on each other and on the environment. */
-public final class EncryptionSettings {
+final class EncryptionSettings {
     private static final String VARIABLE = "NATS_STREAMING_ENCRYPTION_KEY";
 
     /** The architectures on which Java uses hardware AES. */
@@ -24,14 +24,14 @@ public final class EncryptionSettings {
     private final SettingValues values;
     private final @Nullable String fromEnvironment;
 
-    public EncryptionSettings(SettingValues values, Function<String, @Nullable String> environment) {
+    EncryptionSettings(SettingValues values, Function<String, @Nullable String> environment) {
         this.values = values;
         String variable = environment.apply(VARIABLE);
         fromEnvironment = variable == null || variable.isEmpty() ? null : variable;
     }
 
     /** A key in a file or a flag turns encryption on. The key in the environment overrides it, but does not turn encryption on. */
-    public void resolve(ConfigErrors errors) {
+    void resolve(ConfigErrors errors) {
         if (!values.get(Settings.ENCRYPTION_KEY).isEmpty()) {
             values.put(Settings.ENCRYPT, true, values.locationOf(Settings.ENCRYPTION_KEY));
         }
@@ -46,7 +46,7 @@ public final class EncryptionSettings {
         }
     }
 
-    public EncryptionConfig config() {
+    EncryptionConfig config() {
         String cipher = values.get(Settings.ENCRYPTION_CIPHER);
         boolean isAes = cipher.equals("AUTO")
                 ? WITH_AES.contains(System.getProperty("os.arch", ""))

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The settings for an external NATS server. */
-public final class ExternalSettings {
-    public static final Setting<List<ServerUrl>> NATS_SERVER = streaming(
+final class ExternalSettings {
+    static final Setting<List<ServerUrl>> NATS_SERVER = streaming(
             "nats_server_url nats_server ns",
             ValueTypes.NATS_URLS,
             List.of(),
@@ -74,7 +74,7 @@ public final class ExternalSettings {
 
     private ExternalSettings() {}
 
-    public static ExternalNatsConfig build(SettingValues values) {
+    static ExternalNatsConfig build(SettingValues values) {
         return new ExternalNatsConfig(
                 values.get(NATS_SERVER),
                 new Login(
@@ -92,7 +92,7 @@ public final class ExternalSettings {
                         values.get(TLS_SKIP_VERIFY)));
     }
 
-    public static void checkUnused(SettingValues values, ConfigErrors errors) {
+    static void checkUnused(SettingValues values, ConfigErrors errors) {
         if (values.get(NATS_SERVER).isEmpty()) {
             if (AccountSettings.haveUsers(values)) {
                 return; // the login selects the streaming account
@@ -110,7 +110,7 @@ public final class ExternalSettings {
         }
     }
 
-    public static void checkCertificate(SettingValues values, ConfigErrors errors) {
+    static void checkCertificate(SettingValues values, ConfigErrors errors) {
         boolean hasCertificate = !values.get(CLIENT_CERT).isEmpty();
         boolean hasKey = !values.get(CLIENT_KEY).isEmpty();
         if (hasCertificate != hasKey) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of a fault-tolerance group. Its members find each other with the route settings of nats-server. */
-public final class FaultToleranceSettings {
+final class FaultToleranceSettings {
     static final Setting<String> GROUP = Setting.of(
             Section.STREAMING,
             "ft_group ft_group_name",
@@ -40,7 +40,7 @@ public final class FaultToleranceSettings {
 
     private FaultToleranceSettings() {}
 
-    public static FaultToleranceConfig build(SettingValues values) {
+    static FaultToleranceConfig build(SettingValues values) {
         boolean usesRoutes = usesRoutes(values);
         return new FaultToleranceConfig(
                 values.get(GROUP),
@@ -52,7 +52,7 @@ public final class FaultToleranceSettings {
     }
 
     /** Whether several processes take turns on one store. */
-    public static boolean hasStandbys(SettingValues values) {
+    static boolean hasStandbys(SettingValues values) {
         return !values.get(GROUP).isEmpty() && !values.get(ClusterSettings.CLUSTERED);
     }
 

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** HTTP headers and their values. The headers of the handshake itself cannot be set. */
-public final class HeadersType implements ValueType<Map<String, String>> {
+final class HeadersType implements ValueType<Map<String, String>> {
     private static final Set<String> OWN = Set.of("host", "content-length", "connection", "upgrade", "nats-no-masking");
 
     @Override

@@ -22,10 +22,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The block {@code jetstream}, as nats-server has it. The block turns JetStream on, unless it says otherwise. */
-public final class JetStreamBlock {
-    public static final Setting<Boolean> ENABLED = Setting.of(
+final class JetStreamBlock {
+    static final Setting<Boolean> ENABLED = Setting.of(
             Section.JETSTREAM, "enabled enable", ValueTypes.BOOL, false, "serve JetStream", "js", "jetstream");
-    public static final Setting<String> STORE_DIR = Setting.of(
+    static final Setting<String> STORE_DIR = Setting.of(
             Section.JETSTREAM,
             "store_dir storedir store",
             ValueTypes.TEXT,
@@ -94,12 +94,12 @@ public final class JetStreamBlock {
         return Setting.of(Section.JETSTREAM_LIMITS, ReloadScope.LEADER, names, type, preset, about);
     }
 
-    public static boolean isOn(SettingValues values) {
+    static boolean isOn(SettingValues values) {
         return values.get(ENABLED);
     }
 
     /** Streams and channels share one log, so they share one directory. Call this before the defaults of the store are set. */
-    public static void chooseDirectory(SettingValues values, ConfigErrors errors) {
+    static void chooseDirectory(SettingValues values, ConfigErrors errors) {
         String parent = values.get(STORE_DIR);
         if (parent.isEmpty() || !isOn(values)) {
             return;
@@ -197,7 +197,7 @@ public final class JetStreamBlock {
                 .toList();
     }
 
-    public static JetStreamConfig build(SettingValues values) {
+    static JetStreamConfig build(SettingValues values) {
         if (!isOn(values)) {
             return JetStreamConfig.OFF;
         }

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** The list {@code leafnodes.remotes}. */
-public final class LeafRemotesType extends NestedType<List<RemoteEntry>> {
+final class LeafRemotesType extends NestedType<List<RemoteEntry>> {
     private static final UrlsType URLS = new UrlsType(LeafConfig.PORT);
     private static final Duration FIRST_INFO_TIMEOUT = Duration.ofMillis(LeafRemote.FIRST_INFO_TIMEOUT_MILLIS);
 
@@ -36,7 +36,7 @@ public final class LeafRemotesType extends NestedType<List<RemoteEntry>> {
     }
 
     /** @param remotes a valid value of this type */
-    public static void warnOfIgnoredKeys(ConfigValue remotes, ConfigErrors errors) {
+    static void warnOfIgnoredKeys(ConfigValue remotes, ConfigErrors errors) {
         for (ConfigValue element : blocks(remotes, new ArrayList<>())) {
             BlockReader block = new BlockReader(element, new ArrayList<>());
             IGNORED.forEach((names, reason) -> {

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The block {@code leafnodes}: the port at which this node is a hub, and the hubs that it dials. */
-public final class LeafSettings {
+final class LeafSettings {
     static final PortSettings PORT = new PortSettings(Section.LEAFNODES, "leaf nodes");
 
     private static final ValueType<Duration> TIMEOUT = new AuthorizationType.SecondsType();
@@ -48,7 +48,7 @@ public final class LeafSettings {
             new LeafLoginsType(),
             LeafConfig.Authorization.NONE,
             "who may connect here, in place of the users of clients");
-    public static final Setting<List<RemoteEntry>> REMOTES =
+    static final Setting<List<RemoteEntry>> REMOTES =
             PORT.reloaded("remotes", new LeafRemotesType(), List.of(), "the hubs to dial");
     static final Setting<Duration> RECONNECT = PORT.reloaded(
             "reconnect reconnect_delay reconnect_interval",

@@ -16,17 +16,17 @@ import java.util.function.Function;
  * @param what the name of the limit in that text
  * @param print formats the value as in that text
  */
-public record LimitType<T extends Comparable<T>>(ValueType<T> type, T zero, String what, Function<T, String> print)
+record LimitType<T extends Comparable<T>>(ValueType<T> type, T zero, String what, Function<T, String> print)
         implements ValueType<T> {
-    public static LimitType<Integer> count(String what) {
+    static LimitType<Integer> count(String what) {
         return new LimitType<>(ValueTypes.count(Integer.MIN_VALUE, Integer.MAX_VALUE), 0, what, Object::toString);
     }
 
-    public static LimitType<Long> number(String what) {
+    static LimitType<Long> number(String what) {
         return new LimitType<>(ValueTypes.SIZE, 0L, what, Object::toString);
     }
 
-    public static LimitType<Duration> duration(String what) {
+    static LimitType<Duration> duration(String what) {
         return new LimitType<>(ValueTypes.TIME, Duration.ZERO, what, GoDuration::print);
     }
 
@@ -48,7 +48,7 @@ public record LimitType<T extends Comparable<T>>(ValueType<T> type, T zero, Stri
     }
 
     /** For a single channel: a negative value means no limit, like 0. */
-    public T readOfChannel(ConfigValue value) throws InvalidValueException {
+    T readOfChannel(ConfigValue value) throws InvalidValueException {
         T limit = type.read(value);
         return limit.compareTo(zero) < 0 ? zero : limit;
     }

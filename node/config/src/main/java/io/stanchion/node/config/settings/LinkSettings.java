@@ -12,11 +12,11 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** The three blocks for links, and the rules that concern several of them or other settings. */
-public final class LinkSettings {
+final class LinkSettings {
     private static final List<PortSettings> PORTS =
             List.of(LeafSettings.PORT, SuperClusterSettings.PORT, RouteSettings.PORT);
 
-    public static final List<Setting<?>> ALL =
+    static final List<Setting<?>> ALL =
             PORTS.stream().flatMap(block -> block.all().stream()).toList();
 
     /** Names are fields of protocol lines, which blanks separate. */
@@ -25,11 +25,11 @@ public final class LinkSettings {
     private LinkSettings() {}
 
     /** Whether this node accepts or dials any link. */
-    public static boolean areOn(SettingValues values) {
+    static boolean areOn(SettingValues values) {
         return !blocksInUse(values).isEmpty();
     }
 
-    public static List<Section> blocksInUse(SettingValues values) {
+    static List<Section> blocksInUse(SettingValues values) {
         List<Section> blocks = new ArrayList<>();
         if (LeafSettings.areOn(values)) {
             blocks.add(Section.LEAFNODES);
@@ -43,37 +43,37 @@ public final class LinkSettings {
         return blocks;
     }
 
-    public static LinksConfig build(SettingValues values) {
+    static LinksConfig build(SettingValues values) {
         return new LinksConfig(
                 LeafSettings.build(values), SuperClusterSettings.build(values), RouteSettings.build(values));
     }
 
     /** The name by which other servers know this cluster; empty if the configuration has none. */
-    public static String clusterName(SettingValues values) {
+    static String clusterName(SettingValues values) {
         String ofRoutes = RouteSettings.areOn(values) ? values.get(RouteSettings.NAME) : "";
         return ofRoutes.isEmpty() ? values.get(SuperClusterSettings.NAME) : ofRoutes;
     }
 
     /** Whether the name of this server must differ from those of servers in other configurations. */
-    public static boolean needUniqueName(SettingValues values) {
+    static boolean needUniqueName(SettingValues values) {
         return SuperClusterSettings.areOn(values) || RouteSettings.areOn(values);
     }
 
     /** Whether clients of other servers can reach such an account without one of the users for clients. */
-    public static boolean carryAccount(Predicate<String> account, SettingValues values) {
+    static boolean carryAccount(Predicate<String> account, SettingValues values) {
         return SuperClusterSettings.areOn(values)
                 || RouteSettings.areOn(values)
                 || LeafSettings.accounts(values).anyMatch(account);
     }
 
     /** The settings of the ports, each with the words that complete "the port for". */
-    public static Map<Setting<Integer>, String> ports() {
+    static Map<Setting<Integer>, String> ports() {
         Map<Setting<Integer>, String> ports = new LinkedHashMap<>();
         PORTS.forEach(block -> ports.put(block.port, block.purpose));
         return ports;
     }
 
-    public static void check(SettingValues values, ConfigErrors errors) {
+    static void check(SettingValues values, ConfigErrors errors) {
         values.check(() -> LeafSettings.check(values, errors));
         values.check(() -> SuperClusterSettings.check(values, errors));
         values.check(() -> RouteSettings.check(values, errors));

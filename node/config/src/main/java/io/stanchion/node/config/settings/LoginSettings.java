@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The authentication settings, merged from the file and the command line. */
-public final class LoginSettings {
+final class LoginSettings {
     private LoginSettings() {}
 
     /**
      * The flags {@code -user}, {@code -pass} and {@code -auth} belong to the NATS server in use. If that is this server, its clients must
      * send these credentials.
      */
-    public static void adoptFlags(SettingValues values, ConfigErrors errors) {
+    static void adoptFlags(SettingValues values, ConfigErrors errors) {
         // With accounts, it says in which of them streaming is, see AccountSettings.
         boolean isServer = values.get(ExternalSettings.NATS_SERVER).isEmpty() && !AccountSettings.haveUsers(values);
         List<Setting<?>> given = Stream.<Setting<?>>of(
@@ -61,7 +61,7 @@ public final class LoginSettings {
         }
     }
 
-    public static void check(SettingValues values, ConfigErrors errors) {
+    static void check(SettingValues values, ConfigErrors errors) {
         if (OperatorSettings.areOn(values)) {
             return; // there are no users
         }
@@ -119,7 +119,7 @@ public final class LoginSettings {
         }
     }
 
-    public static Authenticator build(SettingValues values) {
+    static Authenticator build(SettingValues values) {
         Authorization authorization = values.find(Settings.AUTHORIZATION);
         long timeoutMillis = authorization == null
                 ? Authenticator.TIMEOUT_MILLIS

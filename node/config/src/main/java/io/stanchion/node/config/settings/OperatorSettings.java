@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Operator mode: clients log in with JWTs, and the accounts are those that an operator has issued. */
-public final class OperatorSettings {
+final class OperatorSettings {
     static final Setting<List<OperatorJwt>> OPERATORS = Setting.of(
             Section.TOP,
             ReloadScope.CLIENTS,
@@ -71,12 +71,12 @@ public final class OperatorSettings {
 
     private OperatorSettings() {}
 
-    public static boolean areOn(SettingValues values) {
+    static boolean areOn(SettingValues values) {
         return !values.get(OPERATORS).isEmpty();
     }
 
     /** With a single operator, its JWT names the system account and the account server, unless the configuration does. */
-    public static void settle(SettingValues values) {
+    static void settle(SettingValues values) {
         List<OperatorJwt> operators = values.get(OPERATORS);
         if (operators.size() == 1 && !operators.get(0).systemAccount().isEmpty() && !namesSystemAccount(values)) {
             values.put(AccountSettings.SYSTEM, operators.get(0).systemAccount(), values.locationOf(OPERATORS));
@@ -103,7 +103,7 @@ public final class OperatorSettings {
         return !values.get(AccountSettings.SYSTEM).equals(Account.SYSTEM);
     }
 
-    public static void check(SettingValues values, ConfigErrors errors) {
+    static void check(SettingValues values, ConfigErrors errors) {
         if (!areOn(values)) {
             for (Setting<?> setting : List.of(RESOLVER, RESOLVER_TLS, PRELOAD, PINNED)) {
                 if (values.isSet(setting)) {

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** One web site, or a list of them. */
-public final class OriginsType implements ValueType<List<WebOrigin>> {
+final class OriginsType implements ValueType<List<WebOrigin>> {
     @Override
     public List<WebOrigin> read(ConfigValue value) throws InvalidValueException {
         List<WebOrigin> origins = new ArrayList<>();

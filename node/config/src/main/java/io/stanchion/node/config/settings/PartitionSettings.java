@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The setting {@code partitioning}, and the settings that must fit its list of channels. */
-public final class PartitionSettings {
-    public static final Setting<Boolean> PARTITIONING = Setting.of(
+final class PartitionSettings {
+    static final Setting<Boolean> PARTITIONING = Setting.of(
             Section.STREAMING,
             "partitioning",
             ValueTypes.BOOL,
@@ -22,7 +22,7 @@ public final class PartitionSettings {
 
     private PartitionSettings() {}
 
-    public static void check(SettingValues values, ConfigErrors errors) {
+    static void check(SettingValues values, ConfigErrors errors) {
         if (!values.get(PARTITIONING)) {
             return;
         }

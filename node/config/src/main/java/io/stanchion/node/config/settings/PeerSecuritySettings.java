@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The settings that decide who may connect to the node-to-node ports. */
-public final class PeerSecuritySettings {
+final class PeerSecuritySettings {
     private static final String SECRET_VARIABLE = "STANCHION_CLUSTER_SECRET";
     private static final int SECRET_LENGTH_MIN = 16;
     private static final int RANDOM_BYTES = 24;
@@ -26,7 +26,7 @@ public final class PeerSecuritySettings {
     private PeerSecuritySettings() {}
 
     /** Takes the secret from the environment if a cluster node has neither a secret nor certificates. A secret has no flag. */
-    public static void adoptEnvironment(SettingValues values, Function<String, @Nullable String> environment) {
+    static void adoptEnvironment(SettingValues values, Function<String, @Nullable String> environment) {
         String secret = environment.apply(SECRET_VARIABLE);
         if (secret != null && values.get(ClusterSettings.CLUSTERED) && !isSecured(values)) {
             values.put(ClusterSettings.PEER_SECRET, new Secret(secret), SourceLocation.unknown(SECRET_VARIABLE));
@@ -38,7 +38,7 @@ public final class PeerSecuritySettings {
                 || FILES.stream().anyMatch(file -> !values.get(file).isEmpty());
     }
 
-    public static PeerSecurity build(SettingValues values) {
+    static PeerSecurity build(SettingValues values) {
         if (!values.get(ClusterSettings.CLUSTERED)) {
             return PeerSecurity.NONE;
         }
@@ -55,7 +55,7 @@ public final class PeerSecuritySettings {
     }
 
     /** Whether the cluster ID and either the secret or all certificates were read. */
-    public static boolean areComplete(SettingValues values) {
+    static boolean areComplete(SettingValues values) {
         AtomicBoolean areComplete = new AtomicBoolean();
         values.check(() -> areComplete.set(build(values).isOn()
                 && values.isSet(Settings.CLUSTER_ID)
@@ -71,7 +71,7 @@ public final class PeerSecuritySettings {
         return setting.section().pathOf(setting.name());
     }
 
-    public static void checkFiles(SettingValues values, ConfigErrors errors) {
+    static void checkFiles(SettingValues values, ConfigErrors errors) {
         List<Setting<String>> given =
                 FILES.stream().filter(file -> !values.get(file).isEmpty()).toList();
         if (given.isEmpty()) {
@@ -93,7 +93,7 @@ public final class PeerSecuritySettings {
         }
     }
 
-    public static void checkSecret(SettingValues values, ConfigErrors errors) {
+    static void checkSecret(SettingValues values, ConfigErrors errors) {
         Secret secret = values.get(ClusterSettings.PEER_SECRET);
         if (!secret.isEmpty() && secret.value().length() < SECRET_LENGTH_MIN) {
             errors.add(
@@ -107,7 +107,7 @@ public final class PeerSecuritySettings {
     /**
      * The node-to-node ports give access to all data. They may be unauthenticated only on loopback, and only if nothing else needs a login.
      */
-    public static void checkPresence(String listenHost, SettingValues values, ConfigErrors errors) {
+    static void checkPresence(String listenHost, SettingValues values, ConfigErrors errors) {
         if (isSecured(values)) {
             return;
         }
@@ -126,7 +126,7 @@ public final class PeerSecuritySettings {
     }
 
     /** A node without {@code peers} trusts the nodes that it discovers, so they must authenticate even on loopback. */
-    public static void checkPresenceWithoutPeers(SettingValues values, ConfigErrors errors) {
+    static void checkPresenceWithoutPeers(SettingValues values, ConfigErrors errors) {
         if (!isSecured(values)) {
             errors.add(
                     values.locationOf(ClusterSettings.CLUSTERED),

@@ -18,15 +18,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The configured members of a cluster: {@code "a=10.0.0.1:6222"}, optionally followed by the Raft port. */
-public record Peers(List<Member> members) {
-    public static final ValueType<Peers> TYPE = new PeersType();
+record Peers(List<Member> members) {
+    static final ValueType<Peers> TYPE = new PeersType();
 
     /**
      * @param host empty if only the node ID is listed, as in nats-streaming-server
      * @param raftPort 0 if not set
      */
-    public record Member(SourceLocation location, String nodeId, String host, int peerPort, int raftPort) {
-        public boolean hasAddress() {
+    record Member(SourceLocation location, String nodeId, String host, int peerPort, int raftPort) {
+        boolean hasAddress() {
             return !host.isEmpty();
         }
 

@@ -20,14 +20,14 @@ import java.util.stream.Stream;
  * block, the addresses of their routes. If the file does not link addresses to nodes, they are paired in order, and the administrator must
  * check the result.
  */
-public final class PeersSuggestion {
+final class PeersSuggestion {
     private static final int PORT = 6222;
 
     private final SettingValues values;
     private final Set<String> names;
     private final Map<String, String> hosts;
 
-    public PeersSuggestion(SettingValues values, Peers peers) {
+    PeersSuggestion(SettingValues values, Peers peers) {
         this.values = values;
         this.names =
                 new TreeSet<>(peers.members().stream().map(Peers.Member::nodeId).toList());
@@ -39,12 +39,12 @@ public final class PeersSuggestion {
     }
 
     /** The host of one of the nodes. */
-    public String anyHost() {
+    String anyHost() {
         String name = names.iterator().next();
         return hosts.getOrDefault(name, name);
     }
 
-    public String text() {
+    String text() {
         Map<String, Integer> ports = new HashMap<>();
         return names.stream()
                 .map(name -> {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * nats-streaming-server have the block for the old servers themselves, often without a password, and obeying it would open all accounts to
  * the network. Without the key, fault tolerance and auto configuration take their addresses from the block.
  */
-public final class RouteSettings {
+final class RouteSettings {
     static final PortSettings PORT = new PortSettings(Section.ROUTES, "routes");
 
     private static final UrlsType URLS = new UrlsType(RouteConfig.DEFAULT_PORT);
@@ -59,16 +59,16 @@ public final class RouteSettings {
     private RouteSettings() {}
 
     /** Whether this value of the top-level key {@code cluster} is to be read as routes. */
-    public static boolean areAskedFor(ConfigValue cluster) {
+    static boolean areAskedFor(ConfigValue cluster) {
         return cluster instanceof Block && FeaturePredicate.asksFor(cluster, NATS_ROUTES.name());
     }
 
-    public static boolean areOn(SettingValues values) {
+    static boolean areOn(SettingValues values) {
         return values.get(NATS_ROUTES);
     }
 
     /** Takes over the flags that otherwise belong to fault tolerance and auto configuration. */
-    public static void adoptFlags(SettingValues values, ConfigErrors errors) {
+    static void adoptFlags(SettingValues values, ConfigErrors errors) {
         if (!areOn(values)) {
             return;
         }

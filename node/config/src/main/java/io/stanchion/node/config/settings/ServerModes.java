@@ -11,16 +11,16 @@ import java.time.Duration;
 import java.util.List;
 
 /** Validates the combination of store type, clustering and the other modes of nats-streaming-server. */
-public final class ServerModes {
+final class ServerModes {
     static final String FILE = "FILE";
-    public static final String MEMORY = "MEMORY";
+    static final String MEMORY = "MEMORY";
     static final String SQL = "SQL";
 
-    public static final Setting<ConfigValue> NATS_CLUSTER =
+    static final Setting<ConfigValue> NATS_CLUSTER =
             Setting.of(Section.TOP, "cluster", ValueTypes.ANYTHING, null, "");
-    public static final Setting<ConfigValue> ROUTES = flag("routes");
-    public static final Setting<ConfigValue> NATS_CLUSTER_LISTEN = flag("cluster cluster_listen");
-    public static final Setting<ConfigValue> NATS_CLUSTER_ADVERTISE = flag("cluster_advertise");
+    static final Setting<ConfigValue> ROUTES = flag("routes");
+    static final Setting<ConfigValue> NATS_CLUSTER_LISTEN = flag("cluster cluster_listen");
+    static final Setting<ConfigValue> NATS_CLUSTER_ADVERTISE = flag("cluster_advertise");
 
     /** The Raft log size for a memory store, where the log competes with the messages for memory, and for the cache of a database. */
     private static final long MEMORY_LOG_BYTES = 64L << 20;
@@ -29,7 +29,7 @@ public final class ServerModes {
     private final ConfigErrors errors;
     private final Program program;
 
-    public ServerModes(SettingValues values, ConfigErrors errors, Program program) {
+    ServerModes(SettingValues values, ConfigErrors errors, Program program) {
         this.values = values;
         this.errors = errors;
         this.program = program;
@@ -40,18 +40,18 @@ public final class ServerModes {
     }
 
     /** The default store. */
-    public static String defaultStore(Program program) {
+    static String defaultStore(Program program) {
         return program == Program.NATS_STREAMING_SERVER ? MEMORY : FILE;
     }
 
     /** Whether this setting of nats-streaming-server can prevent the start in combination with other settings. */
-    public static boolean mayRefuse(Setting<?> setting) {
+    static boolean mayRefuse(Setting<?> setting) {
         return List.of(NATS_CLUSTER, ROUTES, NATS_CLUSTER_LISTEN, NATS_CLUSTER_ADVERTISE)
                 .contains(setting);
     }
 
     /** Sets the defaults that depend on the name of this program or on other values. */
-    public void addDefaults() {
+    void addDefaults() {
         values.check(() -> {
             JetStreamBlock.chooseDirectory(values, errors);
             if (!values.isSet(Settings.STORE)) {
@@ -84,7 +84,7 @@ public final class ServerModes {
         }
     }
 
-    public void check() {
+    void check() {
         values.check(this::checkStore);
         values.check(() -> SqlSettings.check(values, errors));
         values.check(() -> checkRoutes(NATS_CLUSTER, "cluster: ", "routes"));

@@ -7,10 +7,10 @@ import io.stanchion.node.config.syntax.ConfigErrors;
 import java.util.List;
 
 /** TLS for clients and monitoring, merged from the block {@code tls} and the flags, which override it. */
-public final class ServerTlsSettings {
+final class ServerTlsSettings {
     private ServerTlsSettings() {}
 
-    public static TlsSettings build(SettingValues values) {
+    static TlsSettings build(SettingValues values) {
         TlsSettings block = values.get(Settings.TLS);
         String certificate = values.get(Settings.TLS_CERT);
         String authority = values.get(Settings.TLS_CA);
@@ -30,7 +30,7 @@ public final class ServerTlsSettings {
                 values.get(Settings.ALLOW_NON_TLS));
     }
 
-    public static void check(SettingValues values, ConfigErrors errors) {
+    static void check(SettingValues values, ConfigErrors errors) {
         if (values.get(Settings.TLS_CERT).isEmpty()
                 != values.get(Settings.TLS_KEY).isEmpty()) {
             errors.add(

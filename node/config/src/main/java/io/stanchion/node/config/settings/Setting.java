@@ -105,7 +105,7 @@ public record Setting<T>(
     }
 
     /** Whether this is a key {@code listen} that sets the keys {@code host} and {@code port} of its block. */
-    public boolean isHostAndPort() {
+    boolean isHostAndPort() {
         return type == ValueTypes.HOST_PORT && name().equals("listen");
     }
 

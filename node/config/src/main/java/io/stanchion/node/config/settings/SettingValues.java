@@ -10,7 +10,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The values of the settings. A later value overrides an earlier one. */
-public final class SettingValues {
+final class SettingValues {
     private final Map<Setting<?>, Entry> held = new HashMap<>();
     private final Set<Setting<?>> unusable = new HashSet<>();
 
@@ -22,17 +22,17 @@ public final class SettingValues {
         private static final long serialVersionUID = 1L;
     }
 
-    public <T> void put(Setting<T> setting, T value, SourceLocation location) {
+    <T> void put(Setting<T> setting, T value, SourceLocation location) {
         held.put(setting, new Entry(Objects.requireNonNull(value), location));
     }
 
     /** Resets the setting to unset. */
-    public void forget(Setting<?> setting) {
+    void forget(Setting<?> setting) {
         held.remove(setting);
     }
 
     /** Marks the value as invalid; the error has already been reported. */
-    public void markUnusable(Setting<?> setting) {
+    void markUnusable(Setting<?> setting) {
         unusable.add(setting);
     }
 
@@ -40,7 +40,7 @@ public final class SettingValues {
      * Runs a check of several values. The check stops at the first invalid value, because further findings would only follow from an error
      * that is already reported.
      */
-    public void check(Runnable check) {
+    void check(Runnable check) {
         try {
             check.run();
         } catch (UnusableException e) {
@@ -48,18 +48,18 @@ public final class SettingValues {
         }
     }
 
-    public boolean isSet(Setting<?> setting) {
+    boolean isSet(Setting<?> setting) {
         refuseUnusable(setting);
         return held.containsKey(setting);
     }
 
     /** The value, or the default. */
-    public <T> T get(Setting<T> setting) {
+    <T> T get(Setting<T> setting) {
         return Objects.requireNonNull(find(setting));
     }
 
     @SuppressWarnings("unchecked")
-    public // put() accepts no other type
+    // put() accepts no other type
     <T> @Nullable T find(Setting<T> setting) {
         refuseUnusable(setting);
         Entry present = held.get(setting);
@@ -72,13 +72,13 @@ public final class SettingValues {
         }
     }
 
-    public SourceLocation locationOf(Setting<?> setting) {
+    SourceLocation locationOf(Setting<?> setting) {
         Entry present = held.get(setting);
         return present == null ? SourceLocation.unknown("configuration") : present.location();
     }
 
     /** Formats the value in configuration syntax; empty if there is no value. */
-    public <T> String show(Setting<T> setting) {
+    <T> String show(Setting<T> setting) {
         T value = find(setting);
         return value == null ? "" : setting.type().show(value);
     }

@@ -48,18 +48,18 @@ public final class Settings {
             top(ReloadScope.LOG, "debug", ValueTypes.BOOL, false, "log what happens to connections", "D", "debug");
     public static final Setting<Boolean> TRACE =
             top(ReloadScope.LOG, "trace trace_verbose", ValueTypes.BOOL, false, "log the protocol", "V", "trace", "VV");
-    public static final Setting<Integer> MAX_TRACED_MSG_LEN = top(
+    static final Setting<Integer> MAX_TRACED_MSG_LEN = top(
             ReloadScope.CLIENTS,
             "max_traced_msg_len",
             ValueTypes.count(0, ANY),
             0,
             "bytes of a message that a trace shows, 0 for all",
             "max_traced_msg_len");
-    public static final Setting<Boolean> LOG_TIME =
+    static final Setting<Boolean> LOG_TIME =
             top(ReloadScope.LOG, "logtime", ValueTypes.BOOL, true, "times in the log", "T", "logtime");
-    public static final Setting<Boolean> LOG_TIME_UTC =
+    static final Setting<Boolean> LOG_TIME_UTC =
             top(ReloadScope.LOG, "logtime_utc", ValueTypes.BOOL, false, "times in the log are UTC", "logtime_utc");
-    public static final Setting<String> LOG_FILE = top(
+    static final Setting<String> LOG_FILE = top(
             ReloadScope.LOG,
             "log_file logfile",
             ValueTypes.TEXT,
@@ -67,22 +67,22 @@ public final class Settings {
             "file for the log, instead of the terminal",
             "l",
             "log");
-    public static final Setting<Long> LOG_SIZE_LIMIT = top(
+    static final Setting<Long> LOG_SIZE_LIMIT = top(
             ReloadScope.LOG,
             "log_size_limit logfile_size_limit",
             ValueTypes.size(0, Long.MAX_VALUE),
             0L,
             "size at which the log file is rotated, 0 for never",
             "log_size_limit");
-    public static final Setting<Integer> LOG_FILES_MAX = top(
+    static final Setting<Integer> LOG_FILES_MAX = top(
             ReloadScope.LOG,
             "log_max_num logfile_max_num",
             ValueTypes.count(0, ANY),
             0,
             "log files to keep, 0 for all");
-    public static final Setting<String> PID_FILE =
+    static final Setting<String> PID_FILE =
             top(ReloadScope.FILES, "pid_file pidfile", ValueTypes.TEXT, "", "file for the process ID", "P", "pid");
-    public static final Setting<String> PORTS_FILE_DIR = top(
+    static final Setting<String> PORTS_FILE_DIR = top(
             ReloadScope.FILES,
             "ports_file_dir",
             ValueTypes.TEXT,
@@ -91,15 +91,15 @@ public final class Settings {
             "ports_file_dir");
     public static final Setting<HostPort> HTTP =
             top("http", ValueTypes.HOST_PORT, null, "address and port for monitoring");
-    public static final Setting<Integer> HTTP_PORT = top(
+    static final Setting<Integer> HTTP_PORT = top(
             "http_port monitor_port", ValueTypes.PORT, 0, "port for monitoring, off if not given", "m", "http_port");
     public static final Setting<HostPort> HTTPS =
             top("https", ValueTypes.HOST_PORT, null, "address and port for monitoring over TLS");
-    public static final Setting<Integer> HTTPS_PORT =
+    static final Setting<Integer> HTTPS_PORT =
             top("https_port", ValueTypes.PORT, 0, "port for monitoring over TLS, off if not given", "ms", "https_port");
-    public static final Setting<String> HTTP_BASE_PATH =
+    static final Setting<String> HTTP_BASE_PATH =
             top("http_base_path", new BasePathType(), "", "prefix of all paths of the monitoring port");
-    public static final Setting<Integer> METRICS_MAX = top(
+    static final Setting<Integer> METRICS_MAX = top(
             "metrics_max",
             ValueTypes.count(0, ANY),
             1_000,
@@ -134,48 +134,48 @@ public final class Settings {
             top("", ValueTypes.BOOL, false, "clients must present a certificate", "tlsverify");
     static final Setting<String> TLS_CA =
             top("", ValueTypes.TEXT, "", "file with the authorities that sign it", "tlscacert");
-    public static final Setting<Integer> MAX_CONNECTIONS =
+    static final Setting<Integer> MAX_CONNECTIONS =
             top(ReloadScope.CLIENTS, "max_connections max_conn", ValueTypes.count(1, ANY), 65_536, "clients at a time");
-    public static final Setting<Integer> MAX_SUBSCRIPTIONS = top(
+    static final Setting<Integer> MAX_SUBSCRIPTIONS = top(
             "max_subscriptions max_subs",
             ValueTypes.count(0, ANY),
             0,
             "subscriptions of one connection, 0 for no limit");
-    public static final Setting<Integer> MAX_SUB_TOKENS = top(
+    static final Setting<Integer> MAX_SUB_TOKENS = top(
             "max_sub_tokens max_subscription_tokens",
             ValueTypes.count(0, ANY),
             0,
             "tokens in a subject, 0 for no limit");
-    public static final Setting<Long> MAX_CONTROL_LINE = top(
+    static final Setting<Long> MAX_CONTROL_LINE = top(
             ReloadScope.CLIENTS,
             "max_control_line",
             ValueTypes.size(64, 1 * MIB),
             4 * KIB,
             "length of a protocol line");
-    public static final Setting<Long> MAX_PAYLOAD =
+    static final Setting<Long> MAX_PAYLOAD =
             top(ReloadScope.CLIENTS, "max_payload", ValueTypes.size(1, 64 * MIB), 1 * MIB, "size of a message");
-    public static final Setting<Long> MAX_PENDING =
+    static final Setting<Long> MAX_PENDING =
             top("max_pending", ValueTypes.size(1, Long.MAX_VALUE), 64 * MIB, "bytes that wait for one client");
-    public static final Setting<Duration> WRITE_DEADLINE = top(
+    static final Setting<Duration> WRITE_DEADLINE = top(
             ReloadScope.CLIENTS,
             "write_deadline",
             ValueTypes.duration(Duration.ofMillis(1)),
             Duration.ofSeconds(10),
             "for a client to take its bytes");
-    public static final Setting<Duration> PING_INTERVAL = top(
+    static final Setting<Duration> PING_INTERVAL = top(
             ReloadScope.CLIENTS,
             "ping_interval",
             ValueTypes.duration(Duration.ofMillis(1)),
             Duration.ofMinutes(2),
             "between two pings");
-    public static final Setting<Integer> PING_MAX =
+    static final Setting<Integer> PING_MAX =
             top(ReloadScope.CLIENTS, "ping_max", ValueTypes.count(0, ANY), 2, "unanswered pings");
-    public static final Setting<Duration> LAME_DUCK_DURATION = top(
+    static final Setting<Duration> LAME_DUCK_DURATION = top(
             "lame_duck_duration",
             ValueTypes.duration(Duration.ofMillis(1)),
             Duration.ofSeconds(2),
             "from the first word about a stop until the last client is parted with");
-    public static final Setting<Duration> LAME_DUCK_GRACE_PERIOD = top(
+    static final Setting<Duration> LAME_DUCK_GRACE_PERIOD = top(
             "lame_duck_grace_period",
             ValueTypes.duration(Duration.ZERO),
             Duration.ofMillis(250),
@@ -203,7 +203,7 @@ public final class Settings {
             "store store_type storetype st", ValueTypes.STORE, ServerModes.FILE, "FILE, MEMORY or SQL", "st", "store");
     public static final Setting<String> DISCOVER_PREFIX =
             streaming("discover_prefix", ValueTypes.TEXT, "_STAN.discover", "subject of connect requests");
-    public static final Setting<Duration> HB_INTERVAL = streaming(
+    static final Setting<Duration> HB_INTERVAL = streaming(
             ReloadScope.LEADER,
             "hb_interval hbi server_to_client_hb_interval",
             ValueTypes.duration(Duration.ZERO),
@@ -211,7 +211,7 @@ public final class Settings {
             "between two heartbeats",
             "hbi",
             "hb_interval");
-    public static final Setting<Duration> HB_TIMEOUT = streaming(
+    static final Setting<Duration> HB_TIMEOUT = streaming(
             ReloadScope.LEADER,
             "hb_timeout hbt server_to_client_hb_timeout",
             ValueTypes.duration(Duration.ZERO),
@@ -219,7 +219,7 @@ public final class Settings {
             "for a client to answer a heartbeat",
             "hbt",
             "hb_timeout");
-    public static final Setting<Integer> HB_FAIL_COUNT = streaming(
+    static final Setting<Integer> HB_FAIL_COUNT = streaming(
             ReloadScope.LEADER,
             "hb_fail_count hbf server_to_client_hb_fail_count",
             ValueTypes.count(0, ANY),
@@ -227,14 +227,14 @@ public final class Settings {
             "missed heartbeats that are forgiven",
             "hbf",
             "hb_fail_count");
-    public static final Setting<Boolean> REPLACE_DURABLE = streaming(
+    static final Setting<Boolean> REPLACE_DURABLE = streaming(
             ReloadScope.LEADER,
             "replace_durable replace_durables replace_duplicate_durable replace_duplicate_durables",
             ValueTypes.BOOL,
             false,
             "a durable subscribed again replaces the old one",
             "replace_durable");
-    public static final Setting<Boolean> QUEUE_GROUP_PREFETCH = streaming(
+    static final Setting<Boolean> QUEUE_GROUP_PREFETCH = streaming(
             ReloadScope.LEADER,
             "queue_group_prefetch",
             ValueTypes.BOOL,
@@ -258,43 +258,43 @@ public final class Settings {
             Secret.NONE,
             "key for encrypt; better in the environment: NATS_STREAMING_ENCRYPTION_KEY",
             "encryption_key");
-    public static final Setting<Boolean> SD = streaming(
+    static final Setting<Boolean> SD = streaming(
             ReloadScope.LOG, "sd stan_debug", ValueTypes.BOOL, false, "log what streaming does", "SD", "stan_debug");
-    public static final Setting<Boolean> SV = streaming(
+    static final Setting<Boolean> SV = streaming(
             ReloadScope.LOG, "sv stan_trace", ValueTypes.BOOL, false, "log each streaming request", "SV", "stan_trace");
-    public static final Setting<Long> BATCH_BYTES =
+    static final Setting<Long> BATCH_BYTES =
             streaming("batch_bytes", ValueTypes.size(1 * KIB, 2 * MIB), 512 * KIB, "size of a log entry");
-    public static final Setting<Integer> BATCH_COMMANDS =
+    static final Setting<Integer> BATCH_COMMANDS =
             streaming("batch_commands", ValueTypes.count(1, 100_000), 1_000, "messages or requests in a log entry");
     static final Setting<Integer> IO_BATCH_SIZE = streaming(
             "", ValueTypes.count(1, 100_000), null, "the same as batch_commands in the file", "io_batch_size");
-    public static final Setting<Integer> BATCHES_IN_FLIGHT =
+    static final Setting<Integer> BATCHES_IN_FLIGHT =
             streaming("batches_in_flight", ValueTypes.count(1, 8), 3, "log entries of one node under way");
-    public static final Setting<Long> PARKED_BYTES = streaming(
+    static final Setting<Long> PARKED_BYTES = streaming(
             "parked_bytes", ValueTypes.size(1 * MIB, Long.MAX_VALUE), 32 * MIB, "waiting while there is no leader");
-    public static final Setting<Long> MAX_MEMORY = streaming(
+    static final Setting<Long> MAX_MEMORY = streaming(
             ReloadScope.LEADER,
             "max_memory",
             ValueTypes.size(1 * MIB, Long.MAX_VALUE),
             null,
             "for sessions, channels and subscriptions; a quarter of the heap if not given");
-    public static final Setting<Long> RAFT_LOG_BUDGET = streaming(
+    static final Setting<Long> RAFT_LOG_BUDGET = streaming(
             "raft_log_budget", ValueTypes.size(64 * MIB, Long.MAX_VALUE), 1 * GIB, "size of the Raft log on disk");
 
-    public static final Setting<Long> DISK_FREE_MIN = streaming(
+    static final Setting<Long> DISK_FREE_MIN = streaming(
             "disk_free_min",
             ValueTypes.size(0, Long.MAX_VALUE),
             256 * MIB,
             "nothing can be published while less is free; 5% of the disk at most");
-    public static final Setting<Duration> SCRUB_INTERVAL = streaming(
+    static final Setting<Duration> SCRUB_INTERVAL = streaming(
             "scrub_interval",
             ValueTypes.duration(Duration.ZERO),
             Duration.ofDays(1),
             "between two scrubs, which read all data to find corruption; 0 for none");
-    public static final Setting<Long> SCRUB_RATE =
+    static final Setting<Long> SCRUB_RATE =
             streaming("scrub_rate", ValueTypes.size(64 * KIB, Long.MAX_VALUE), 8 * MIB, "how fast, per second");
 
-    public static final Setting<Boolean> TRUNCATE_BAD_EOF = add(
+    static final Setting<Boolean> TRUNCATE_BAD_EOF = add(
             Section.FILE_OPTIONS,
             ReloadScope.RESTART,
             "truncate_bad_eof",
@@ -387,7 +387,7 @@ public final class Settings {
     }
 
     /** Null if this is no block. */
-    public static @Nullable Section blockIn(Section section, String key) {
+    static @Nullable Section blockIn(Section section, String key) {
         return BLOCKS.getOrDefault(section, Map.of()).get(key);
     }
 
@@ -402,7 +402,7 @@ public final class Settings {
         return ports;
     }
 
-    public static Optional<Setting<?>> byFlag(String flag) {
+    static Optional<Setting<?>> byFlag(String flag) {
         return ALL.stream().filter(setting -> setting.flags().contains(flag)).findFirst();
     }
 

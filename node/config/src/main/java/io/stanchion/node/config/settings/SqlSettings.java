@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 
 /** The database of {@code store: SQL}, and the database that mirrors another store. */
-public final class SqlSettings {
+final class SqlSettings {
     private static final Set<String> DRIVERS = Set.of("postgres", "mysql");
 
     private static final Setting<String> DRIVER = Setting.of(
@@ -37,7 +37,7 @@ public final class SqlSettings {
     private SqlSettings() {}
 
     /** Whether the database is the store. */
-    public static boolean isStore(SettingValues values) {
+    static boolean isStore(SettingValues values) {
         return values.get(Settings.STORE).equals(ServerModes.SQL);
     }
 
@@ -109,7 +109,7 @@ public final class SqlSettings {
         return setting.section().pathOf(setting.name());
     }
 
-    public static SqlConfig build(SettingValues values) {
+    static SqlConfig build(SettingValues values) {
         Setting<Secret> source = isStore(values) ? SOURCE : MIRROR_SOURCE;
         SourceLocation location = values.locationOf(source);
         return new SqlConfig(

@@ -8,40 +8,40 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The settings in {@code streaming.store_limits}. A limit of 0 means unlimited. */
-public final class StoreLimitSettings {
-    public static final Setting<Integer> MAX_CHANNELS = limit(
+final class StoreLimitSettings {
+    static final Setting<Integer> MAX_CHANNELS = limit(
             "max_channels maxchannels mc", LimitType.count("max channels"), 100, "channels", "mc", "max_channels");
-    public static final Setting<Integer> MAX_SUBS = limit(
+    static final Setting<Integer> MAX_SUBS = limit(
             "max_subs max_subscriptions maxsubscriptions msu",
             LimitType.count("max subscriptions"),
             1_000,
             "subscriptions of a channel",
             "msu",
             "max_subs");
-    public static final Setting<Long> MAX_MSGS = limit(
+    static final Setting<Long> MAX_MSGS = limit(
             "max_msgs maxmsgs max_count maxcount mm",
             LimitType.number("max messages"),
             1_000_000L,
             "messages of a channel",
             "mm",
             "max_msgs");
-    public static final Setting<Long> MAX_BYTES = limit(
+    static final Setting<Long> MAX_BYTES = limit(
             "max_bytes maxbytes mb",
             LimitType.number("max bytes"),
             1_024_000_000L,
             "bytes of a channel",
             "mb",
             "max_bytes");
-    public static final Setting<Duration> MAX_AGE =
+    static final Setting<Duration> MAX_AGE =
             limit("max_age maxage ma", LimitType.duration("max age"), Duration.ZERO, "of a message", "ma", "max_age");
-    public static final Setting<Duration> MAX_INACTIVITY = limit(
+    static final Setting<Duration> MAX_INACTIVITY = limit(
             "max_inactivity maxinactivity mi",
             LimitType.duration("max inactivity"),
             Duration.ZERO,
             "without a subscriber and a message, then the channel is deleted",
             "mi",
             "max_inactivity");
-    public static final Setting<ChannelSections> CHANNELS = limit(
+    static final Setting<ChannelSections> CHANNELS = limit(
             "channels channels_limits channelslimits per_channel per_channel_limits",
             new ChannelSectionsType(),
             null,

@@ -10,11 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** One string, or a list of strings. */
-public final class StringListType implements ValueType<List<String>> {
+final class StringListType implements ValueType<List<String>> {
     private final String wanted;
 
     /** @param wanted completes "must be" in an error message */
-    public StringListType(String wanted) {
+    StringListType(String wanted) {
         this.wanted = wanted;
     }
 

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Logging to syslog. As in nats-server, {@code log_file} takes precedence over {@code remote_syslog}, and that over {@code syslog}. */
-public final class SyslogSettings {
+final class SyslogSettings {
     private static final Setting<Boolean> LOCAL = Setting.of(
             Section.TOP,
             ReloadScope.LOG,
@@ -57,13 +57,13 @@ public final class SyslogSettings {
     }
 
     /** The default tag is the name by which the program was started. */
-    public static void settle(SettingValues values, Program program) {
+    static void settle(SettingValues values, Program program) {
         if (areOn(values) && values.get(NAME).isEmpty()) {
             values.put(NAME, program.executable(), values.locationOf(NAME));
         }
     }
 
-    public static void check(SettingValues values, ConfigErrors errors) {
+    static void check(SettingValues values, ConfigErrors errors) {
         String url = values.get(REMOTE);
         if (!url.isEmpty() && tryParse(url, "") == null) {
             errors.add(
@@ -78,7 +78,7 @@ public final class SyslogSettings {
     }
 
     /** Null if the log goes to a file or to the terminal. */
-    public static @Nullable SyslogConfig build(SettingValues values) {
+    static @Nullable SyslogConfig build(SettingValues values) {
         if (!areOn(values) || !values.get(Settings.LOG_FILE).isEmpty()) {
             return null;
         }

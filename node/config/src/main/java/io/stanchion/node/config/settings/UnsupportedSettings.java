@@ -44,7 +44,7 @@ public final class UnsupportedSettings {
                 .findFirst();
     }
 
-    public static Optional<UnsupportedSetting<?>> byFlag(String flag) {
+    static Optional<UnsupportedSetting<?>> byFlag(String flag) {
         return ALL.stream()
                 .filter(unsupported -> unsupported.setting().flags().contains(flag))
                 .findFirst();

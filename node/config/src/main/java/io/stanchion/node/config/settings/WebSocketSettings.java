@@ -24,13 +24,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The block {@code websocket}: the port for clients that connect with WebSockets. Without a port, the rest has no effect. */
-public final class WebSocketSettings {
+final class WebSocketSettings {
     private static final List<Setting<?>> TABLE = new ArrayList<>();
 
-    public static final Setting<HostPort> LISTEN =
+    static final Setting<HostPort> LISTEN =
             add("listen", ValueTypes.HOST_PORT, null, "address and port for WebSockets");
-    public static final Setting<String> HOST = add("host net", ValueTypes.TEXT, "0.0.0.0", "address for WebSockets");
-    public static final Setting<Integer> PORT =
+    static final Setting<String> HOST = add("host net", ValueTypes.TEXT, "0.0.0.0", "address for WebSockets");
+    static final Setting<Integer> PORT =
             add("port", ValueTypes.PORT, 0, "port for WebSockets, -1 for any free one, off if not given");
     static final Setting<String> ADVERTISE =
             add("advertise", ValueTypes.TEXT, "", "host[:port] that these clients are told");
@@ -84,11 +84,11 @@ public final class WebSocketSettings {
         return setting;
     }
 
-    public static boolean areOn(SettingValues values) {
+    static boolean areOn(SettingValues values) {
         return values.get(PORT) != 0;
     }
 
-    public static WebSocketConfig build(SettingValues values) {
+    static WebSocketConfig build(SettingValues values) {
         return new WebSocketConfig(
                 values.get(HOST),
                 values.get(PORT),
@@ -127,7 +127,7 @@ public final class WebSocketSettings {
                 ConnectionType.WEBSOCKET);
     }
 
-    public static void check(SettingValues values, ConfigErrors errors) {
+    static void check(SettingValues values, ConfigErrors errors) {
         if (!areOn(values)) {
             return;
         }
