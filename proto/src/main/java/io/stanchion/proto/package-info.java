@@ -1,6 +1,6 @@
 /**
- * Additions to the generated classes: varints and records without a parser, qualified names, and the error texts for
- * streaming clients.
+ * Additions to the generated classes: varints and records without a parser, qualified names, subject filters, error
+ * texts for clients, and the rules for channels that are also streams.
  */
 @NullMarked
 package io.stanchion.proto;

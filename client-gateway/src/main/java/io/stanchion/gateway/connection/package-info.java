@@ -1,4 +1,7 @@
-/** One TCP client of the gateway: its socket, subscriptions, limits and pending output. */
+/**
+ * Client connections: their sockets, logins, permissions, subscriptions, limits and pending output, and the publish
+ * order across a reconnect. Start with {@code Connection} and {@code ClientOperations}.
+ */
 @NullMarked
 package io.stanchion.gateway.connection;
 

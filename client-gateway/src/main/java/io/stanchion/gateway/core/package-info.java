@@ -1,4 +1,7 @@
-/** Subjects, interest and routing of core NATS. Other nodes are peers to forward to; STAN and sockets are unknown here. */
+/**
+ * Messages, subjects, interest and permissions of core NATS, and the pages in which deliveries travel. This package
+ * depends on neither sockets nor the streaming service.
+ */
 @NullMarked
 package io.stanchion.gateway.core;
 

@@ -1,4 +1,7 @@
-/** The JetStream service of one account on one node: the API, direct gets, pulls and acks, and the subjects of its streams. */
+/**
+ * The JetStream service of one account on one node: the JSON API, the validation of configurations, publishes, direct
+ * gets, pulls and acks. Start with {@code JetStreamService}.
+ */
 @NullMarked
 package io.stanchion.gateway.jetstream;
 

@@ -1,4 +1,7 @@
-/** Links to other NATS servers: what leaf nodes, super-clusters and routes have in common. */
+/**
+ * Links to other NATS servers: what leaf nodes, super-clusters and routes have in common ({@code Link}), and which
+ * links reach the services of this node ({@code LinkServing}).
+ */
 @NullMarked
 package io.stanchion.gateway.link;
 

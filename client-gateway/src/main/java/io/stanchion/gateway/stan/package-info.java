@@ -1,4 +1,7 @@
-/** The streaming service. It subscribes to the router like any client, and appends requests to the replicated log. */
+/**
+ * The streaming service. It subscribes to the router like any client, decodes, logs and counts requests, and appends
+ * them to the replicated log. Start with {@code StanService}.
+ */
 @NullMarked
 package io.stanchion.gateway.stan;
 

@@ -1,4 +1,7 @@
-/** The replicated state: plain objects, owned by the apply thread, changed by commands only. */
+/**
+ * The replicated state: channels, streams, consumers, sessions and producers. These plain objects are owned by the
+ * apply thread, and changed by commands only. Start with {@code MachineState}.
+ */
 @NullMarked
 package io.stanchion.raftsm.model;
 

@@ -1,4 +1,7 @@
-/** The executable: the process around a node, with its signals, reloads and exit statuses. */
+/**
+ * The executable: the process around a node, with its signals, reloads, PID and ports files and exit statuses, and the
+ * training runs that warm up the JVM. Start with {@code Main}.
+ */
 @NullMarked
 package io.stanchion.node.cli;
 

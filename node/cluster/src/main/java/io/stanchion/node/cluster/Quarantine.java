@@ -22,9 +22,11 @@ import org.slf4j.LoggerFactory;
  * {@link io.stanchion.node.cluster.Membership} sees the mark, asks the leader to remove this node from the group, moves the data
  * to a quarantine directory, and joins again with an empty directory.
  *
- * <p>This happens only if the other members are a majority without this node, and no other member has such a mark. If two nodes start at
- * the same time, each sees the mark of the other; both withdraw, wait a random time and try again. Until then this node stays a follower,
- * because its data may be the only copy.
+ * <p>{@link #quarantine} restarts the node only if the healthy other members are a majority of the whole group: 2 of 3,
+ * or 3 of 5. A healthy member answers, knows a leader, has applied an entry of its current term, and reports no
+ * quarantine. The node checks again after writing its mark, because another member may have written a mark at the same
+ * time. Without that majority, the node withdraws the mark and retries after a random time. Until then it stays a
+ * member, because its data may be the only copy. {@link #quarantineNow} restarts without this check.
  */
 public final class Quarantine {
     private static final Logger log = LoggerFactory.getLogger(Quarantine.class);

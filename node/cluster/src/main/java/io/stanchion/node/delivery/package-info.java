@@ -1,6 +1,7 @@
 /**
- * What only the leader does: it delivers messages, watches ack deadlines and asks clients for heartbeats. {@code LeaderTerm} exists while
- * this node leads and is discarded afterwards. The next leader finds everything it needs in the replicated state.
+ * Delivery for NATS Streaming and JetStream. The leader sends messages, watches ack deadlines, proposes dead letters
+ * and asks clients for heartbeats. Every node forwards acks and keeps prefetch buffers. Start with {@code LeaderTerm},
+ * which exists only while this node leads.
  */
 @NullMarked
 package io.stanchion.node.delivery;

@@ -1,4 +1,7 @@
-/** Background tasks that survive their own failures. */
+/**
+ * The events and listen addresses that a node reports to its process, and background tasks that survive their own
+ * failures.
+ */
 @NullMarked
 package io.stanchion.node.lifecycle;
 

@@ -1,6 +1,7 @@
 /**
- * gRPC between the nodes: the mesh, which carries interest and routed messages; the stream that forwards batches to the leader; the
- * download of checkpoints; and the queries that a node makes at its start. This package transports; it makes no decisions.
+ * gRPC between the nodes: the server of the peer port, the mesh for interest and routed messages, single requests, and
+ * the transfer of checkpoints and backups. This package makes no decisions. Start with {@code PeerServer} and
+ * {@code PeerMesh}.
  */
 @NullMarked
 package io.stanchion.node.peer;

@@ -1,6 +1,6 @@
 /**
- * The monitoring port: health, the pages of nats-server and nats-streaming-server, and metrics for Prometheus. It only reads from the node,
- * through {@link io.stanchion.node.monitor.NodeView}.
+ * The monitoring port: health, the pages of nats-server and nats-streaming-server, metrics for Prometheus, the admin
+ * API and the web console. Start with {@code MonitorServer}. The pages read from the node through {@code NodeView}.
  */
 @NullMarked
 package io.stanchion.node.monitor;

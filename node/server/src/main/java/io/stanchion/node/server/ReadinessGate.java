@@ -24,8 +24,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>While the cluster waits for an import, the port stays closed. A partition opens its links first, and the port after its overlap check.
  *
- * <p>The first start of a standalone node is an exception, unless it waits for an import or has JetStream. The node has no data to read and no peers to wait
- * for, so it accepts clients at once, and their requests wait a few tenths of a second.
+ * <p>The first start of a standalone node is an exception, unless it waits for an import or has JetStream. The node has
+ * no data to read and no peers, so it waits only for the warm-up, which loads the classes that serve clients. The first
+ * requests may then wait a few tenths of a second for the replica.
  *
  * <p>Clients that find the port closed try another node at once, whereas clients accepted too early would wait until they time out. The
  * port opens once: if the cluster loses its leader later, clients stay connected and their requests wait.

@@ -1,4 +1,7 @@
-/** Assembles a node: builds, starts and stops its components in order. */
+/**
+ * Assembles a node: builds, starts and stops its components in order. These include links, certificate reloading, a SQL
+ * database, an external NATS server, partitioning and fault tolerance. Start with {@code StanchionNode}.
+ */
 @NullMarked
 package io.stanchion.node.server;
 

@@ -1,4 +1,7 @@
-/** Connections to PostgreSQL, MariaDB and MySQL, and the schema of the SQL store of nats-streaming-server. */
+/**
+ * PostgreSQL, MariaDB and MySQL in the schema of nats-streaming-server: connections, rows, the SQL store and mirror,
+ * loading and export. Start with {@code Schema} and {@code SqlMirror}.
+ */
 @NullMarked
 package io.stanchion.node.sql;
 

@@ -1,4 +1,7 @@
-/** Tracks which rows and message runs have changed, and computes the digest of the state. */
+/**
+ * The state as rows: which rows and message runs have changed, the digest of the state, and the {@code Index} of
+ * streams, whose rows are not on the heap.
+ */
 @NullMarked
 package io.stanchion.raftsm.model.row;
 

@@ -1,4 +1,4 @@
-/** The {@code FeatureLevel} of a cluster, which lets nodes of different versions share one log, and the origin of that log. */
+/** The {@code FeatureLevel} of a cluster, which lets nodes of different versions share one log. */
 @NullMarked
 package io.stanchion.raftsm.model.version;
 

@@ -1,4 +1,7 @@
-/** The command line of operators, {@code stanchion cluster} and others. It talks to running nodes through their peer ports. */
+/**
+ * The command line of operators: the commands, their options and output, and their connections to the peer ports of
+ * running nodes. Start with {@code CommandTree}.
+ */
 @NullMarked
 package io.stanchion.node.cli.command;
 

@@ -1,6 +1,6 @@
 /**
- * Moves the data of a nats-streaming-server into a running cluster: reads the files of its FILE store as a stream, and appends what they
- * hold to the replicated log.
+ * Moves the data of a nats-streaming-server into a running cluster. {@code StoreImporter} reads the FILE or SQL store
+ * of a stopped server, {@code LiveImport} follows a running server, and {@code ImportVerifier} checks the result.
  */
 @NullMarked
 package io.stanchion.node.cli.importer;

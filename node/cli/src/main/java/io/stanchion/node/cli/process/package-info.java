@@ -1,4 +1,4 @@
-/** Process integration: signals, PID and ports files, and the shutdown timeout. */
+/** The endpoint files by which commands find the nodes that run on the same machine. */
 @NullMarked
 package io.stanchion.node.cli.process;
 

@@ -1,4 +1,7 @@
-/** The table of all settings, and the groups of settings that depend on each other. */
+/**
+ * The table of all settings ({@code Settings}), the rules between settings, and the unsupported settings.
+ * {@code ConfigLoader} builds a configuration from the command line, files and the environment.
+ */
 @NullMarked
 package io.stanchion.node.config.settings;
 
