@@ -1,6 +1,6 @@
 package io.stanchion.gateway.net;
 
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.tls.TlsSettings;
@@ -37,7 +37,7 @@ public record GatewayConfig(
         TlsSettings tls,
         WebSocketConfig webSocket,
         @Nullable String jetStreamDomain) {
-    public static final int CONNECTIONS_MAX = 65_536;
+    static final int CONNECTIONS_MAX = 65_536;
 
     public static GatewayConfig defaults() {
         return new GatewayConfig(

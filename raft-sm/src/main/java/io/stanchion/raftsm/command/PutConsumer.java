@@ -8,23 +8,21 @@ import io.stanchion.proto.jetstream.ConsumerCommandReply;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.JetStreamMemberRecord;
 import io.stanchion.proto.jetstream.PutConsumerProto;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.model.ConsumerName;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.consumer.ConsumerRules;
-import io.stanchion.raftsm.model.consumer.JetStreamMember;
-import io.stanchion.raftsm.model.consumer.JetStreamMembers;
-import io.stanchion.raftsm.model.consumer.SharedDurables;
-import io.stanchion.raftsm.model.stream.Stream;
+import io.stanchion.raftsm.model.ConsumerRules;
+import io.stanchion.raftsm.model.JetStreamMember;
+import io.stanchion.raftsm.model.JetStreamMembers;
+import io.stanchion.raftsm.model.SharedDurables;
+import io.stanchion.raftsm.model.Stream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Creates a JetStream consumer, or updates the one that has this name. Repeating the same configuration succeeds. */
-public record PutConsumer(PutConsumerProto proto) implements Command {
-    public static String check(PutConsumerProto proto) {
+record PutConsumer(PutConsumerProto proto) implements Command {
+    static String check(PutConsumerProto proto) {
         boolean areFiltersValid =
                 JetStreamMemberState.filtersOf(proto.getConfig()).stream().noneMatch(String::isEmpty);
         return proto.getName().isEmpty() || !areFiltersValid

@@ -4,7 +4,6 @@ import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.effect.Effect.MemberChanged;
 import io.stanchion.raftsm.effect.Effect.MemberLeft;
 import io.stanchion.raftsm.effect.Effect.MessagesChanged;
-import io.stanchion.raftsm.model.stream.ChannelStream;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,12 +25,12 @@ public final class EffectCollector {
     }
 
     /** The log's clock without the time between terms. */
-    public long activeNanos() {
+    long activeNanos() {
         return activeNanos;
     }
 
     /** Whether the leader of this term has taken over. */
-    public boolean isDelivering() {
+    boolean isDelivering() {
         return delivering;
     }
 
@@ -54,7 +53,7 @@ public final class EffectCollector {
     }
 
     /** The effect stands for all changes of a channel by one command. */
-    public void onMemberChanged(Channel channel) {
+    void onMemberChanged(Channel channel) {
         if (channel.stream() instanceof ChannelStream stream) {
             stream.onMessagesChanged(
                     this); // first, so that consumers of JetStream know the messages that their dispatcher delivers

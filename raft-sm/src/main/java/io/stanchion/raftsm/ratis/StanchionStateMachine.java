@@ -13,8 +13,8 @@ import io.stanchion.raftsm.store.CheckpointStaging;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.Throttle;
-import io.stanchion.raftsm.store.codec.MessageReader;
-import io.stanchion.raftsm.store.stream.StreamReader;
+import io.stanchion.raftsm.store.MessageReader;
+import io.stanchion.raftsm.store.StreamReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
@@ -438,12 +438,12 @@ public final class StanchionStateMachine extends BaseStateMachine {
     }
 
     /** The sequence of the first message of a channel that can be read here; {@link #lastMessage} + 1 if there is none. */
-    public long firstMessage(long channelId) {
+    long firstMessage(long channelId) {
         return running().runs().first(channelId);
     }
 
     /** The sequence of the last message of a channel that can be read here. */
-    public long lastMessage(long channelId) {
+    long lastMessage(long channelId) {
         return running().runs().last(channelId);
     }
 

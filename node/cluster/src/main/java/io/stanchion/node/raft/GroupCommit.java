@@ -20,7 +20,7 @@ final class GroupCommit {
     /** A round trip that exceeds the shortest one by this much means that the log is congested. */
     private static final long QUEUEING_NANOS_MAX = 100_000_000L;
 
-    private final LogSettings settings;
+    private final BatchSettings settings;
     private final ProposalQueue waiting;
     private final long pipelinedItems;
     private final Linger linger = new Linger();
@@ -35,7 +35,7 @@ final class GroupCommit {
     /** The result of {@link #worthwhileItems} when the working thread became idle. */
     private volatile long wakingItems;
 
-    GroupCommit(LogSettings settings, ProposalQueue waiting) {
+    GroupCommit(BatchSettings settings, ProposalQueue waiting) {
         this.settings = settings;
         this.waiting = waiting;
         this.pipelinedItems = Math.max(1, settings.batchItemsMax() / PIPELINED_ITEMS_PART);

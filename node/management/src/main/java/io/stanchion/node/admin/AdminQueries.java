@@ -4,8 +4,6 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.stanchion.node.admin.Inventory.BusyLeaderException;
 import io.stanchion.node.admin.Inventory.NotLeaderException;
-import io.stanchion.node.admin.stream.StreamInventory;
-import io.stanchion.node.admin.stream.StreamQueries;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.ChannelInfo;
@@ -123,7 +121,7 @@ public final class AdminQueries {
     }
 
     /** The first items, as far as they fit into {@link #LIST_BYTES_MAX}. */
-    public static <T extends Message> List<T> fitting(List<T> items) {
+    static <T extends Message> List<T> fitting(List<T> items) {
         long bytes = 0;
         for (int i = 0; i < items.size(); i++) {
             bytes += items.get(i).getSerializedSize();

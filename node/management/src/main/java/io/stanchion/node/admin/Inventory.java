@@ -18,7 +18,7 @@ import io.stanchion.raftsm.model.view.Listing;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import io.stanchion.raftsm.model.view.SessionStatus;
 import io.stanchion.raftsm.model.view.SubscriptionStatus;
-import io.stanchion.raftsm.store.codec.MessageReader;
+import io.stanchion.raftsm.store.MessageReader;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Inventory {
     /** Keeps a reply below a few megabytes. */
-    public static final int LIST_MAX = 10_000;
+    static final int LIST_MAX = 10_000;
 
     /** How long a list may read old messages to learn their age. */
     private static final long READ_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);

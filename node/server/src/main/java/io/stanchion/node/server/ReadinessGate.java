@@ -2,13 +2,11 @@ package io.stanchion.node.server;
 
 import io.stanchion.gateway.net.BindFailedException;
 import io.stanchion.node.admin.ImportWait;
-import io.stanchion.node.cluster.ClusterLinks;
+import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.cluster.HealthCheck;
-import io.stanchion.node.cluster.NodeEvents;
+import io.stanchion.node.lifecycle.NodeEvents;
 import io.stanchion.node.raft.RaftNode;
-import io.stanchion.node.server.external.LinkedPartitionAccess;
-import io.stanchion.node.server.link.NodeLinks;
-import io.stanchion.node.task.PeriodicTask;
+import io.stanchion.node.lifecycle.PeriodicTask;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -26,8 +24,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>While the cluster waits for an import, the port stays closed. A partition opens its links first, and the port after its overlap check.
  *
- * <p>The first start of a standalone node is an exception, unless it waits for an import or has JetStream. The node has no data to read and no peers to wait
- * for, so it accepts clients at once, and their requests wait a few tenths of a second.
+ * <p>The first start of a standalone node is an exception, unless it waits for an import or has JetStream. The node has
+ * no data to read and no peers, so it waits only for the warm-up, which loads the classes that serve clients. The first
+ * requests may then wait a few tenths of a second for the replica.
  *
  * <p>Clients that find the port closed try another node at once, whereas clients accepted too early would wait until they time out. The
  * port opens once: if the cluster loses its leader later, clients stay connected and their requests wait.
@@ -50,7 +49,7 @@ final class ReadinessGate {
     private static final long FEATURES_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final HealthCheck healthCheck;
-    private final ClusterLinks links;
+    private final ClusterPeers links;
     private final RaftNode raft;
     private final ImportWait importWait;
     private final ClientServices clients;
@@ -70,7 +69,7 @@ final class ReadinessGate {
     /** @param onOpen called when the port has opened */
     ReadinessGate(
             HealthCheck healthCheck,
-            ClusterLinks links,
+            ClusterPeers links,
             LocalReplica replica,
             ClientServices clients,
             NodeLinks serverLinks,

@@ -6,24 +6,17 @@ import io.stanchion.node.cli.backup.BackupReader;
 import io.stanchion.node.cli.backup.ClusterBackup;
 import io.stanchion.node.cli.backup.Manifest;
 import io.stanchion.node.cli.backup.ProgressListener;
-import io.stanchion.node.cli.command.option.ConnectionOptions;
-import io.stanchion.node.cli.command.option.ImportRequirements;
-import io.stanchion.node.cli.command.option.SqlOptions;
-import io.stanchion.node.cli.command.option.UsageErrors;
-import io.stanchion.node.cli.connection.AdminConnection;
-import io.stanchion.node.cli.output.ProgressPrinter;
-import io.stanchion.node.cli.output.Table;
 import io.stanchion.node.peer.PeerAddress;
 import io.stanchion.node.sql.Schema;
 import io.stanchion.node.sql.SqlSource;
-import io.stanchion.node.sql.row.PayloadEncryption;
-import io.stanchion.node.sql.transfer.SqlExport;
-import io.stanchion.node.sql.transfer.SqlExport.ExportedChannel;
+import io.stanchion.node.sql.PayloadEncryption;
+import io.stanchion.node.sql.SqlExport;
+import io.stanchion.node.sql.SqlExport.ExportedChannel;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.stream.StreamTotals;
+import io.stanchion.raftsm.model.StreamTotals;
 import io.stanchion.raftsm.store.Directories;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -54,7 +47,7 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
-public final class ExportCommand implements Callable<Integer> {
+final class ExportCommand implements Callable<Integer> {
     private static final String KEY_VARIABLE = ImportRequirements.KEY_VARIABLE;
 
     private enum Cipher {

@@ -3,17 +3,15 @@ package io.stanchion.node.config.settings;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.node.config.JetStreamConfig;
 import io.stanchion.node.config.ReloadScope;
-import io.stanchion.node.config.link.LinkSettings;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.SourceLocation;
 import io.stanchion.node.config.type.Secret;
-import io.stanchion.node.config.type.StringListType;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
 import io.stanchion.proto.AccountLimits;
 import io.stanchion.proto.QualifiedName;
-import io.stanchion.proto.bridge.Exposure;
+import io.stanchion.proto.Exposure;
 import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.raftsm.model.limits.QualifiedPattern;
@@ -24,10 +22,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The block {@code jetstream}, as nats-server has it. The block turns JetStream on, unless it says otherwise. */
-public final class JetStreamBlock {
-    public static final Setting<Boolean> ENABLED = Setting.of(
+final class JetStreamBlock {
+    static final Setting<Boolean> ENABLED = Setting.of(
             Section.JETSTREAM, "enabled enable", ValueTypes.BOOL, false, "serve JetStream", "js", "jetstream");
-    public static final Setting<String> STORE_DIR = Setting.of(
+    static final Setting<String> STORE_DIR = Setting.of(
             Section.JETSTREAM,
             "store_dir storedir store",
             ValueTypes.TEXT,
@@ -96,12 +94,12 @@ public final class JetStreamBlock {
         return Setting.of(Section.JETSTREAM_LIMITS, ReloadScope.LEADER, names, type, preset, about);
     }
 
-    public static boolean isOn(SettingValues values) {
+    static boolean isOn(SettingValues values) {
         return values.get(ENABLED);
     }
 
     /** Streams and channels share one log, so they share one directory. Call this before the defaults of the store are set. */
-    public static void chooseDirectory(SettingValues values, ConfigErrors errors) {
+    static void chooseDirectory(SettingValues values, ConfigErrors errors) {
         String parent = values.get(STORE_DIR);
         if (parent.isEmpty() || !isOn(values)) {
             return;
@@ -199,7 +197,7 @@ public final class JetStreamBlock {
                 .toList();
     }
 
-    public static JetStreamConfig build(SettingValues values) {
+    static JetStreamConfig build(SettingValues values) {
         if (!isOn(values)) {
             return JetStreamConfig.OFF;
         }

@@ -6,16 +6,14 @@ import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.websocket.HandshakeRules;
-import io.stanchion.gateway.websocket.Origin;
+import io.stanchion.gateway.websocket.WebOrigin;
 import io.stanchion.node.config.ReloadScope;
 import io.stanchion.node.config.security.Authorization;
 import io.stanchion.node.config.security.AuthorizationType;
 import io.stanchion.node.config.security.TlsType;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
-import io.stanchion.node.config.type.HeadersType;
 import io.stanchion.node.config.type.HostPort;
-import io.stanchion.node.config.type.OriginsType;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
 import java.time.Duration;
@@ -26,13 +24,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The block {@code websocket}: the port for clients that connect with WebSockets. Without a port, the rest has no effect. */
-public final class WebSocketSettings {
+final class WebSocketSettings {
     private static final List<Setting<?>> TABLE = new ArrayList<>();
 
-    public static final Setting<HostPort> LISTEN =
+    static final Setting<HostPort> LISTEN =
             add("listen", ValueTypes.HOST_PORT, null, "address and port for WebSockets");
-    public static final Setting<String> HOST = add("host net", ValueTypes.TEXT, "0.0.0.0", "address for WebSockets");
-    public static final Setting<Integer> PORT =
+    static final Setting<String> HOST = add("host net", ValueTypes.TEXT, "0.0.0.0", "address for WebSockets");
+    static final Setting<Integer> PORT =
             add("port", ValueTypes.PORT, 0, "port for WebSockets, -1 for any free one, off if not given");
     static final Setting<String> ADVERTISE =
             add("advertise", ValueTypes.TEXT, "", "host[:port] that these clients are told");
@@ -40,7 +38,7 @@ public final class WebSocketSettings {
     static final Setting<Boolean> NO_TLS = add("no_tls", ValueTypes.BOOL, false, "this port has no TLS");
     static final Setting<Boolean> SAME_ORIGIN =
             add("same_origin", ValueTypes.BOOL, false, "web pages may connect to their own site only");
-    static final Setting<List<Origin>> ORIGINS = add(
+    static final Setting<List<WebOrigin>> ORIGINS = add(
             "allowed_origins allowed_origin allow_origins allow_origin origins origin",
             new OriginsType(),
             List.of(),
@@ -86,11 +84,11 @@ public final class WebSocketSettings {
         return setting;
     }
 
-    public static boolean areOn(SettingValues values) {
+    static boolean areOn(SettingValues values) {
         return values.get(PORT) != 0;
     }
 
-    public static WebSocketConfig build(SettingValues values) {
+    static WebSocketConfig build(SettingValues values) {
         return new WebSocketConfig(
                 values.get(HOST),
                 values.get(PORT),
@@ -129,7 +127,7 @@ public final class WebSocketSettings {
                 ConnectionType.WEBSOCKET);
     }
 
-    public static void check(SettingValues values, ConfigErrors errors) {
+    static void check(SettingValues values, ConfigErrors errors) {
         if (!areOn(values)) {
             return;
         }
