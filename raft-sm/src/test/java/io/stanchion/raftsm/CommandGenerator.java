@@ -5,9 +5,9 @@ import io.stanchion.proto.Login;
 import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.proto.record.SubscriptionRecord;
-import io.stanchion.raftsm.command.ChannelAppend;
 import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.command.BeginTerm;
+import io.stanchion.raftsm.command.ChannelAppend;
 import io.stanchion.raftsm.command.CloseSession;
 import io.stanchion.raftsm.command.CloseSubscription;
 import io.stanchion.raftsm.command.Command;
@@ -153,7 +153,8 @@ final class CommandGenerator {
     /** So many messages that a subscriber has to work for a while. */
     ChannelAppend burst() {
         int count = random.nextInt(20, 80);
-        List<ChannelAppend.Publisher> publishers = List.of(new ChannelAppend.Publisher(ByteString.EMPTY, pick(CLIENTS), count));
+        List<ChannelAppend.Publisher> publishers =
+                List.of(new ChannelAppend.Publisher(ByteString.EMPTY, pick(CLIENTS), count));
         return new ChannelAppend(channel(), publishers, Script.records(count, 2));
     }
 

@@ -3,9 +3,9 @@ package io.stanchion.raftsm;
 import static io.stanchion.raftsm.Oracle.require;
 
 import io.stanchion.proto.command.DeadLetterReply;
-import io.stanchion.raftsm.delivery.state.Span;
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import io.stanchion.raftsm.delivery.state.MemberState;
+import io.stanchion.raftsm.delivery.state.Span;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.Consumer;
 import io.stanchion.raftsm.model.MachineState;

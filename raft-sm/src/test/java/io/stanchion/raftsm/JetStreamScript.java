@@ -39,12 +39,12 @@ import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.delivery.jetstream.ScanResult;
 import io.stanchion.raftsm.delivery.jetstream.Status;
 import io.stanchion.raftsm.effect.Effect;
-import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.ConsumerScan;
-import io.stanchion.raftsm.model.limits.JetStreamLimits;
+import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.Stream;
 import io.stanchion.raftsm.model.StreamContent;
 import io.stanchion.raftsm.model.WorkBudget;
+import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -268,7 +268,8 @@ final class JetStreamScript implements JetStreamSink {
         StreamContent content = stream.content();
         return content.messages() + " of at most " + stream.config().getMaxMsgs() + ": "
                 + content.matches(SubjectFilter.ALL, 1, content.last(), Integer.MAX_VALUE, WorkBudget.unlimited())
-                        .ranges() + " | consumers " + stream.consumers().count();
+                        .ranges()
+                + " | consumers " + stream.consumers().count();
     }
 
     private String info(String stream, String consumer) {

@@ -8,10 +8,10 @@ import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.proto.record.SubscriptionRecord;
 import io.stanchion.proto.stan.MsgProto;
-import io.stanchion.raftsm.command.ChannelAppend;
 import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.command.AwaitImport;
 import io.stanchion.raftsm.command.BeginTerm;
+import io.stanchion.raftsm.command.ChannelAppend;
 import io.stanchion.raftsm.command.CloseSession;
 import io.stanchion.raftsm.command.CloseSubscription;
 import io.stanchion.raftsm.command.Command;
@@ -256,7 +256,8 @@ final class Script {
                     .setData(ByteString.copyFromUtf8(options.get("data")))
                     .build()
                     .toByteString();
-            return new ChannelAppend(channel, list, ByteString.copyFrom(Collections.nCopies(total, Records.of(record))));
+            return new ChannelAppend(
+                    channel, list, ByteString.copyFrom(Collections.nCopies(total, Records.of(record))));
         }
         return new ChannelAppend(channel, list, records(total, (int) number(options, "size", 5)));
     }

@@ -1,9 +1,8 @@
 package io.stanchion.gateway.connection;
 
-import io.stanchion.gateway.connection.status.ConnectionStatus;
-
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.wire.ServerInfo;
 import java.io.IOException;

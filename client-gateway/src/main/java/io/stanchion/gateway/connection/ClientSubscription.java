@@ -2,6 +2,7 @@ package io.stanchion.gateway.connection;
 
 import io.stanchion.gateway.connection.status.InterestStatus;
 import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.NoResponders;
@@ -9,7 +10,6 @@ import io.stanchion.gateway.core.Receiver;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
-import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;

@@ -1,9 +1,9 @@
 package io.stanchion.gateway.connection;
 
-import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.JetStreamPage;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.wire.ConnectOptions;
 import io.stanchion.gateway.wire.MessageLine;
 import io.stanchion.gateway.wire.NatsWriter;

@@ -1,8 +1,8 @@
 package io.stanchion.gateway.connection;
 
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ChargedMap;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

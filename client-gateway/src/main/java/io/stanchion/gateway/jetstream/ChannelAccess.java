@@ -5,8 +5,8 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.ExposedChannels;
-import io.stanchion.proto.Login;
 import io.stanchion.proto.BridgeNames;
+import io.stanchion.proto.Login;
 import io.stanchion.proto.jetstream.StreamConfig;
 import java.util.function.Predicate;
 

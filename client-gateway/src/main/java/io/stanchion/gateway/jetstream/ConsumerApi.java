@@ -69,7 +69,9 @@ final class ConsumerApi {
             refuseIf(!durable.isEmpty(), JetStreamError.EPHEMERAL_WITH_DURABLE_NAME);
             return config;
         }
-        refuseIf(call.endpoint() == ApiEndpoint.DURABLE_CREATE && durable.isEmpty(), JetStreamError.DURABLE_NAME_NOT_SET);
+        refuseIf(
+                call.endpoint() == ApiEndpoint.DURABLE_CREATE && durable.isEmpty(),
+                JetStreamError.DURABLE_NAME_NOT_SET);
         refuseIf(!durable.isEmpty() && !durable.equals(call.consumer()), JetStreamError.DURABLE_NAME_MISMATCH);
         refuseIf(
                 call.endpoint() == ApiEndpoint.DURABLE_CREATE

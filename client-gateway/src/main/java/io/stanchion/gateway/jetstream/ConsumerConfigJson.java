@@ -67,8 +67,8 @@ public record ConsumerConfigJson(
                 .addAllBackoffNanos(backoff)
                 .setFilterSubject(filterSubject)
                 .addAllFilterSubjects(filterSubjects)
-                .setReplayPolicy(
-                        JsonFields.constant("replay_policy", replayPolicy, ConsumerConfig.ReplayPolicy.values(), REPLAY))
+                .setReplayPolicy(JsonFields.constant(
+                        "replay_policy", replayPolicy, ConsumerConfig.ReplayPolicy.values(), REPLAY))
                 .setRateLimitBps(JsonFields.unsigned("rate_limit_bps", rateLimitBps))
                 .setSampleFreq(sampleFreq)
                 .setMaxWaiting(maxWaiting)
@@ -92,7 +92,8 @@ public record ConsumerConfigJson(
 
     /** The {@code nats} command always sends {@code pause_until}, with the zero time. */
     private void refuseUnsupported() throws ApiException {
-        refuseIf(!pauseUntil.isEmpty() && JsonTimes.parse("pause_until", pauseUntil) != 0, NOT_SUPPORTED, "pause_until");
+        refuseIf(
+                !pauseUntil.isEmpty() && JsonTimes.parse("pause_until", pauseUntil) != 0, NOT_SUPPORTED, "pause_until");
         refuseIf(!priorityGroups.isEmpty(), NOT_SUPPORTED, "priority_groups");
         refuseIf(!priorityPolicy.isEmpty() && !priorityPolicy.equals("none"), NOT_SUPPORTED, "priority_policy");
         refuseIf(priorityTimeout != 0, NOT_SUPPORTED, "priority_timeout");

@@ -27,8 +27,7 @@ final class ConsumerConfigRules {
 
     private ConsumerConfigRules() {}
 
-    static ConsumerConfig complete(ConsumerConfig.Builder config, JetStreamSettings settings)
-            throws ApiException {
+    static ConsumerConfig complete(ConsumerConfig.Builder config, JetStreamSettings settings) throws ApiException {
         checkName(config.getName());
         checkName(config.getDurableName());
         refuseIf(
@@ -137,7 +136,10 @@ final class ConsumerConfigRules {
                 JetStreamError.CONSUMER_CREATE_FAILED,
                 "consumer has too many subject filters, " + JetStreamNames.SUBJECTS_LIMIT);
         refuseIf(filters.contains(""), JetStreamError.EMPTY_FILTER);
-        refuseIf(!filters.stream().allMatch(JetStreamNames::isPattern), JetStreamError.INVALID_CONFIG, "invalid subject");
+        refuseIf(
+                !filters.stream().allMatch(JetStreamNames::isPattern),
+                JetStreamError.INVALID_CONFIG,
+                "invalid subject");
         refuseIf(!JetStreamNames.findOverlap(filters).isEmpty(), JetStreamError.FILTERS_OVERLAP);
     }
 

@@ -78,7 +78,10 @@ final class CopyRules {
     }
 
     private static void checkSource(StreamSource source, Errors errors) throws ApiException {
-        refuseIf(!JetStreamNames.isName(source.getName()) || JetStreamNames.bytes(source.getName()) > JetStreamNames.NAME_BYTES_MAX, errors.name);
+        refuseIf(
+                !JetStreamNames.isName(source.getName())
+                        || JetStreamNames.bytes(source.getName()) > JetStreamNames.NAME_BYTES_MAX,
+                errors.name);
         refuseIf(!source.getFilterSubject().isEmpty() && source.getSubjectTransformsCount() > 0, errors.bothFilters);
         for (SubjectTransform transform : StreamSources.transformsOf(source)) {
             checkTransform(transform.getSrc(), transform.getDest(), errors.filter, errors.transform);

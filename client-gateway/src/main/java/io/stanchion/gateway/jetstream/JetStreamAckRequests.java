@@ -109,8 +109,8 @@ final class JetStreamAckRequests {
         ConsumerAck.Builder ack = ConsumerAck.newBuilder();
         if (body.startsWith(NAK)) {
             return ack.setKind(ConsumerAck.Kind.NAK)
-                    .setDelayNanos(
-                            JetStreamNames.duration(delayOf(body.substring(NAK.length()).strip())));
+                    .setDelayNanos(JetStreamNames.duration(
+                            delayOf(body.substring(NAK.length()).strip())));
         }
         if (body.startsWith(TERM)) {
             String reason = body.substring(TERM.length()).strip();

@@ -2,8 +2,8 @@ package io.stanchion.gateway.jetstream;
 
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Timers;
-import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.gateway.service.LeaderCalls;

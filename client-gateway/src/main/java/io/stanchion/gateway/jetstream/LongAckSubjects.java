@@ -30,7 +30,8 @@ final class LongAckSubjects {
     }
 
     /** @param acksOfStream returns null if there is no such stream */
-    static Interest subscribe(Router router, String domain, Function<String, @Nullable JetStreamAckRequests> acksOfStream) {
+    static Interest subscribe(
+            Router router, String domain, Function<String, @Nullable JetStreamAckRequests> acksOfStream) {
         String pattern = JetStreamAckRequests.ACKS + (domain.isEmpty() ? NO_DOMAIN : domain) + ".*.*.*.*.*.*.*.>";
         return router.subscribe(Subject.of(pattern), null, Scope.NODE, new LongAckSubjects(acksOfStream)::onAck);
     }
@@ -38,7 +39,8 @@ final class LongAckSubjects {
     /** Permissions are written against the positions in the short form, so the user needs the permission for that form too. */
     private boolean onAck(Message ack) {
         List<String> tokens = List.of(ack.subject().toString().split("\\.", -1));
-        Subject plain = Subject.of(JetStreamAckRequests.ACKS + String.join(".", tokens.subList(STREAM_TOKEN, TOKENS_MIN)));
+        Subject plain =
+                Subject.of(JetStreamAckRequests.ACKS + String.join(".", tokens.subList(STREAM_TOKEN, TOKENS_MIN)));
         JetStreamAckRequests acks = acksOfStream.apply(tokens.get(STREAM_TOKEN));
         Sender sender = Objects.requireNonNull(ack.sender());
         return acks != null

@@ -169,7 +169,9 @@ final class StreamConfigRules {
         if (config.getSubjectsCount() == 0 && !config.hasMirror() && config.getSourcesCount() == 0) {
             config.addSubjects(config.getName());
         }
-        invalidIf(JetStreamNames.areTooMany(config.getSubjectsList()), "stream has too many subjects, " + JetStreamNames.SUBJECTS_LIMIT);
+        invalidIf(
+                JetStreamNames.areTooMany(config.getSubjectsList()),
+                "stream has too many subjects, " + JetStreamNames.SUBJECTS_LIMIT);
         for (String subject : config.getSubjectsList()) {
             invalidIf(!JetStreamNames.isPattern(subject), "invalid subject");
             checkSubject(subject, config);

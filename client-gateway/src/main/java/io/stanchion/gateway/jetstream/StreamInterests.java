@@ -30,7 +30,10 @@ final class StreamInterests {
         this.consumers = List.of(
                 router.subscribe(Subject.of(JetStreamAckRequests.ACKS + name + ".>"), null, Scope.NODE, acks::onAck),
                 router.subscribe(
-                        Subject.of(JetStreamAckRequests.FLOW_CONTROL + name + ".*.*"), null, Scope.NODE, acks::onFlowControl));
+                        Subject.of(JetStreamAckRequests.FLOW_CONTROL + name + ".*.*"),
+                        null,
+                        Scope.NODE,
+                        acks::onFlowControl));
     }
 
     JetStreamAckRequests acks() {

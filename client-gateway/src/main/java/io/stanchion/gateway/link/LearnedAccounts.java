@@ -2,8 +2,8 @@ package io.stanchion.gateway.link;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Accounts;
-import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.service.RateLimitedLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

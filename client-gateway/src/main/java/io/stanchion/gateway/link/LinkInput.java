@@ -2,9 +2,9 @@ package io.stanchion.gateway.link;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.stanchion.gateway.connection.GatewayState;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.DecodingQueue;
+import io.stanchion.gateway.connection.GatewayState;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.connection.status.SingleWriterCounter;
 import io.stanchion.gateway.core.flow.Backpressure;

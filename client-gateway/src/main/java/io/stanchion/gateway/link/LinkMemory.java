@@ -1,10 +1,10 @@
 package io.stanchion.gateway.link;
 
-import io.stanchion.gateway.connection.ConnectionCost;
 import io.stanchion.gateway.connection.BufferHolder;
+import io.stanchion.gateway.connection.ConnectionCost;
 import io.stanchion.gateway.connection.status.CloseReason;
-import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 
 /**

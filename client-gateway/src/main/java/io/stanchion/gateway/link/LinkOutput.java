@@ -2,9 +2,9 @@ package io.stanchion.gateway.link;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.OutboundBuffer;
 import io.stanchion.gateway.connection.QueuedDelivery;
-import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.SingleWriterCounter;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;

@@ -3,9 +3,9 @@ package io.stanchion.gateway.stan;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.LinkAsSender;
+import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.FencedRefusals;
 import io.stanchion.gateway.service.LinkAllowance;
-import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.proto.command.Refusal;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.stanchion.gateway.wire;
 
 import io.netty.buffer.ByteBuf;
+import io.stanchion.gateway.core.JetStreamPage;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.JetStreamPage;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

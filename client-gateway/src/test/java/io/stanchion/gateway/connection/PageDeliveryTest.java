@@ -2,11 +2,11 @@ package io.stanchion.gateway.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.gateway.core.JetStreamPage;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Accounts;
-import io.stanchion.gateway.core.JetStreamPage;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;

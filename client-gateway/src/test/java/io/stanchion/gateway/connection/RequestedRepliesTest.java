@@ -6,8 +6,8 @@ import static io.stanchion.gateway.connection.RequestedReplies.RECENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -2,10 +2,10 @@ package io.stanchion.gateway.jetstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.BridgeNames;
 import io.stanchion.proto.BridgeNames.Durable;
 import io.stanchion.proto.Exposure;
+import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.command.JetStreamSettings;
 import java.util.List;
 import java.util.Map;

@@ -90,12 +90,18 @@ class AccountsTest {
                 "_STAN.pub.test-cluster.orders",
                 message.toBuilder().setConnId(CONN_ID).build());
 
-        assertThat(home.log.publications).extracting(ChannelPublication::channel).containsExactly("orders");
-        assertThat(home.log.publications).extracting(ChannelPublication::clientId).containsExactly("me");
+        assertThat(home.log.publications)
+                .extracting(ChannelPublication::channel)
+                .containsExactly("orders");
+        assertThat(home.log.publications)
+                .extracting(ChannelPublication::clientId)
+                .containsExactly("me");
         assertThat(billing.log.publications)
                 .extracting(ChannelPublication::channel)
                 .containsExactly("BILLING/orders", "BILLING/orders");
-        assertThat(billing.log.publications).extracting(ChannelPublication::clientId).containsExactly("BILLING/me", "");
+        assertThat(billing.log.publications)
+                .extracting(ChannelPublication::clientId)
+                .containsExactly("BILLING/me", "");
         assertThat(billing.log.publications.get(1).connId().toStringUtf8()).isEqualTo("BILLING/conn");
     }
 
@@ -125,7 +131,9 @@ class AccountsTest {
         assertThat(home.log.commands.get(0).getCloseSession().getSession()).isZero();
         assertThat(home.log.last().getCloseSubscription().getClientId()).isEqualTo("/BILLING/me");
         assertThat(home.log.last().getCloseSubscription().getChannel()).isEqualTo("/BILLING/orders");
-        assertThat(home.log.publications).extracting(ChannelPublication::clientId).containsExactly("/BILLING/me");
+        assertThat(home.log.publications)
+                .extracting(ChannelPublication::clientId)
+                .containsExactly("/BILLING/me");
 
         home.ask(
                 "_STAN.discover.test-cluster.pings",

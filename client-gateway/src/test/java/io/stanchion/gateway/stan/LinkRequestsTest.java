@@ -9,9 +9,9 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishOrder;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.FencedRefusals;
 import io.stanchion.gateway.service.LinkAllowance;
-import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.StanErrors;
@@ -84,7 +84,9 @@ class LinkRequestsTest {
                 .extracting(CommandProto::getLinkEpoch)
                 .hasSize(6)
                 .containsOnly(7L);
-        assertThat(stan.log.publications).extracting(ChannelPublication::linkEpoch).containsExactly(7L);
+        assertThat(stan.log.publications)
+                .extracting(ChannelPublication::linkEpoch)
+                .containsExactly(7L);
     }
 
     @Test

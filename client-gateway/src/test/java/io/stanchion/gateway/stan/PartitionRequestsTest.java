@@ -105,13 +105,17 @@ class PartitionRequestsTest {
         register("new", "_INBOX.new");
         publish("new", "a.3");
         close("new");
-        assertThat(fixture.log.publications).extracting(ChannelPublication::channel).containsExactly("a.2");
+        assertThat(fixture.log.publications)
+                .extracting(ChannelPublication::channel)
+                .containsExactly("a.2");
         assertThat(fixture.log.last().hasOpenSession()).isTrue();
 
         fixture.log.answer(ReplyProto.getDefaultInstance());
         passTime();
 
-        assertThat(fixture.log.publications).extracting(ChannelPublication::channel).containsExactly("a.2", "a.1", "a.3");
+        assertThat(fixture.log.publications)
+                .extracting(ChannelPublication::channel)
+                .containsExactly("a.2", "a.1", "a.3");
         assertThat(fixture.log.last().hasCloseSession()).isTrue();
     }
 

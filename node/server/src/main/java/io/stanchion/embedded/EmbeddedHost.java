@@ -1,10 +1,10 @@
 package io.stanchion.embedded;
 
-import io.stanchion.node.lifecycle.ListenAddresses;
 import io.stanchion.node.config.NodeConfig;
+import io.stanchion.node.lifecycle.ListenAddresses;
+import io.stanchion.node.server.DrainDeadline;
 import io.stanchion.node.server.NodeSupervisor;
 import io.stanchion.node.server.StanchionNode;
-import io.stanchion.node.server.DrainDeadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

@@ -6,8 +6,8 @@ import io.stanchion.proto.Records;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.UploadProto;
-import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.row.ChunkedData;
 

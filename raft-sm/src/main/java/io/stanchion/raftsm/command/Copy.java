@@ -15,8 +15,7 @@ import io.stanchion.raftsm.model.Streams;
  *
  * @param records those of {@code run}, or the reference to a large message
  */
-record Copy(String account, String name, PublishProto run, ByteString records)
-        implements Command, AppendLarge.Message {
+record Copy(String account, String name, PublishProto run, ByteString records) implements Command, AppendLarge.Message {
     static String check(PublishProto run) {
         CopyProto step = run.getCopy();
         int count = StreamRecords.count(run.getRecords());

@@ -5,16 +5,16 @@ import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
-import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.budget.MemoryCost;
+import io.stanchion.raftsm.model.ChannelConfigs;
+import io.stanchion.raftsm.model.ChannelStream;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.ProtocolBridge;
-import io.stanchion.raftsm.model.limits.ChannelLimits;
-import io.stanchion.raftsm.model.ChannelConfigs;
-import io.stanchion.raftsm.model.ChannelStream;
 import io.stanchion.raftsm.model.Stream;
 import io.stanchion.raftsm.model.Streams;
+import io.stanchion.raftsm.model.limits.ChannelLimits;
 import java.util.Objects;
 
 /** Creates a stream. Creating it again with the same configuration succeeds, and changes nothing. */

@@ -6,9 +6,9 @@ import io.stanchion.proto.command.RemovalReply;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.EffectCollector;
+import io.stanchion.raftsm.model.JetStreamMembers;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.Subscription;
-import io.stanchion.raftsm.model.JetStreamMembers;
 import java.util.Collection;
 import java.util.List;
 

@@ -4,9 +4,9 @@ import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.ConsumerCommandReply;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
 import io.stanchion.raftsm.model.EffectCollector;
-import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.JetStreamMember;
 import io.stanchion.raftsm.model.JetStreamMembers;
+import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.SharedDurables;
 import io.stanchion.raftsm.model.Stream;
 

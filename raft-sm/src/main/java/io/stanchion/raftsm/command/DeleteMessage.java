@@ -2,9 +2,9 @@ package io.stanchion.raftsm.command;
 
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.stream.StreamReply;
+import io.stanchion.raftsm.model.ChannelStream;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.ChannelStream;
 import io.stanchion.raftsm.model.Stream;
 
 /** Removes one message from a stream, which leaves a hole. */

@@ -4,10 +4,10 @@ import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
+import io.stanchion.raftsm.model.ChannelStream;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.ProtocolBridge;
-import io.stanchion.raftsm.model.ChannelStream;
 import io.stanchion.raftsm.model.Stream;
 
 /** Deletes a stream with its messages and consumers. */

@@ -5,10 +5,10 @@ import io.stanchion.proto.stream.MoveConsumerProto;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.model.ConsumerSeek;
 import io.stanchion.raftsm.model.EffectCollector;
-import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.StartPosition;
 import io.stanchion.raftsm.model.JetStreamMember;
 import io.stanchion.raftsm.model.JetStreamMembers;
+import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.StartPosition;
 import io.stanchion.raftsm.model.Stream;
 import io.stanchion.raftsm.model.StreamContent;
 

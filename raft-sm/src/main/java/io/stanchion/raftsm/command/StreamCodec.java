@@ -17,7 +17,9 @@ final class StreamCodec {
         }
         return switch (command.getActionCase()) {
             case PUBLISH ->
-                command.getPublish().hasCopy() ? Copy.check(command.getPublish()) : StreamAppend.check(command.getPublish());
+                command.getPublish().hasCopy()
+                        ? Copy.check(command.getPublish())
+                        : StreamAppend.check(command.getPublish());
             case CREATE -> check(command.getName(), command.getCreate());
             case UPDATE -> check(command.getName(), command.getUpdate());
             case DELETE, PURGE, DELETE_MESSAGE, MOVE_CONSUMER -> "";

@@ -6,9 +6,9 @@ import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.proto.stream.StreamReply;
-import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.ChannelConfigs;
 import io.stanchion.raftsm.model.ChannelStream;
+import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.Stream;
 
 /** The outcomes of the commands of streams. */

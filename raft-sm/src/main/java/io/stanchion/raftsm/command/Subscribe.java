@@ -5,8 +5,8 @@ import io.stanchion.proto.SubscribeCheck;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.command.SubscribeReply;
-import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.ClientSession;
 import io.stanchion.raftsm.model.Consumer;
@@ -14,11 +14,11 @@ import io.stanchion.raftsm.model.ConsumerName;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.EndReason;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.SharedDurables;
 import io.stanchion.raftsm.model.StartPosition;
 import io.stanchion.raftsm.model.Subscription;
 import io.stanchion.raftsm.model.SubscriptionOptions;
 import io.stanchion.raftsm.model.Subscriptions;
-import io.stanchion.raftsm.model.SharedDurables;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,10 +4,10 @@ import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.raftsm.budget.MemoryCost;
+import io.stanchion.raftsm.model.ChannelStream;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.ProtocolBridge;
-import io.stanchion.raftsm.model.ChannelStream;
 import io.stanchion.raftsm.model.Stream;
 
 /** Replaces the configuration of a stream. The new limits also apply to the stored messages. */

@@ -1,8 +1,8 @@
 package io.stanchion.raftsm.delivery;
 
+import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import io.stanchion.raftsm.delivery.state.ConsumerState;
 import java.util.TreeMap;
 
 /** The messages of one channel that can be delivered, and the consumers of that channel. */

@@ -1,8 +1,8 @@
 package io.stanchion.raftsm.delivery;
 
+import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import java.util.List;
 
 /**

@@ -2,11 +2,11 @@ package io.stanchion.raftsm.delivery;
 
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.proto.command.MemberProgress;
+import io.stanchion.raftsm.delivery.state.MemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.RangeCodec;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.Span;
-import io.stanchion.raftsm.delivery.state.MemberState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

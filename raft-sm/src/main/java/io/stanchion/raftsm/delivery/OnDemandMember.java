@@ -2,11 +2,11 @@ package io.stanchion.raftsm.delivery;
 
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.delivery.state.ConsumerState;
+import io.stanchion.raftsm.delivery.state.MemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import io.stanchion.raftsm.delivery.state.ConsumerState;
-import io.stanchion.raftsm.delivery.state.MemberState;
 import java.util.List;
 import java.util.Objects;
 

@@ -1,10 +1,9 @@
 package io.stanchion.raftsm.delivery;
 
-import io.stanchion.raftsm.delivery.state.UnreportedChanges;
-import io.stanchion.raftsm.delivery.state.PendingMessages;
-
 import io.stanchion.raftsm.budget.PendingCharge;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.state.UnreportedChanges;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -74,7 +73,8 @@ public final class PendingIndex implements PendingMessages.Listener {
     }
 
     /** The first exhausted range that begins after this sequence; null if there is none. */
-    @Nullable Range exhaustedAfter(long sequence) {
+    @Nullable
+    Range exhaustedAfter(long sequence) {
         return byDeadline.higher(position(PendingMessages.EXHAUSTED, sequence));
     }
 

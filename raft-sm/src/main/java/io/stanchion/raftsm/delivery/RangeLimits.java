@@ -1,8 +1,7 @@
 package io.stanchion.raftsm.delivery;
 
-import io.stanchion.raftsm.delivery.state.PendingMessages;
-
 import io.stanchion.raftsm.budget.PendingCharge;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
 import java.util.List;
 
 /** Keeps the number of pending ranges of one consumer within its {@link PendingCharge}, however many messages its windows allow. */

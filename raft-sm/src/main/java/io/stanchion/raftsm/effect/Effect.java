@@ -2,11 +2,11 @@ package io.stanchion.raftsm.effect;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
-import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.ConsumerSnapshot;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.MemberState;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.StreamChange;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.model;
 
-import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.BridgeNames;
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.jetstream.ApiError;

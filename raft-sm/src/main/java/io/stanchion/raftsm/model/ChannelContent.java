@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.stream.ContentRow;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.model.row.ChannelMessages;
 import io.stanchion.raftsm.model.row.Index;
 import io.stanchion.raftsm.model.row.IndexStore;
-import io.stanchion.raftsm.model.row.ChannelMessages;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
 

@@ -119,7 +119,8 @@ public final class CopySources {
             first = Math.max(first, content.firstSince(origin.source.getOptStartTimeNanos()));
         }
         int messagesMax = origin.position.hasError() ? 1 : STEP_MESSAGES_MAX;
-        FilterMatches found = content.matches(origin.filter, first, content.last(), messagesMax, WorkBudget.step(origin.filter));
+        FilterMatches found =
+                content.matches(origin.filter, first, content.last(), messagesMax, WorkBudget.step(origin.filter));
         CopyProto command = CopyProto.newBuilder()
                 .setStreamId(stream.channel().id())
                 .setVersion(version)

@@ -6,14 +6,13 @@ import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.record.GatewayRecord;
 import io.stanchion.proto.record.SessionRecord;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.budget.MemoryBudget;
 import io.stanchion.raftsm.budget.MemoryCost;
-import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.effect.Effect.ChannelCreated;
 import io.stanchion.raftsm.effect.Effect.ChannelDeleted;
 import io.stanchion.raftsm.effect.Effect.MessagesExpire;
 import io.stanchion.raftsm.effect.Effect.SessionClosed;
-import io.stanchion.raftsm.model.row.IndexStore;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.QualifiedPattern;
@@ -21,6 +20,7 @@ import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.Digest;
+import io.stanchion.raftsm.model.row.IndexStore;
 import io.stanchion.raftsm.model.row.LargeMessages;
 import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.model.row.StoreTotals;
@@ -427,7 +427,8 @@ public final class MachineState {
     }
 
     /** A channel of NATS Streaming, or that of a stream. */
-    @Nullable Channel channelById(long id) {
+    @Nullable
+    Channel channelById(long id) {
         Stream stream = streams.byId(id);
         return stream == null ? channels.byId(id) : stream.channel();
     }

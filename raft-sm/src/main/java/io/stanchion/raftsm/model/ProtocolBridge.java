@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.Exposure;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.QualifiedName;
@@ -8,7 +9,6 @@ import io.stanchion.proto.Records;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.StreamRecords;
 import io.stanchion.proto.SubjectFilter;
-import io.stanchion.proto.Exposure;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;

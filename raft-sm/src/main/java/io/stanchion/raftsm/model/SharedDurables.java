@@ -1,16 +1,16 @@
 package io.stanchion.raftsm.model;
 
+import io.stanchion.proto.BridgeNames;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.SubjectFilter;
-import io.stanchion.proto.BridgeNames;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.JetStreamMemberRecord;
 import io.stanchion.proto.jetstream.Requester;
 import io.stanchion.proto.record.SubscriptionRecord;
-import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

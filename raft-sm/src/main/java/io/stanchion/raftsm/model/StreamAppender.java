@@ -63,7 +63,8 @@ sealed class StreamAppender permits ChannelStreamAppender {
     private long sequence;
     private long timeNanos;
 
-    StreamAppender(Stream stream, ContentEditor editor, StorageQuota.Room room, ByteString records, EffectCollector out) {
+    StreamAppender(
+            Stream stream, ContentEditor editor, StorageQuota.Room room, ByteString records, EffectCollector out) {
         this.stream = stream;
         this.editor = editor;
         this.room = room;

@@ -196,7 +196,9 @@ public sealed class StreamContent permits ChannelContent {
         }
         long[] count = {0};
         if (from <= first) {
-            return visitSubjects(filter, work, subject -> count[0] += subject.messages) ? count[0] : WorkBudget.UNFINISHED;
+            return visitSubjects(filter, work, subject -> count[0] += subject.messages)
+                    ? count[0]
+                    : WorkBudget.UNFINISHED;
         }
         Runs runs = new Runs(filter, work);
         for (RunDirectory run = runs.from(from); run != null; run = runs.after(run)) {

@@ -5,8 +5,8 @@ import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.stream.PurgeProgress;
 import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamReply;
-import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.MessageSet;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import java.util.function.LongPredicate;
 
 /** One step of a purge. It does what the work of its entry allows, and the reply says where the next step continues. */

@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import io.stanchion.raftsm.model.row.Index;
 import io.stanchion.raftsm.model.row.IndexKey;
 import io.stanchion.raftsm.model.row.IndexRow;
-import io.stanchion.raftsm.model.row.IndexSpace;
 import io.stanchion.raftsm.model.row.IndexRowReader;
 import io.stanchion.raftsm.model.row.IndexRowWriter;
+import io.stanchion.raftsm.model.row.IndexSpace;
 import java.util.ArrayList;
 import java.util.List;
 

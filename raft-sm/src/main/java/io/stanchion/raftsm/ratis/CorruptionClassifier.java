@@ -1,8 +1,8 @@
 package io.stanchion.raftsm.ratis;
 
+import io.stanchion.raftsm.store.CorruptMessageException;
 import io.stanchion.raftsm.store.CorruptStoreException;
 import io.stanchion.raftsm.store.Store;
-import io.stanchion.raftsm.store.CorruptMessageException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

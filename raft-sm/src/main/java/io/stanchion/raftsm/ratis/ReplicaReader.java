@@ -2,10 +2,10 @@ package io.stanchion.raftsm.ratis;
 
 import io.stanchion.raftsm.budget.MemoryStatus;
 import io.stanchion.raftsm.model.ImportPhase;
+import io.stanchion.raftsm.model.LinkAssignment;
 import io.stanchion.raftsm.model.MachineTotals;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
-import io.stanchion.raftsm.model.LinkAssignment;
 import io.stanchion.raftsm.model.view.ChannelStatus;
 import io.stanchion.raftsm.model.view.Listing;
 import io.stanchion.raftsm.model.view.ReplicaView;

@@ -1,9 +1,9 @@
 package io.stanchion.raftsm.store;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.raftsm.model.row.Index;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.Changes.PutRun;
+import io.stanchion.raftsm.model.row.Index;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.LinkedHashMap;

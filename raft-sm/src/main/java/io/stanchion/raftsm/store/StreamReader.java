@@ -9,9 +9,9 @@ import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.proto.jetstream.StreamState;
 import io.stanchion.proto.jetstream.SubjectCount;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.CopyStep;
 import io.stanchion.raftsm.model.FilterMatches;
+import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.Stream;
 import io.stanchion.raftsm.model.StreamContent;
 import io.stanchion.raftsm.model.WorkBudget;
@@ -173,7 +173,8 @@ public final class StreamReader {
         long next = content.first();
         while (details.getDeletedCount() < wanted) {
             work.checkInterrupted();
-            FilterMatches stored = content.matches(SubjectFilter.ALL, next, content.last(), RANGE_MESSAGES, WorkBudget.step());
+            FilterMatches stored =
+                    content.matches(SubjectFilter.ALL, next, content.last(), RANGE_MESSAGES, WorkBudget.step());
             SequenceRanges ranges = stored.ranges();
             for (int i = 0; i <= ranges.ranges(); i++) {
                 long end = i < ranges.ranges() ? ranges.first(i) : stored.scannedUntil() + 1;
@@ -227,8 +228,8 @@ public final class StreamReader {
     private static List<Long> sequences(StreamContent content, long from, int count) {
         List<Long> found = new ArrayList<>();
         for (long next = from; found.size() < count && next <= content.last(); ) {
-            FilterMatches stored =
-                    content.matches(SubjectFilter.ALL, next, content.last(), count - found.size(), WorkBudget.unlimited());
+            FilterMatches stored = content.matches(
+                    SubjectFilter.ALL, next, content.last(), count - found.size(), WorkBudget.unlimited());
             for (int i = 0; i < stored.ranges().ranges(); i++) {
                 LongStream.rangeClosed(stored.ranges().first(i), stored.ranges().last(i))
                         .forEach(found::add);
@@ -286,7 +287,8 @@ public final class StreamReader {
      * @throws CorruptMessageException if the stream still has one of them
      */
     public void requireDeleted(long id, long first, long last) {
-        FilterMatches stored = read(id, content -> content.matches(SubjectFilter.ALL, first, last, 1, WorkBudget.step()));
+        FilterMatches stored =
+                read(id, content -> content.matches(SubjectFilter.ALL, first, last, 1, WorkBudget.step()));
         if (stored != null && stored.ranges().ranges() > 0) {
             throw lost(id, stored.ranges().first(0));
         }

@@ -88,7 +88,8 @@ final class ChannelAppendTest {
     private Refusal.Code publish(ByteString connId, String clientId, long connectedNanos) {
         ChannelAppend append = new ChannelAppend(
                 "orders",
-                List.of(new ChannelAppend.Publisher(connId, clientId, 1, false, Login.ANONYMOUS, connectedNanos, instance, 0)),
+                List.of(new ChannelAppend.Publisher(
+                        connId, clientId, 1, false, Login.ANONYMOUS, connectedNanos, instance, 0)),
                 RECORD);
         AppendReply reply =
                 append.apply(new ApplyContext(1, 2, now), state).reply().getAppend();

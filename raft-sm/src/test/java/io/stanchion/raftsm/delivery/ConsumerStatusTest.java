@@ -2,12 +2,12 @@ package io.stanchion.raftsm.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.raftsm.delivery.state.PendingMessages;
-import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.ConsumerSnapshot;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 import io.stanchion.raftsm.delivery.state.MemberState;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;

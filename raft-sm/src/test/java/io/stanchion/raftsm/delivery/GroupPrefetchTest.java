@@ -3,12 +3,12 @@ package io.stanchion.raftsm.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.proto.command.ConsumerProgress;
-import io.stanchion.raftsm.delivery.state.RangeCodec;
-import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.ConsumerSnapshot;
 import io.stanchion.raftsm.delivery.state.ConsumerSnapshot.MemberSnapshot;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.MemberState;
+import io.stanchion.raftsm.delivery.state.RangeCodec;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.stanchion.raftsm.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.proto.command.ReportProgressProto;
-import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.MemberState;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,16 +1,15 @@
 package io.stanchion.raftsm.delivery;
 
-import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import io.stanchion.raftsm.delivery.state.RangeCodec;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.budget.PendingCharge;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import io.stanchion.raftsm.delivery.state.MemberState;
+import io.stanchion.raftsm.delivery.state.RangeCodec;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,7 +72,16 @@ final class RangeLimitsTest {
     private void join(long group, long member, String user, long stored) {
         leader.onMember(
                 new ConsumerState(
-                        group, 7, "orders", 1, stored, "", "g" + group, 0, Integer.MAX_VALUE, new BudgetOwner("", user, 0)),
+                        group,
+                        7,
+                        "orders",
+                        1,
+                        stored,
+                        "",
+                        "g" + group,
+                        0,
+                        Integer.MAX_VALUE,
+                        new BudgetOwner("", user, 0)),
                 new MemberState(member, member, "inbox", "ack." + member, Integer.MAX_VALUE, ACK_WAIT, true, false));
     }
 

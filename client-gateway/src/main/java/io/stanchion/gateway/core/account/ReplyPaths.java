@@ -1,15 +1,15 @@
 package io.stanchion.gateway.core.account;
 
 import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.flow.Backpressure;
-import io.stanchion.gateway.core.JetStreamDelivery;
-import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ChargedMap;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
@@ -51,7 +51,12 @@ final class ReplyPaths implements AutoCloseable {
 
     private record Path(Subject reply, long untilNanos) {}
 
-    ReplyPaths(Router there, Router here, Import.Responses rules, Supplier<MemoryCharge> newCharge, LongSupplier nanoTime) {
+    ReplyPaths(
+            Router there,
+            Router here,
+            Import.Responses rules,
+            Supplier<MemoryCharge> newCharge,
+            LongSupplier nanoTime) {
         this(
                 there,
                 here,

@@ -63,7 +63,8 @@ final class LinkInterests {
     }
 
     /** The entry that {@link #with} would replace; null if there is none. */
-    @Nullable LinkInterest find(LinkInterest changed) {
+    @Nullable
+    LinkInterest find(LinkInterest changed) {
         for (LinkInterest known : members(changed.queueGroup())) {
             if (known.differsOnlyInWeight(changed)) {
                 return known;

@@ -2,8 +2,8 @@ package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ChargedMap;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;

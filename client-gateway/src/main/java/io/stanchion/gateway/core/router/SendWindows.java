@@ -1,9 +1,8 @@
 package io.stanchion.gateway.core.router;
 
-import io.stanchion.gateway.core.flow.Backpressure;
-import io.stanchion.gateway.core.flow.Backlog;
-
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.flow.Backlog;
+import io.stanchion.gateway.core.flow.Backpressure;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;

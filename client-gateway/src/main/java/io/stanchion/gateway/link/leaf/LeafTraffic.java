@@ -1,11 +1,11 @@
 package io.stanchion.gateway.link.leaf;
 
 import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.router.Hop;
-import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.router.ReplyPrefix;
 import io.stanchion.gateway.core.router.SubjectMatch;
 import io.stanchion.gateway.link.Link;

@@ -1,8 +1,8 @@
 package io.stanchion.gateway.link.leaf;
 
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.router.LinkInterest;
 import io.stanchion.gateway.core.memory.ShrinkingMap;
+import io.stanchion.gateway.core.router.LinkInterest;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.wire.InterestLine;
 import java.util.List;

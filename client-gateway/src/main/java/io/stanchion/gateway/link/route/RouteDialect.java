@@ -2,9 +2,9 @@ package io.stanchion.gateway.link.route;
 
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.SubjectRules;
-import io.stanchion.gateway.link.LinkDialect;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkContext;
+import io.stanchion.gateway.link.LinkDialect;
 import io.stanchion.gateway.link.NodeFacts.Topic;
 import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.InterestLine;

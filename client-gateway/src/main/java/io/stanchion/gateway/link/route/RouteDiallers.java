@@ -1,10 +1,10 @@
 package io.stanchion.gateway.link.route;
 
 import io.stanchion.gateway.link.DialSettings;
-import io.stanchion.gateway.link.LinkDialect;
 import io.stanchion.gateway.link.Dialler;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkContext;
+import io.stanchion.gateway.link.LinkDialect;
 import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.link.NodeFacts.Topic;
 import io.stanchion.gateway.link.RetryPolicy;

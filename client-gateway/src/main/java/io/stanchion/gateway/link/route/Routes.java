@@ -1,8 +1,8 @@
 package io.stanchion.gateway.link.route;
 
-import io.stanchion.gateway.link.LinkDialect;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkContext;
+import io.stanchion.gateway.link.LinkDialect;
 import io.stanchion.gateway.link.LinkListener;
 import io.stanchion.gateway.link.LinkService;
 import io.stanchion.gateway.link.NodeFacts.Topic;
@@ -25,7 +25,8 @@ public final class Routes implements LinkService {
 
     /** @throws IOException if a certificate is unusable, or the port is in use */
     public Routes(LinkContext context, RouteConfig config) throws IOException {
-        LoadedRouteConfig settings = LoadedRouteConfig.load(config, context.limits().pingIntervalMillis());
+        LoadedRouteConfig settings =
+                LoadedRouteConfig.load(config, context.limits().pingIntervalMillis());
         this.context = context;
         this.listener = context.reserve(LinkProtocol.ROUTE, config.host(), config.port());
         this.greeting = new Greeting(context, settings, listener.port(), false);
@@ -49,7 +50,8 @@ public final class Routes implements LinkService {
 
     /** Applies all settings but the address of the listener, and reads the certificates again. Nothing changes if that fails. */
     public void reconfigure(RouteConfig changed) throws IOException {
-        LoadedRouteConfig settings = LoadedRouteConfig.load(changed, context.limits().pingIntervalMillis());
+        LoadedRouteConfig settings =
+                LoadedRouteConfig.load(changed, context.limits().pingIntervalMillis());
         synchronized (this) {
             greeting = greeting.with(settings);
         }

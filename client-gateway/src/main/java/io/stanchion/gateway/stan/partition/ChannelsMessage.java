@@ -28,7 +28,8 @@ record ChannelsMessage(String serverId, ByteString data, boolean isServed) {
     private static final int FRAMING_BYTES_MAX = 32;
 
     /** As many requests as the payload limit needs. */
-    static List<ChannelsMessage> requests(String serverId, PartitionPatterns channels, boolean isServed, int payloadMaxBytes) {
+    static List<ChannelsMessage> requests(
+            String serverId, PartitionPatterns channels, boolean isServed, int payloadMaxBytes) {
         int dataBytesMax = payloadMaxBytes
                 - FRAMING_BYTES_MAX
                 - ByteString.copyFromUtf8(serverId).size();

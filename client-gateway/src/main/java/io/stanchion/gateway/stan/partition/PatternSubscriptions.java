@@ -35,7 +35,8 @@ final class PatternSubscriptions implements Interest {
                 interests.remove(subscription).close();
             }
         }
-        PartitionPatterns subscribed = PartitionPatterns.of(interests.keySet().stream().map(each -> each.pattern));
+        PartitionPatterns subscribed =
+                PartitionPatterns.of(interests.keySet().stream().map(each -> each.pattern));
         subjects.patterns().stream().filter(each -> !subscribed.covers(each)).forEach(this::subscribe);
     }
 

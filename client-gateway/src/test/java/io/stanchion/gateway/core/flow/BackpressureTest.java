@@ -1,10 +1,9 @@
 package io.stanchion.gateway.core.flow;
 
-import io.stanchion.gateway.core.router.SendWindows;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.stanchion.gateway.core.router.SendWindows;
 import java.util.Collections;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;

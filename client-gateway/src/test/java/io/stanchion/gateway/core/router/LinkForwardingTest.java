@@ -1,7 +1,5 @@
 package io.stanchion.gateway.core.router;
 
-import io.stanchion.gateway.core.JetStreamDelivery;
-
 import static io.stanchion.gateway.core.router.RecordingLink.message;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.FixedStreamingGuard;
 import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Scope;

@@ -12,8 +12,8 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
-import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.link.NodeFacts;
 import io.stanchion.gateway.link.RawPeer;
 import io.stanchion.gateway.link.Resources;
@@ -275,7 +275,8 @@ class RouteProtocolTest {
 
     @Test
     void shouldTakeMemoryFromClientsOnlyIfLinksAreConfigured() throws IOException {
-        MemoryCharge client = new MemoryCharge(node.server.state().clientMemory(), ClientMemory.Owner.of("A", "user", 0));
+        MemoryCharge client =
+                new MemoryCharge(node.server.state().clientMemory(), ClientMemory.Owner.of("A", "user", 0));
         long third = Runtime.getRuntime().maxMemory() / ClientMemory.SUBSCRIPTIONS_PART / 3;
 
         resources.add(new ServerLinks(node.context, LinksConfig.OFF));

@@ -2,6 +2,7 @@ package io.stanchion.node.cli;
 
 import io.stanchion.node.cli.command.CommandTree;
 import io.stanchion.node.cli.logging.LogSetup;
+import io.stanchion.node.cli.process.SignalSender;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.Program;
 import io.stanchion.node.config.settings.ConfigLoader;

@@ -1,11 +1,11 @@
 package io.stanchion.node.cli;
 
 import io.stanchion.gateway.link.wire.LinkProtocol;
-import io.stanchion.node.lifecycle.ListenAddresses;
-import io.stanchion.node.lifecycle.ListenAddresses.LinkPort;
 import io.stanchion.node.config.NodeConfig.RunFiles;
 import io.stanchion.node.config.Program;
 import io.stanchion.node.config.io.IoErrors;
+import io.stanchion.node.lifecycle.ListenAddresses;
+import io.stanchion.node.lifecycle.ListenAddresses.LinkPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

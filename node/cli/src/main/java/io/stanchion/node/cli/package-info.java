@@ -1,5 +1,5 @@
 /**
- * The executable: the process around a node, with its signals, reloads, PID and ports files and exit statuses, and the
+ * The executable: the process around a node, with its reloads, PID and ports files and exit statuses, and the
  * training runs that warm up the JVM. Start with {@code Main}.
  */
 @NullMarked

@@ -2,9 +2,9 @@ package io.stanchion.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.node.lifecycle.ListenAddresses;
 import io.stanchion.node.config.NodeConfig.RunFiles;
 import io.stanchion.node.config.Program;
+import io.stanchion.node.lifecycle.ListenAddresses;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;

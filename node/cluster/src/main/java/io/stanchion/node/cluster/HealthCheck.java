@@ -1,7 +1,6 @@
 package io.stanchion.node.cluster;
 
 import io.stanchion.node.lifecycle.NodeEvents;
-
 import io.stanchion.node.raft.RaftNode;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;

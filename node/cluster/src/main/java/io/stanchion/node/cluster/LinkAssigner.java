@@ -1,11 +1,11 @@
 package io.stanchion.node.cluster;
 
-import io.stanchion.gateway.link.NodeFacts;
 import io.stanchion.gateway.link.LinkServing;
+import io.stanchion.gateway.link.NodeFacts;
 import io.stanchion.gateway.service.ReplicatedLog;
-import io.stanchion.node.raft.RaftNode;
 import io.stanchion.node.lifecycle.DoublingTimeout;
 import io.stanchion.node.lifecycle.PeriodicTask;
+import io.stanchion.node.raft.RaftNode;
 import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.model.LinkAssignment;
 import io.stanchion.raftsm.model.view.ReplicaView;

@@ -483,8 +483,7 @@ public final class Membership {
     }
 
     /** Monitors the members until the node stops, is removed or has moved; see {@link MembershipMonitor}. Blocks. */
-    void monitorMembers(GroupRole role, MembershipMonitor.Events events)
-            throws IOException, InterruptedException {
+    void monitorMembers(GroupRole role, MembershipMonitor.Events events) throws IOException, InterruptedException {
         monitor.monitor(role, events);
     }
 }

@@ -1,11 +1,10 @@
 package io.stanchion.node.cluster;
 
-import io.stanchion.node.lifecycle.NodeEvents;
-
 import io.stanchion.node.config.NodeConfig;
+import io.stanchion.node.lifecycle.NodeEvents;
+import io.stanchion.node.lifecycle.RestartingTask;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.node.storage.DiskSpaceMonitor;
-import io.stanchion.node.lifecycle.RestartingTask;
 import io.stanchion.raftsm.ratis.GroupMember;
 import java.io.IOException;
 import java.util.List;

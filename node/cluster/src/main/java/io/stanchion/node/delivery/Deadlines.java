@@ -37,7 +37,8 @@ final class Deadlines<K> {
     }
 
     /** Removes and returns the earliest key that is due, or null. */
-    @Nullable K pollDue(long nowNanos) {
+    @Nullable
+    K pollDue(long nowNanos) {
         if (earliest() > nowNanos) {
             return null;
         }

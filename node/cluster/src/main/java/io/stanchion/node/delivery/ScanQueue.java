@@ -96,8 +96,8 @@ final class ScanQueue {
     private void run(FairQueue<Entry>.Turn turn, Scan scan, long nanosMax) {
         Entry entry = turn.item();
         long start = nanoTime.getAsLong();
-        Runnable outcome =
-                attempt(entry, scan, WorkBudget.until(() -> entry.isCancelled || nanoTime.getAsLong() - start > nanosMax));
+        Runnable outcome = attempt(
+                entry, scan, WorkBudget.until(() -> entry.isCancelled || nanoTime.getAsLong() - start > nanosMax));
         long usedNanos = nanoTime.getAsLong() - start;
         mailbox.post(() -> {
             turn.end(usedNanos);

@@ -289,7 +289,9 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
                 recipientOf(routed));
         List<Subject> groups = routed.getQueueGroupsCount() == 0
                 ? List.of()
-                : routed.getQueueGroupsList().stream().map(OutboundMeshStream::subject).toList();
+                : routed.getQueueGroupsList().stream()
+                        .map(OutboundMeshStream::subject)
+                        .toList();
         Origin origin = routed.hasOrigin() ? OriginCodec.relayed(routed.getOrigin()) : Origin.MESH;
         mesh.routerOf(routed.getAccount()).deliverFromPeer(message, groups, origin);
     }

@@ -1,9 +1,9 @@
 package io.stanchion.node.peer;
 
 import com.google.protobuf.MessageLite;
+import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.gateway.core.router.SendWindows;
 import io.stanchion.gateway.core.router.SendWindows.Window;
-import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.peer.Interest;
 import io.stanchion.proto.peer.InterestFrame;

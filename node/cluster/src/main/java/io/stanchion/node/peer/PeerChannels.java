@@ -78,7 +78,8 @@ public final class PeerChannels implements AutoCloseable {
     }
 
     /** The event loop that writes to a node; null if the node is not a peer. Its tasks must not block. */
-    @Nullable EventLoop loopTo(String nodeId) {
+    @Nullable
+    EventLoop loopTo(String nodeId) {
         Connected present = channels.get(nodeId);
         return present == null ? null : present.loops.next();
     }

@@ -4,9 +4,9 @@ import io.grpc.ManagedChannel;
 import io.netty.channel.EventLoop;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.gateway.core.router.Origin;
-import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.link.NodeFacts;
 import io.stanchion.gateway.net.ClientAddresses;
@@ -70,7 +70,11 @@ public final class PeerMesh implements AutoCloseable {
 
     /** The present stream of a peer to this node. */
     private record Caller(
-            InboundMeshStream session, PeerVersion version, ClientAddresses clients, boolean complete, NodeStats stats) {
+            InboundMeshStream session,
+            PeerVersion version,
+            ClientAddresses clients,
+            boolean complete,
+            NodeStats stats) {
         Caller withClients(ClientAddresses addresses) {
             return new Caller(session, version, addresses, complete, stats);
         }
@@ -126,7 +130,8 @@ public final class PeerMesh implements AutoCloseable {
             ManagedChannel channel = channels.to(nodeId);
             EventLoop loop = channels.loopTo(nodeId);
             if (channel != null && loop != null && !links.containsKey(nodeId)) {
-                OutboundMeshStream link = new OutboundMeshStream(() -> self, nodeId, channel, loop, interest, facts, settings);
+                OutboundMeshStream link =
+                        new OutboundMeshStream(() -> self, nodeId, channel, loop, interest, facts, settings);
                 links.put(nodeId, new LinkedPeer(address, channel, link));
                 link.start();
             }

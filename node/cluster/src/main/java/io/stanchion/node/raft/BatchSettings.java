@@ -24,7 +24,8 @@ public record BatchSettings(
     /** The machine remembers its answers to this many batches per gateway. With more in flight, a lost answer could not be repeated. */
     static final int BATCHES_IN_FLIGHT_LIMIT = 8;
 
-    public static final BatchSettings DEFAULTS = new BatchSettings(512 << 10, 1_000, 3, 16 << 10, 32L << 20, 25_000, false);
+    public static final BatchSettings DEFAULTS =
+            new BatchSettings(512 << 10, 1_000, 3, 16 << 10, 32L << 20, 25_000, false);
 
     /** The heap that a queued item takes besides its bytes: its objects, and the subject of its reply. */
     static final int ITEM_BYTES = 512;

@@ -32,8 +32,7 @@ public final class LogReports {
                 .orElse(LogReport.getDefaultInstance());
     }
 
-    static LogReport whileRunning(
-            RaftServer.Division running, BooleanSupplier isHeardByMajority, LogMarks marks) {
+    static LogReport whileRunning(RaftServer.Division running, BooleanSupplier isHeardByMajority, LogMarks marks) {
         LogReport.State state = running.getInfo().isLeaderReady() && isHeardByMajority.getAsBoolean()
                 ? LogReport.State.LEADING
                 : LogReport.State.USABLE;

@@ -1,7 +1,10 @@
 /**
- * The replicated log of one Raft group. {@code BatchingProposer} collects the gateway's work into numbered batches, and
- * resubmits unanswered batches after a leader change. {@code RaftNode}, this node's Ratis server, passes each batch to
- * the leader. {@code LogGuard} refuses votes and leaders that contradict the log marks.
+ * The replicated log of one Raft group.
+ *
+ * <p>A publish takes this way: {@link io.stanchion.node.raft.BatchingProposer} collects the work of this node's gateway into numbered batches;
+ * {@link io.stanchion.node.raft.RaftNode}, this node's Ratis server, submits each batch to the leader, on this node or another. The leader
+ * stores a batch as one log entry. If the leader changes, {@code BatchingProposer} submits the unanswered batches again under their old numbers, and
+ * the replicated machine applies each number once.
  */
 @NullMarked
 package io.stanchion.node.raft;

@@ -1,6 +1,5 @@
 package io.stanchion.node.cluster;
 
-
 /** What this node's own log says. */
 public final class FakeGroupRole implements GroupRole {
     /** So many questions before the answer is yes. */

@@ -49,6 +49,26 @@ class OverloadTest extends LogFixture {
     }
 
     @Test
+    void shouldKeepOneLargeBatchInFlightWhileRoundTripsAreLongerThanUsual() {
+        log = newLog(BatchSettings.DEFAULTS);
+        for (int i = 0; i < 6; i++) {
+            publish("x".repeat(1_000_000));
+        }
+        turn();
+
+        assertThat(inFlightAfterAnswerIn(200)).as("a distant leader").isEqualTo(2);
+        assertThat(inFlightAfterAnswerIn(150)).as("a round trip of 350 ms").isEqualTo(1);
+        assertThat(inFlightAfterAnswerIn(50)).as("200 ms again").isEqualTo(2);
+    }
+
+    private int inFlightAfterAnswerIn(int millis) {
+        now += millis * MILLI;
+        leader.open().get(0).applyAndAnswer();
+        turn();
+        return leader.open().size();
+    }
+
+    @Test
     void shouldNameTheOverloadWhenAMessageHasWaitedTooLongForAWorkingLeader() {
         List<TestPublication> all = new ArrayList<>();
         for (int i = 0; i < 10; i++) {

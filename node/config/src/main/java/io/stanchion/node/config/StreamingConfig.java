@@ -57,7 +57,8 @@ public record StreamingConfig(
             List<ChannelLimits> special) {
         /** The channels that match a pattern of {@code special}. */
         public PartitionPatterns listedChannels() {
-            return PartitionPatterns.of(special.stream().map(ChannelLimits::pattern).toList());
+            return PartitionPatterns.of(
+                    special.stream().map(ChannelLimits::pattern).toList());
         }
     }
 

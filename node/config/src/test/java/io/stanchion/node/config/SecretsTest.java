@@ -3,12 +3,12 @@ package io.stanchion.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.external.ExternalNatsConfig;
-import io.stanchion.node.config.settings.UnsupportedSetting;
-import io.stanchion.node.config.settings.UnsupportedSettings;
 import io.stanchion.node.config.security.AccountsType;
 import io.stanchion.node.config.settings.Setting;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.settings.Settings;
+import io.stanchion.node.config.settings.UnsupportedSetting;
+import io.stanchion.node.config.settings.UnsupportedSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

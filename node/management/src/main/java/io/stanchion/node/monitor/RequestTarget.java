@@ -42,7 +42,8 @@ record RequestTarget(String path, Query query) {
      *
      * @param basePath such as {@code /nats}; empty for none
      */
-    @Nullable RequestTarget tryBelow(String basePath) {
+    @Nullable
+    RequestTarget tryBelow(String basePath) {
         if (STREAMING_PAGE.matcher(path).matches()) {
             return this;
         } else if (path.equals(basePath)) {

@@ -1,9 +1,9 @@
 package io.stanchion.node.system;
 
-import io.stanchion.node.monitor.Pages;
 import io.stanchion.node.monitor.JetStreamPages;
 import io.stanchion.node.monitor.JsonPage;
 import io.stanchion.node.monitor.Page;
+import io.stanchion.node.monitor.Pages;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;

@@ -2,15 +2,15 @@ package io.stanchion.node.monitor;
 
 import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.record.DeadLetterStatsRecord;
-import io.stanchion.raftsm.budget.MemoryStatus;
 import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.budget.MemoryStatus;
 import io.stanchion.raftsm.model.ImportPhase;
+import io.stanchion.raftsm.model.LinkAssignment;
 import io.stanchion.raftsm.model.MachineTotals;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
 import io.stanchion.raftsm.model.limits.ChannelPattern;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
-import io.stanchion.raftsm.model.LinkAssignment;
 import io.stanchion.raftsm.model.view.ChannelStatus;
 import io.stanchion.raftsm.model.view.Listing;
 import io.stanchion.raftsm.model.view.ReplicaView;

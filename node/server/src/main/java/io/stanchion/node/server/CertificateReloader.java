@@ -7,8 +7,8 @@ import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.ResolverConfig;
-import io.stanchion.node.resolver.AccountResolver;
 import io.stanchion.node.lifecycle.PeriodicTask;
+import io.stanchion.node.resolver.AccountResolver;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -56,8 +56,7 @@ final class CertificateReloader implements AutoCloseable {
      *
      * @param resolver null without an operator
      */
-    void start(
-            NatsServer gateway, ClusterPeers links, NodeLinks serverLinks, @Nullable AccountResolver resolver) {
+    void start(NatsServer gateway, ClusterPeers links, NodeLinks serverLinks, @Nullable AccountResolver resolver) {
         Runnable poll = () -> {
             poll(clientFiles, gateway.clientPort(ConnectionType.STANDARD));
             poll(webSocketFiles, gateway.clientPort(ConnectionType.WEBSOCKET));

@@ -2,11 +2,11 @@ package io.stanchion.node.server;
 
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.NatsServer;
-import io.stanchion.node.lifecycle.NodeEvents;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.monitor.MonitorServer;
+import io.stanchion.node.lifecycle.NodeEvents;
 import io.stanchion.node.monitor.FaultToleranceStatus;
 import io.stanchion.node.monitor.FaultToleranceStatus.State;
+import io.stanchion.node.monitor.MonitorServer;
 import io.stanchion.node.monitor.NodeInfo;
 import io.stanchion.node.storage.StoreLock;
 import io.stanchion.proto.admin.AdminReply;

@@ -1,18 +1,18 @@
 package io.stanchion.node.server;
 
-import io.stanchion.node.lifecycle.NodeEvents;
 import io.stanchion.node.config.EncryptionConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.StreamingConfig;
+import io.stanchion.node.lifecycle.NodeEvents;
 import io.stanchion.node.monitor.SqlStatus;
 import io.stanchion.node.raft.Admission;
 import io.stanchion.node.raft.BatchSubmitter;
 import io.stanchion.node.raft.CommitGate;
-import io.stanchion.node.sql.SqlSource;
 import io.stanchion.node.sql.MirrorTarget;
-import io.stanchion.node.sql.SqlMirror;
 import io.stanchion.node.sql.PayloadEncryption;
 import io.stanchion.node.sql.SqlAdmission;
+import io.stanchion.node.sql.SqlMirror;
+import io.stanchion.node.sql.SqlSource;
 import io.stanchion.node.sql.SqlStore;
 import io.stanchion.node.storage.StoreLock;
 import io.stanchion.raftsm.cipher.Aead;

@@ -1,8 +1,8 @@
 package io.stanchion.node.server;
 
-import io.stanchion.node.lifecycle.NodeEvents;
 import io.stanchion.node.cluster.QuarantinedException;
 import io.stanchion.node.config.NodeConfig;
+import io.stanchion.node.lifecycle.NodeEvents;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;

@@ -1,9 +1,9 @@
 package io.stanchion.node.server;
 
 import io.stanchion.node.cluster.ClusterPeers;
-import io.stanchion.node.lifecycle.NodeEvents;
 import io.stanchion.node.cluster.Quarantine;
 import io.stanchion.node.digest.ReplicaComparison;
+import io.stanchion.node.lifecycle.NodeEvents;
 import io.stanchion.node.raft.LostCommitsException;
 import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.raftsm.model.ReplicaEvent;

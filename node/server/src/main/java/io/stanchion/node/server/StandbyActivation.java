@@ -1,16 +1,16 @@
 package io.stanchion.node.server;
 
 import io.stanchion.gateway.net.ClientAddresses;
-import io.stanchion.node.lifecycle.NodeEvents;
 import io.stanchion.node.config.FaultToleranceConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.StreamingConfig;
+import io.stanchion.node.lifecycle.NodeEvents;
+import io.stanchion.node.lifecycle.PeriodicTask;
 import io.stanchion.node.monitor.FaultToleranceStatus;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
 import io.stanchion.node.storage.SharedDirectoryLock;
 import io.stanchion.node.storage.StoreLock;
-import io.stanchion.node.lifecycle.PeriodicTask;
 import io.stanchion.proto.ft.Member;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -120,7 +120,8 @@ final class StandbyActivation {
                         reason -> events.onFault(
                                 "the NATS server no longer accepts this node's login", new ExternalFailure(reason)))
                 : RouteTransport.open(group.routeListener(), group.routes(), probe);
-        return new StandbyActivation(config, lock, probe, closeStack.add("probe for rivals", transport), events, closeStack);
+        return new StandbyActivation(
+                config, lock, probe, closeStack.add("probe for rivals", transport), events, closeStack);
     }
 
     private static StoreLock newLock(NodeConfig config, String serverId) throws IOException {

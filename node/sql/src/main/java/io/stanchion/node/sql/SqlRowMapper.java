@@ -11,8 +11,8 @@ import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.ClientSession;
 import io.stanchion.raftsm.model.Consumer;
 import io.stanchion.raftsm.model.ConsumerName;
-import io.stanchion.raftsm.model.Subscription;
 import io.stanchion.raftsm.model.JetStreamMember;
+import io.stanchion.raftsm.model.Subscription;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
 import java.util.List;
 

@@ -100,8 +100,7 @@ public final class SqlRowWriter implements AutoCloseable {
      * @param record as {@link MessageReader.Sink} gets it
      * @throws SQLDataException if the message is too large for the database
      */
-    void addMessage(ChannelRow channel, long sequence, long timestampNanos, ByteString record)
-            throws SQLException {
+    void addMessage(ChannelRow channel, long sequence, long timestampNanos, ByteString record) throws SQLException {
         if (!codec.channel().equals(channel.name())) {
             codec = new MessageCodec(channel.name(), encryption);
         }

@@ -136,7 +136,8 @@ public final class SqlSource {
     private String remedy(SQLException failure) {
         String state = Objects.requireNonNullElse(failure.getSQLState(), "");
         if (lacksTls(failure)) {
-            return "; turn TLS on there, or write " + (dialect == SqlDialect.POSTGRES ? "sslmode=disable" : "tls=false");
+            return "; turn TLS on there, or write "
+                    + (dialect == SqlDialect.POSTGRES ? "sslmode=disable" : "tls=false");
         } else if (state.startsWith("28")) {
             return "; check user and password in the source";
         } else if (state.equals("3D000") || state.equals("42000")) {

@@ -2,8 +2,8 @@ package io.stanchion.node.sql;
 
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.io.IoErrors;
-import io.stanchion.node.sql.MirrorTables.State;
 import io.stanchion.node.sql.CacheDirectory.Position;
+import io.stanchion.node.sql.MirrorTables.State;
 import io.stanchion.node.storage.StoreLock;
 import io.stanchion.raftsm.command.Command;
 import io.stanchion.raftsm.command.SetChannelLimits;

@@ -11,8 +11,8 @@ import io.stanchion.raftsm.delivery.state.SequenceRanges;
  * @param state its ID is unique in the database. Its last sent must not exceed {@link ChannelRow#lastSequence}
  * @param pending sent and not acknowledged
  */
-record SubscriptionRow(int channelId, SubState state, SequenceRanges pending) {
-    StoredConsumer.Member toMember() {
+public record SubscriptionRow(int channelId, SubState state, SequenceRanges pending) {
+    public StoredConsumer.Member toMember() {
         UnacknowledgedMessages unacknowledged = new UnacknowledgedMessages();
         unacknowledged.addAll(pending);
         return new StoredConsumer.Member(state, unacknowledged);

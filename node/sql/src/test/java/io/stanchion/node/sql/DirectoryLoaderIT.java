@@ -68,7 +68,8 @@ class DirectoryLoaderIT {
     private static TestDatabase fill(List<ClientInfo> clients, List<SubscriptionRow> subscriptions) throws Exception {
         TestDatabase database = TestDatabase.create(SqlDialect.POSTGRES).createOldSchema();
         try (Connection connection = database.sqlSource().connect();
-                SqlRowWriter writer = new SqlRowWriter(database.sqlSource(), connection, new PayloadEncryption(KEY, false))) {
+                SqlRowWriter writer =
+                        new SqlRowWriter(database.sqlSource(), connection, new PayloadEncryption(KEY, false))) {
             writer.putServerInfo("prod", StanSubjects.DISCOVER_PREFIX);
             writer.putChannels(List.of(ORDERS, EXPIRED));
             for (long sequence = 100; sequence <= LAST; sequence++) {

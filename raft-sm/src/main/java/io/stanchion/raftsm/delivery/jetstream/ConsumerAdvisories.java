@@ -2,8 +2,8 @@ package io.stanchion.raftsm.delivery.jetstream;
 
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ConsumerAck;
-import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import java.util.List;
 
 /** Reports the events of one consumer. */

@@ -2,11 +2,11 @@ package io.stanchion.raftsm.delivery.jetstream;
 
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.raftsm.delivery.OnDemandMember;
+import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.delivery.state.MessageSet;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
-import io.stanchion.raftsm.delivery.state.MessageSet;
 import io.stanchion.raftsm.delivery.state.StreamChange;
 import java.util.ArrayList;
 import java.util.List;

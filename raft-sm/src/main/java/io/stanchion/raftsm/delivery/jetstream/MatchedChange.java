@@ -1,8 +1,8 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
 import io.stanchion.proto.SubjectFilter;
-import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.MessageSet;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.StreamChange;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,10 +7,10 @@ import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.JetStreamProgress;
 import io.stanchion.raftsm.delivery.OnDemandMember;
+import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.Span;
-import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -20,7 +20,7 @@ public final class UnreportedChanges {
     /** All later messages count as changed. */
     private long baseSequence;
 
-    void add(long first, long last) {
+    public void add(long first, long last) {
         if (first > baseSequence) {
             return;
         }

@@ -89,7 +89,8 @@ public final class Index {
             rows.add(
                     cached != null
                             ? cached
-                            : decoder.decode(space, entry.key(), new IndexRowReader(Objects.requireNonNull(entry.value()))));
+                            : decoder.decode(
+                                    space, entry.key(), new IndexRowReader(Objects.requireNonNull(entry.value()))));
         }
         return rows;
     }

@@ -2,10 +2,10 @@ package io.stanchion.raftsm.model.view;
 
 import io.stanchion.raftsm.budget.MemoryStatus;
 import io.stanchion.raftsm.model.ImportPhase;
+import io.stanchion.raftsm.model.LinkAssignment;
 import io.stanchion.raftsm.model.MachineTotals;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
-import io.stanchion.raftsm.model.LinkAssignment;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,11 @@
 package io.stanchion.raftsm.delivery.state;
 
-import io.stanchion.raftsm.delivery.PendingIndex;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.stanchion.raftsm.budget.MemoryBudget;
 import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.budget.MemoryBudget;
+import io.stanchion.raftsm.delivery.PendingIndex;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -14,8 +13,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class PendingMessagesTest {
-    private final PendingIndex index =
-            new PendingIndex(new MemoryBudget().newPendingCharge(new BudgetOwner("", "ann", 0)), new UnreportedChanges());
+    private final PendingIndex index = new PendingIndex(
+            new MemoryBudget().newPendingCharge(new BudgetOwner("", "ann", 0)), new UnreportedChanges());
     private final PendingMessages pending = new PendingMessages(index);
 
     private static PendingMessages.Range range(long first, long last, long deadline) {

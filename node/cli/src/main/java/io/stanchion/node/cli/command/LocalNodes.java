@@ -1,7 +1,7 @@
 package io.stanchion.node.cli.command;
 
-import io.stanchion.node.cli.process.NodeEndpoint;
 import io.stanchion.node.cli.process.EndpointFile;
+import io.stanchion.node.cli.process.NodeEndpoint;
 import io.stanchion.node.cli.process.RuntimeDirectory;
 import io.stanchion.node.cli.process.TrustedUsers;
 import io.stanchion.node.cluster.AdminAddressFile;
@@ -325,7 +325,8 @@ final class LocalNodes {
     }
 
     /** @param unusable receives the reason for each node that is left out */
-    private static List<Running> running(TrustedUsers trusted, Predicate<NodeEndpoint> isWanted, List<String> unusable) {
+    private static List<Running> running(
+            TrustedUsers trusted, Predicate<NodeEndpoint> isWanted, List<String> unusable) {
         List<Running> readable = new ArrayList<>();
         for (RuntimeDirectory directory : RuntimeDirectory.ofOtherProcesses()) {
             long pid = directory.pid();

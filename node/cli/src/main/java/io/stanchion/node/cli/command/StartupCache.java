@@ -1,6 +1,5 @@
 package io.stanchion.node.cli.command;
 
-
 import io.stanchion.platform.FileOperations;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

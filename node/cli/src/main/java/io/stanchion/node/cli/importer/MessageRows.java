@@ -1,10 +1,10 @@
 package io.stanchion.node.cli.importer;
 
 import io.stanchion.node.oldstore.StoredMessage;
-import io.stanchion.node.sql.SqlSource;
 import io.stanchion.node.sql.ChannelRow;
 import io.stanchion.node.sql.MessageCursor;
 import io.stanchion.node.sql.SqlReader;
+import io.stanchion.node.sql.SqlSource;
 import java.io.IOException;
 import java.sql.SQLDataException;
 import java.sql.SQLException;

@@ -115,7 +115,8 @@ final class OldChannelMessages implements Closeable {
     }
 
     /** The next message; null behind the last. */
-    @Nullable StoredMessage next() throws IOException {
+    @Nullable
+    StoredMessage next() throws IOException {
         StoredMessage found = find();
         if (next > end || (found == null && next > usedUntil)) {
             return null;

@@ -2,9 +2,9 @@ package io.stanchion.node.cli.importer;
 
 import io.stanchion.node.oldstore.StoredConsumer;
 import io.stanchion.node.oldstore.StoredDurable;
-import io.stanchion.node.sql.SqlSource;
 import io.stanchion.node.sql.ChannelRow;
 import io.stanchion.node.sql.SqlReader;
+import io.stanchion.node.sql.SqlSource;
 import io.stanchion.proto.filestore.ClientInfo;
 import io.stanchion.proto.filestore.ServerInfo;
 import java.io.Closeable;

@@ -33,7 +33,10 @@ record Retention(long messagesMax, long bytesMax, long ageNanosMax) {
      * @param size how the server with these limits counts bytes
      */
     OldMessageRange apply(
-            OldMessageRange messageRange, OldChannelMessages messages, ToLongFunction<OldMessageRange> size, long nowNanos)
+            OldMessageRange messageRange,
+            OldChannelMessages messages,
+            ToLongFunction<OldMessageRange> size,
+            long nowNanos)
             throws IOException {
         OldMessageRange kept = messageRange;
         for (StoredMessage next = messages.next(); next != null; next = messages.next()) {

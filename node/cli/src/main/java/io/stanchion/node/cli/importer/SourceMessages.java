@@ -40,7 +40,8 @@ final class SourceMessages {
     }
 
     /** The next message; null behind the last. */
-    @Nullable StoredMessage next() throws SourceException, InterruptedException {
+    @Nullable
+    StoredMessage next() throws SourceException, InterruptedException {
         while (page.isEmpty() && next <= channel.last()) {
             fill();
         }

@@ -1,7 +1,5 @@
 package io.stanchion.node.cli.process;
 
-import io.stanchion.node.cli.SignalFiles;
-
 import io.stanchion.node.config.NodeContact;
 import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.store.Directories;

@@ -1,7 +1,5 @@
 package io.stanchion.node.cli.process;
 
-import io.stanchion.node.cli.SignalFiles;
-
 import io.stanchion.platform.FileAccess;
 import io.stanchion.platform.Platform;
 import java.io.DataInputStream;

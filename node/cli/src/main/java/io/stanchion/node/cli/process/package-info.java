@@ -1,4 +1,4 @@
-/** The endpoint files by which commands find the nodes that run on the same machine. */
+/** The endpoint files and signals by which commands reach the nodes that run on the same machine. */
 @NullMarked
 package io.stanchion.node.cli.process;
 

@@ -1,10 +1,10 @@
 package io.stanchion.node.cluster.discovery;
 
 import io.stanchion.gateway.core.MessageBus;
-import io.stanchion.node.lifecycle.NodeEvents;
 import io.stanchion.node.config.DiscoveryConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.type.HostPort;
+import io.stanchion.node.lifecycle.NodeEvents;
 import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.node.storage.DataDirectory;

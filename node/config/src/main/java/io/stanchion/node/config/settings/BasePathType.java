@@ -1,9 +1,8 @@
 package io.stanchion.node.config.settings;
 
-import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.InvalidValueException;
+import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
-
 import java.util.regex.Pattern;
 
 /** Reads a prefix of HTTP paths. The value is empty for the root; otherwise it has a slash at its start, and none at its end. */

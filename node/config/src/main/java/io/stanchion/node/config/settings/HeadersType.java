@@ -1,12 +1,11 @@
 package io.stanchion.node.config.settings;
 
-import io.stanchion.node.config.type.ValueType;
-import io.stanchion.node.config.type.InvalidValueException;
-import io.stanchion.node.config.type.ValueTypes;
-
 import io.stanchion.node.config.syntax.ConfigMap.Entry;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.syntax.ConfigValue.Block;
+import io.stanchion.node.config.type.InvalidValueException;
+import io.stanchion.node.config.type.ValueType;
+import io.stanchion.node.config.type.ValueTypes;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;

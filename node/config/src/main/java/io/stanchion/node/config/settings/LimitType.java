@@ -1,10 +1,9 @@
 package io.stanchion.node.config.settings;
 
-import io.stanchion.node.config.type.ValueType;
-import io.stanchion.node.config.type.InvalidValueException;
-import io.stanchion.node.config.type.ValueTypes;
-
 import io.stanchion.node.config.syntax.ConfigValue;
+import io.stanchion.node.config.type.InvalidValueException;
+import io.stanchion.node.config.type.ValueType;
+import io.stanchion.node.config.type.ValueTypes;
 import io.stanchion.proto.GoDuration;
 import java.time.Duration;
 import java.util.function.Function;

@@ -1,16 +1,15 @@
 package io.stanchion.node.config.settings;
 
-import io.stanchion.node.config.type.InvalidValueException;
-import io.stanchion.node.config.type.ValueTypes;
-import io.stanchion.node.config.type.Secret;
-import io.stanchion.node.config.type.ValueType;
-import io.stanchion.node.config.type.HostPort;
-
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.syntax.ConfigValue.Listing;
 import io.stanchion.node.config.syntax.ConfigValue.Scalar;
 import io.stanchion.node.config.syntax.SourceLocation;
+import io.stanchion.node.config.type.HostPort;
+import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
+import io.stanchion.node.config.type.Secret;
+import io.stanchion.node.config.type.ValueType;
+import io.stanchion.node.config.type.ValueTypes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -16,8 +16,7 @@ final class ServerModes {
     static final String MEMORY = "MEMORY";
     static final String SQL = "SQL";
 
-    static final Setting<ConfigValue> NATS_CLUSTER =
-            Setting.of(Section.TOP, "cluster", ValueTypes.ANYTHING, null, "");
+    static final Setting<ConfigValue> NATS_CLUSTER = Setting.of(Section.TOP, "cluster", ValueTypes.ANYTHING, null, "");
     static final Setting<ConfigValue> ROUTES = flag("routes");
     static final Setting<ConfigValue> NATS_CLUSTER_LISTEN = flag("cluster cluster_listen");
     static final Setting<ConfigValue> NATS_CLUSTER_ADVERTISE = flag("cluster_advertise");

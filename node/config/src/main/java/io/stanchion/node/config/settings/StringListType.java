@@ -1,11 +1,10 @@
 package io.stanchion.node.config.settings;
 
-import io.stanchion.node.config.type.ValueType;
-import io.stanchion.node.config.type.InvalidValueException;
-import io.stanchion.node.config.type.ValueTypes;
-
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.syntax.ConfigValue.Listing;
+import io.stanchion.node.config.type.InvalidValueException;
+import io.stanchion.node.config.type.ValueType;
+import io.stanchion.node.config.type.ValueTypes;
 import java.util.ArrayList;
 import java.util.List;
 

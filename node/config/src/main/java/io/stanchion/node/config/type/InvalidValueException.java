@@ -19,7 +19,7 @@ public final class InvalidValueException extends Exception {
         this(null, message);
     }
 
-    InvalidValueException(@Nullable SourceLocation location, String message) {
+    public InvalidValueException(@Nullable SourceLocation location, String message) {
         this(List.of(new Fault(location, message)));
     }
 

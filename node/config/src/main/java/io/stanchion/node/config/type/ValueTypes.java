@@ -56,7 +56,7 @@ public final class ValueTypes {
                 : items.stream().map(toText).map(TEXT::show).toList().toString();
     }
 
-    static boolean isName(String text) {
+    public static boolean isName(String text) {
         return !text.isEmpty()
                 && text.chars().allMatch(c -> c < 0x80 && (Character.isLetterOrDigit(c) || "_-".indexOf(c) >= 0));
     }

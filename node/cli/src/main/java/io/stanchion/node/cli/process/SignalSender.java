@@ -1,6 +1,4 @@
-package io.stanchion.node.cli;
-
-import io.stanchion.node.cli.process.RuntimeDirectory;
+package io.stanchion.node.cli.process;
 
 import io.stanchion.platform.Platform;
 import java.io.IOException;
@@ -12,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /** {@code -sl}: signals a running server, as nats-server does. */
-final class SignalSender {
+public final class SignalSender {
     private static final Map<String, String> SIGNALS = Map.of(
             "stop", "KILL",
             "quit", "INT",
@@ -31,7 +29,7 @@ final class SignalSender {
      * @param main the class that a running server was started with
      * @throws IOException saying what is wrong
      */
-    static void send(String text, Class<?> main) throws IOException, InterruptedException {
+    public static void send(String text, Class<?> main) throws IOException, InterruptedException {
         int equals = text.indexOf('=');
         String command = equals < 0 ? text : text.substring(0, equals);
         String signal = SIGNALS.get(command);

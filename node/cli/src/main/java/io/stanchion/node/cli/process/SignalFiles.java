@@ -1,8 +1,4 @@
-package io.stanchion.node.cli;
-
-import io.stanchion.node.cli.process.EndpointFile;
-import io.stanchion.node.cli.process.RuntimeDirectory;
-import io.stanchion.node.cli.process.TrustedUsers;
+package io.stanchion.node.cli.process;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,4 @@
-package io.stanchion.node.cli;
-
-import io.stanchion.node.cli.process.RuntimeDirectory;
-import io.stanchion.node.cli.process.EndpointFile;
+package io.stanchion.node.cli.process;
 
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;

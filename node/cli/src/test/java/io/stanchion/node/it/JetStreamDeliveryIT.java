@@ -1,10 +1,4 @@
-package io.stanchion.gateway.core;
-
-import io.stanchion.node.it.JetStreamInbox;
-import io.stanchion.node.it.JetStreamClient;
-import io.stanchion.node.it.JetStreamFrame;
-import io.stanchion.node.it.TestCluster;
-import io.stanchion.node.it.JetStreamServer;
+package io.stanchion.node.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;

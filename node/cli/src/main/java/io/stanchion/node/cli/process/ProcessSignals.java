@@ -1,6 +1,4 @@
-package io.stanchion.node.cli;
-
-import io.stanchion.node.cli.process.EndpointFile;
+package io.stanchion.node.cli.process;
 
 import io.stanchion.platform.Platform;
 import java.lang.reflect.InvocationTargetException;
@@ -11,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * Operating system signals. The JDK's only API for them is {@code sun.misc.Signal}. Its compiler warning cannot be suppressed, so this
  * class uses reflection.
  */
-final class ProcessSignals {
+public final class ProcessSignals {
     /** A shell reports a process that a signal has killed with this status plus the signal number. */
-    static final int STATUS_BASE = 128;
+    public static final int STATUS_BASE = 128;
 
     /**
      * Moves HotSpot's internal thread suspension from SIGUSR2 to another signal; the launcher sets this variable. Without it, SIGUSR2
@@ -25,7 +23,7 @@ final class ProcessSignals {
     private final @Nullable SignalFiles files;
 
     /** @param endpointFile its directory receives the signals on Windows */
-    ProcessSignals(EndpointFile endpointFile) {
+    public ProcessSignals(EndpointFile endpointFile) {
         this.files = Platform.hasSignals() ? null : new SignalFiles(endpointFile);
     }
 
@@ -33,7 +31,7 @@ final class ProcessSignals {
      * Replaces the default handling of a signal such as {@code HUP}. The action runs on a new thread each time. {@code USR2} is ignored
      * unless {@link #FREES_USR2} is set.
      */
-    void on(String name, Runnable action) {
+    public void on(String name, Runnable action) {
         if (files != null) {
             files.on(name, action);
             if (name.equals("INT") || name.equals("TERM")) { // the console sends these
