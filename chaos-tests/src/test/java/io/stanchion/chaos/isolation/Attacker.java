@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
 import io.nats.client.Message;
+import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.stanchion.chaos.cluster.NodeProcess;
 import io.stanchion.chaos.cluster.ProcessCluster;
 import io.stanchion.chaos.workload.Connections;
@@ -48,7 +50,11 @@ final class Attacker {
         this.user = user;
         leader = cluster.awaitLeader(TIMEOUT);
         followers = cluster.followersOf(leader);
-        nats = Connections.open(user, List.of(Accounts.url(leader, user)));
+        // An attack can slow this connection down for many seconds, and its PINGs wait behind its messages.
+        nats = Nats.connect(Connections.options(user, List.of(leader.clientUrl()))
+                .userInfo(user, user)
+                .pingInterval(Options.DEFAULT_PING_INTERVAL)
+                .build());
     }
 
     /** Deletes the streams at the end, which is a part of the attack. */
