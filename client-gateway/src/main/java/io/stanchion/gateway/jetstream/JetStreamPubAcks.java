@@ -4,7 +4,7 @@ import io.stanchion.proto.jetstream.ApiError;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Encodes the JetStreamPubAcks of one stream. Immutable. */
+/** Encodes the PubAcks of one stream. Immutable. */
 final class JetStreamPubAcks {
     private final String stream;
     private final byte[] head;

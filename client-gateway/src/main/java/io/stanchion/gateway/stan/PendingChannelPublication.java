@@ -142,7 +142,7 @@ final class PendingChannelPublication implements ChannelPublication {
         return order.connectedNanos();
     }
 
-    /** The client libraries have one inbox for the StanPubAcks of a session. */
+    /** The client libraries have one inbox for the PubAcks of a session. */
     @Override
     public int instance() {
         return connId.isEmpty() ? String.valueOf(ackTo).hashCode() << 1 | 1 : 0;

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Where a web page comes from, as browsers write it in the header {@code WebOrigin}: {@code https://app.example:8443}. */
+/** Where a web page comes from, as browsers write it in the header {@code Origin}: {@code https://app.example:8443}. */
 public record WebOrigin(String scheme, String host, int port) {
     private static final Pattern FORM =
             Pattern.compile("(https?)://(\\[[0-9a-f:.]+]|[^\\s/:?#@\\[\\]]+)(?::(\\d{1,5}))?/?");

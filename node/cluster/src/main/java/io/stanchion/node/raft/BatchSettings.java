@@ -67,7 +67,7 @@ public record BatchSettings(
         return (long) batchBytesMax * batchesInFlightMax;
     }
 
-    /** The same while the log is congested. One full batch of large messages reaches this limit. */
+    /** The bytes of large messages in flight at which further ones wait while the log is congested. One full batch reaches this limit. */
     long congestedBytesMax() {
         return batchBytesMax / 2;
     }

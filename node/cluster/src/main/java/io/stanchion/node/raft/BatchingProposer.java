@@ -283,6 +283,7 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
             leaderChanged = false;
             any = true;
             abandonAttempt("another leader");
+            groupCommit.onLeaderChanged();
             resendAtNanos = nanoTime.getAsLong(); // no delay: this leader was long awaited
         } else if (nanoTime.getAsLong() - oldestAttemptNanos > ATTEMPT_NANOS_MAX) {
             abandonAttempt("no answer for " + ATTEMPT_NANOS_MAX / 1_000_000 + " ms");

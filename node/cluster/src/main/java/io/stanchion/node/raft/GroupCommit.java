@@ -29,6 +29,7 @@ final class GroupCommit {
     private final Queue<ApplyWindow.Charges> unanswered = new ArrayDeque<>();
 
     private long unansweredBytes;
+    private long unansweredLargeBytes;
     private long shortestRoundTripNanos = Long.MAX_VALUE;
     private boolean isCongested;
 
@@ -90,17 +91,25 @@ final class GroupCommit {
         linger.end(batch);
         unanswered.add(charges);
         unansweredBytes += batch.bytes();
+        unansweredLargeBytes += batch.largeBytes();
         return batch;
     }
 
     private @Nullable ProposalItem peek() {
-        long bytesMax = isCongested ? settings.congestedBytesMax() : settings.inFlightBytesMax();
-        return unansweredBytes < bytesMax ? waiting.peek() : waiting.peekSmall();
+        boolean hasRoomForLarge = unansweredBytes < settings.inFlightBytesMax()
+                && (!isCongested || unansweredLargeBytes < settings.congestedBytesMax());
+        return hasRoomForLarge ? waiting.peek() : waiting.peekSmall();
+    }
+
+    /** The new leader may be farther away. */
+    void onLeaderChanged() {
+        shortestRoundTripNanos = Long.MAX_VALUE;
     }
 
     /** The oldest batch in flight was answered. */
     void onAnswered(LogBatch batch, long now) {
         unansweredBytes -= batch.bytes();
+        unansweredLargeBytes -= batch.largeBytes();
         shortestRoundTripNanos = Math.min(shortestRoundTripNanos, batch.ageNanos(now));
         isCongested = batch.ageNanos(now) - shortestRoundTripNanos > QUEUEING_NANOS_MAX;
         unanswered.remove().release(batch.applyMicros());

@@ -41,6 +41,7 @@ final class LogBatch {
     private @Nullable ChannelPublication latest;
     private int items;
     private long bytes;
+    private long largeBytes;
     private long parkedBytes;
 
     private long number;
@@ -53,6 +54,7 @@ final class LogBatch {
     void add(ProposalItem item) {
         items++;
         bytes += item.bytes();
+        largeBytes += item.isLarge() ? item.bytes() : 0;
         parkedBytes += item.parkedBytes();
         if (item instanceof ProposalItem.Publish publish) {
             if (publish.publication() instanceof StreamPublication ofStream) {
@@ -141,6 +143,11 @@ final class LogBatch {
 
     long bytes() {
         return bytes;
+    }
+
+    /** The part of {@link #bytes} that is in {@link ProposalItem#isLarge large} items. */
+    long largeBytes() {
+        return largeBytes;
     }
 
     /** See {@link ProposalItem#parkedBytes}. */

@@ -61,6 +61,24 @@ class OverloadTest extends LogFixture {
         assertThat(inFlightAfterAnswerIn(50)).as("200 ms again").isEqualTo(2);
     }
 
+    @Test
+    void shouldSendALargeMessageWhileSmallOnesKeepTheLogCongested() {
+        log = newLog(BatchSettings.DEFAULTS);
+        for (int i = 0; i < 1_500; i++) {
+            publish("x".repeat(8_000));
+        }
+        turn();
+        assertThat(inFlightAfterAnswerIn(1)).isEqualTo(3);
+        TestPublication large = new TestPublication("orders", "other", "x".repeat(100_000));
+        log.publish(large);
+
+        for (int i = 0; i < 8; i++) {
+            assertThat(inFlightAfterAnswerIn(200)).isEqualTo(3);
+        }
+
+        assertThat(large.answers).hasSize(1);
+    }
+
     private int inFlightAfterAnswerIn(int millis) {
         now += millis * MILLI;
         leader.open().get(0).applyAndAnswer();
