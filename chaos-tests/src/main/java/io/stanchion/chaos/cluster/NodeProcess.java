@@ -103,6 +103,12 @@ public final class NodeProcess implements AutoCloseable {
         }
     }
 
+    /** Whether the node has exited with an error. A process that a signal has killed has a status above 128. */
+    public boolean hasFailed() {
+        Process last = process;
+        return last != null && !last.isAlive() && last.exitValue() > 0 && last.exitValue() < 128;
+    }
+
     /** Sends SIGKILL, and returns when the process is gone. */
     public void kill() {
         Process victim = process;

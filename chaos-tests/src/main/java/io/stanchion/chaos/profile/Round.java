@@ -163,11 +163,22 @@ final class Round {
                 Finding failure = RoundFailure.finding(e);
                 Event end = note(history, "the round ends early");
                 findings.add(new Finding(failure.checker(), failure.what(), List.of(end)));
+                reportFailedNodes(cluster, end);
                 return false;
             }
         }
         endPhase("faults");
         return true;
+    }
+
+    /** The node that did not become ready may only have waited for these. */
+    private void reportFailedNodes(ProcessCluster cluster, Event end) {
+        for (NodeProcess node : cluster.nodes()) {
+            if (node.hasFailed()) {
+                String what = "node " + node.id() + " has exited with an error: " + node.logTail();
+                findings.add(new Finding(RoundFailure.NODE, what, List.of(end)));
+            }
+        }
     }
 
     /** Returns the last log index at which replicas had been compared when all nodes were ready again. */

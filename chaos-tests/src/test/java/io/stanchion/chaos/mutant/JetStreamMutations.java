@@ -6,7 +6,10 @@ import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;
 import io.stanchion.proto.jetstream.QueryReply;
+import java.lang.invoke.MethodHandleProxies;
+import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import net.bytebuddy.asm.Advice;
 
@@ -32,8 +35,9 @@ final class JetStreamMutations {
             Object node = captured.get(ownServer);
             Field queries = node.getClass().getDeclaredField("queries");
             queries.setAccessible(true);
-            QueryReply reply =
-                    ((LeaderWork) queries.get(node)).read(request.getAccount(), request.getRead(), () -> false);
+            BooleanSupplier never = MethodHandleProxies.asInterfaceInstance(
+                    BooleanSupplier.class, MethodHandles.constant(boolean.class, false));
+            QueryReply reply = ((LeaderWork) queries.get(node)).read(request.getAccount(), request.getRead(), never);
             onReply.accept(LeaderReply.newBuilder().setRead(reply).build());
             return true;
         }

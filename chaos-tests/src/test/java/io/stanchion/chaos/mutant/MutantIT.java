@@ -47,8 +47,8 @@ class MutantIT {
     private static final Pattern SLOW =
             Pattern.compile("not ready after(?!.*(can't be trusted|entr(y|ies) behind))|still ran|did not end within");
 
-    private static final Pattern MISFIT =
-            Pattern.compile("NoSuch(Method|Field)|IllegalAccess|ClassCast|VerifyError|IncompatibleClassChange");
+    private static final Pattern MISFIT = Pattern.compile(
+            "NoSuch(Method|Field)|NoClassDefFound|IllegalAccess|ClassCast|VerifyError|IncompatibleClassChange");
 
     private final SoakRun run = SoakRun.current();
 
