@@ -32,6 +32,9 @@ public final class ClientErrors implements Checker {
     /** The ping interval and the connect timeout of the clients. */
     private static final long PING_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** The library reports a disconnect before it has stopped writing to the old socket. */
+    private static final long CLOSING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     @Override
     public String name() {
         return "client-errors";
@@ -114,6 +117,8 @@ public final class ClientErrors implements Checker {
                 && !ended.process().equals(ClientPlan.MISBEHAVING)) { // which disconnects on purpose
             return false;
         }
-        return outages.cover(invoked) || disconnects.duringOperation(invoked, ended);
+        boolean wasOvertakenWhileClosing = ended.phase() == Phase.FAIL
+                && disconnects.any(invoked.process(), invoked.nanos() - CLOSING_NANOS, invoked.nanos());
+        return wasOvertakenWhileClosing || outages.cover(invoked) || disconnects.duringOperation(invoked, ended);
     }
 }

@@ -259,6 +259,19 @@ class ClientCheckersTest {
     }
 
     @Test
+    void shouldForgiveAnOvertakenPublishThatWasSentWhileItsConnectionWasClosing() {
+        List<Event> events = checkerInputFixture.events;
+        events.add(CheckerInputFixture.event(12, Phase.INFO, Action.DISCONNECT, 0, "client"));
+        events.add(CheckerInputFixture.publish(12.003, Phase.INVOKE, 11));
+        events.add(CheckerInputFixture.publish(13, Phase.FAIL, 11).withNote(StanErrors.OVERTAKEN));
+        assertThat(checkerInputFixture.checkedBy(new ClientErrors())).isEmpty();
+
+        events.add(CheckerInputFixture.publish(12.5, Phase.INVOKE, 12));
+        events.add(CheckerInputFixture.publish(14, Phase.FAIL, 12).withNote(StanErrors.OVERTAKEN));
+        assertThat(checkerInputFixture.checkedBy(new ClientErrors())).hasSize(1);
+    }
+
+    @Test
     void shouldForgiveATimeoutBehindALinkOnlyIfTheRequestWasSentDuringAnOutage() {
         List<Event> events = checkerInputFixture.events;
         addFault(12, FaultLog.OUTAGE + "cut the link of a");
