@@ -5,6 +5,7 @@ import io.stanchion.node.config.io.OldServerStore;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
 
 /**
  * The file {@code identity} of a data directory: the node that owns it, and what that node must remember across restarts.
@@ -36,6 +38,9 @@ public record Identity(
     static final String AWAITED = "awaited";
 
     private static final int FORMAT = 1;
+
+    /** The first line covers all others, so a truncated file fails the check too. Earlier versions neither read nor write it. */
+    private static final String CHECKSUM = "checksum=";
 
     /** @param directoryId a random ID, created with the directory */
     record Owner(String clusterId, String nodeId, String directoryId) {}
@@ -114,6 +119,9 @@ public record Identity(
             throw new DataDirectoryException("data directory " + root + " has format " + format
                     + ", this version reads format " + FORMAT
                     + "; run the version that wrote it, or choose another directory with dir");
+        }
+        if (text.startsWith(CHECKSUM) && !text.equals(withChecksum(text.substring(text.indexOf('\n') + 1)))) {
+            throw new IllegalArgumentException("wrong checksum");
         }
         String nodeId = value(stored, "node_id");
         String incarnation = value(stored, "incarnation");
@@ -218,7 +226,13 @@ public record Identity(
         return Collections.unmodifiableMap(more);
     }
 
-    /** The content of the file. */
+    private static String withChecksum(String text) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(text.getBytes(StandardCharsets.UTF_8));
+        return CHECKSUM + checksum.getValue() + "\n" + text;
+    }
+
+    /** The content of the file after its checksum. */
     String text() {
         return String.join(
                         "\n",
@@ -242,7 +256,7 @@ public record Identity(
 
     void write(Path root) throws DataDirectoryException {
         try {
-            DurableFile.replace(root.resolve(FILE), text());
+            DurableFile.replace(root.resolve(FILE), withChecksum(text()));
         } catch (AtomicMoveNotSupportedException e) {
             throw new DataDirectoryException(
                     "the file system of data directory " + root
