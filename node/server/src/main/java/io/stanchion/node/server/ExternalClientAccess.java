@@ -55,7 +55,7 @@ final class ExternalClientAccess implements ClientAccess {
     private final BooleanSupplier waitsForImport;
     private final @Nullable PartitionClaim claim;
     private final BiFunction<MessageBus, StanService.Factory, StanService> newService;
-    private final RequestAdmission admission = new RequestAdmission(this::isClear);
+    private final RequestAdmission admission;
 
     /** Role changes arrive on Ratis threads, and {@link #close} runs on another thread. */
     private final ReentrantLock lock = new ReentrantLock();
@@ -67,7 +67,6 @@ final class ExternalClientAccess implements ClientAccess {
     private volatile boolean serves;
     private volatile boolean closed;
     private final DoublingTimeout disconnectTimeout = new DoublingTimeout();
-    private volatile boolean heard = true;
 
     /**
      * @param nats from {@link #connect}; closed by its owner, after this
@@ -96,6 +95,7 @@ final class ExternalClientAccess implements ClientAccess {
         this.claim = claim;
         this.mustProbe = probesLate(config);
         this.newService = newService;
+        this.admission = new RequestAdmission(() -> !raftLog.isSaturated(), this::stillLeads, System::nanoTime);
     }
 
     /**
@@ -212,7 +212,6 @@ final class ExternalClientAccess implements ClientAccess {
                         new AdmittingBus(nats, admission::await),
                         claim == null ? StanService::new : claim.partition()::newService);
                 serving = service;
-                heard = true;
                 admission.open();
                 service.start();
                 serves = true;
@@ -298,23 +297,21 @@ final class ExternalClientAccess implements ClientAccess {
         onNotLeader();
     }
 
-    private boolean isClear() {
-        return heard && !raftLog.isSaturated();
+    private boolean stillLeads() {
+        try {
+            return config.cluster().isStandalone() || raft.isHeardByMajority();
+        } catch (RuntimeException e) { // Ratis fails to answer for a moment while it changes roles
+            log.debug("the role of this node is unknown", e);
+            return false;
+        }
     }
 
     private void poll() {
         if (serves != shouldServe()) { // the wait for an import has begun or ended
             adjustService();
         }
-        boolean isServing = admission.isOpen();
-        boolean isHeard = false; // also if Ratis fails to answer, as it does for a moment while it changes roles
-        try {
-            isHeard = !isServing || raft.isHeardByMajority();
-        } finally {
-            heard = isHeard;
-            admission.wakeWaiters();
-        }
-        if (disconnectTimeout.isExpired(isServing && !nats.isConnected(), System.nanoTime())) {
+        admission.wakeWaiters();
+        if (disconnectTimeout.isExpired(admission.isOpen() && !nats.isConnected(), System.nanoTime())) {
             Thread thread = new Thread(this::transferLeadership, "nats-leader-transfer");
             thread.setDaemon(true);
             thread.start();

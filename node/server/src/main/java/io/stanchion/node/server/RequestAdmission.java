@@ -4,20 +4,38 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Decides whether requests from the external NATS server go to the log. They block while the log is full, or while it is uncertain whether
  * this node still leads. When another node leads, they are dropped, because that node has received them too. Thread-safe.
  */
 final class RequestAdmission {
-    private final BooleanSupplier clear;
+    /**
+     * How long a confirmation of leadership is reused. It expires by the clock: a leader that was frozen for 10 s finds requests in its
+     * socket that its successor has stored already, and may read them before any timer runs.
+     */
+    static final long CONFIRMATION_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final BooleanSupplier hasRoom;
+    private final BooleanSupplier stillLeads;
+    private final LongSupplier nanoTime;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private volatile boolean open;
+    private volatile long confirmedUntilNanos;
 
-    /** @param clear whether requests can go to the log at once; {@link #wakeWaiters} must be called after it has changed */
-    RequestAdmission(BooleanSupplier clear) {
-        this.clear = clear;
+    /**
+     * Call {@link #wakeWaiters} when one of the two conditions may have become true.
+     *
+     * @param hasRoom whether the log takes requests at once
+     * @param stillLeads whether no other node can have been elected
+     */
+    RequestAdmission(BooleanSupplier hasRoom, BooleanSupplier stillLeads, LongSupplier nanoTime) {
+        this.hasRoom = hasRoom;
+        this.stillLeads = stillLeads;
+        this.nanoTime = nanoTime;
+        this.confirmedUntilNanos = nanoTime.getAsLong();
     }
 
     boolean isOpen() {
@@ -46,12 +64,12 @@ final class RequestAdmission {
 
     /** Blocks until a request may go to the log; false if it must be dropped. */
     boolean await() {
-        if (open && clear.getAsBoolean()) {
+        if (open && isClear()) {
             return true;
         }
         lock.lock();
         try {
-            while (open && !clear.getAsBoolean()) {
+            while (open && !isClear()) {
                 var unused = changed.await(1, TimeUnit.SECONDS);
             }
             return open;
@@ -61,5 +79,16 @@ final class RequestAdmission {
         } finally {
             lock.unlock();
         }
+    }
+
+    private boolean isClear() {
+        long now = nanoTime.getAsLong();
+        if (now - confirmedUntilNanos >= 0) {
+            if (!stillLeads.getAsBoolean()) {
+                return false;
+            }
+            confirmedUntilNanos = now + CONFIRMATION_NANOS;
+        }
+        return hasRoom.getAsBoolean();
     }
 }

@@ -6,11 +6,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class RequestAdmissionTest {
     private final AtomicBoolean clear = new AtomicBoolean(true);
-    private final RequestAdmission admission = new RequestAdmission(clear::get);
+    private final AtomicLong nanos = new AtomicLong();
+    private final RequestAdmission admission = new RequestAdmission(clear::get, this::stillLeads, nanos::get);
+    private boolean isDeposed;
+
+    private boolean stillLeads() {
+        if (isDeposed) {
+            admission.close();
+        }
+        return !isDeposed;
+    }
+
+    @Test
+    void shouldConfirmLeadershipAgainAfterAPause() {
+        admission.open();
+        assertThat(admission.await()).isTrue();
+
+        isDeposed = true;
+        nanos.addAndGet(RequestAdmission.CONFIRMATION_NANOS);
+
+        assertThat(admission.await()).isFalse();
+    }
 
     @Test
     void shouldLetNobodyInBeforeItIsOpen() {
