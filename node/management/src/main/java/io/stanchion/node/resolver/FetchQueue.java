@@ -5,13 +5,16 @@ import io.stanchion.fair.FairExecutor;
 import io.stanchion.fair.Slots;
 import io.stanchion.gateway.security.jwt.AccountSource;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,8 +36,11 @@ final class FetchQueue implements AccountSource {
     private final Duration waitMax;
     private final LongSupplier nanoTime;
 
-    /** Running and recent fetches by account key, the oldest first. Guarded by itself. */
-    private final Map<String, CompletableFuture<Result>> recent = new LinkedHashMap<>();
+    /** The logins that wait for a running fetch, by account key. They hold no thread. Guarded by this. */
+    private final Map<String, Set<CompletableFuture<String>>> running = new HashMap<>();
+
+    /** By account key, the oldest first. Guarded by this. */
+    private final Map<String, Result> recent = new LinkedHashMap<>();
 
     private record Result(String failure, long endNanos) {}
 
@@ -51,48 +57,60 @@ final class FetchQueue implements AccountSource {
     @Override
     public CompletableFuture<String> tryFetch(String key, String ip) {
         CompletableFuture<String> failure = new CompletableFuture<>();
-        Runnable task = () -> failure.complete(shareOrFetch(key).failure());
+        Runnable task = () -> shareOrFetch(key, failure);
         threads.execute(ip, task);
-        failure.whenComplete((text, cancellation) -> threads.cancel(task));
+        failure.whenComplete((text, cancellation) -> {
+            threads.cancel(task);
+            leave(key, failure);
+        });
         return failure.completeOnTimeout(
                 "the account server has not answered in time", waitMax.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private Result shareOrFetch(String key) {
-        CompletableFuture<Result> own = new CompletableFuture<>();
-        CompletableFuture<Result> earlier = tryRegister(key, own);
-        if (earlier != null) {
-            return earlier.join();
+    private void shareOrFetch(String key, CompletableFuture<String> login) {
+        Result result;
+        synchronized (this) {
+            result = recent.get(key);
+            if (result == null || nanoTime.getAsLong() - result.endNanos() >= RESULT_NANOS) {
+                result = null;
+                Set<CompletableFuture<String>> waiting = running.putIfAbsent(key, new HashSet<>());
+                if (waiting != null) {
+                    waiting.add(login);
+                    return;
+                }
+            }
         }
+        login.complete(result == null ? fetchForAll(key) : result.failure());
+    }
+
+    private String fetchForAll(String key) {
         String failure = "the JWT cannot be fetched";
         try {
             failure = fetch.apply(key);
         } catch (RuntimeException e) {
             log.error("the JWT of the account {} cannot be fetched", key, e);
         } finally {
-            own.complete(new Result(failure, nanoTime.getAsLong()));
+            for (CompletableFuture<String> login : finish(key, failure)) {
+                login.complete(failure);
+            }
         }
-        return own.join();
+        return failure;
     }
 
-    /** Returns the running or recent fetch of this account, or null if the caller must fetch it. */
-    private @Nullable CompletableFuture<Result> tryRegister(String key, CompletableFuture<Result> own) {
-        synchronized (recent) {
-            CompletableFuture<Result> known = recent.get(key);
-            if (known != null
-                    && (!known.isDone() || nanoTime.getAsLong() - known.join().endNanos() < RESULT_NANOS)) {
-                return known;
-            }
-            recent.remove(key);
-            recent.put(key, own);
-            if (recent.size() > RESULTS_MAX) {
-                recent.entrySet().stream()
-                        .filter(entry -> entry.getValue().isDone())
-                        .map(Map.Entry::getKey)
-                        .findFirst()
-                        .ifPresent(recent::remove);
-            }
-            return null;
+    /** Remembers the result, and returns the logins that wait for it. */
+    private synchronized Set<CompletableFuture<String>> finish(String key, String failure) {
+        recent.remove(key);
+        recent.put(key, new Result(failure, nanoTime.getAsLong()));
+        if (recent.size() > RESULTS_MAX) {
+            recent.remove(recent.keySet().iterator().next());
+        }
+        return Objects.requireNonNull(running.remove(key));
+    }
+
+    private synchronized void leave(String key, CompletableFuture<String> login) {
+        Set<CompletableFuture<String>> waiting = running.get(key);
+        if (waiting != null) {
+            waiting.remove(login);
         }
     }
 }

@@ -40,6 +40,17 @@ class FetchQueueTest {
     }
 
     @Test
+    void shouldFetchOtherAccountsWhileManyLoginsWaitForOne() {
+        for (int i = 0; i < 2 * FetchQueue.FETCHES_MAX; i++) {
+            var unused = queue.tryFetch("slow", "client");
+        }
+
+        var unused = queue.tryFetch("A", "client");
+
+        await().untilAsserted(() -> assertThat(fetched).containsExactlyInAnyOrder("slow", "A"));
+    }
+
+    @Test
     void shouldShareAFetchAndRememberItsResultBriefly() {
         List<CompletableFuture<String>> logins =
                 Stream.generate(() -> queue.tryFetch("A", "client")).limit(20).toList();
