@@ -357,7 +357,7 @@ final class ClientLogin {
             return false;
         }
         entered = account;
-        connection.updater().moveTo(account);
+        connection.moveTo(account);
         return tryCharge(present);
     }
 
@@ -445,7 +445,7 @@ final class ClientLogin {
             return false;
         }
         authorizer.limit(token.limits());
-        connection.updater().limitParser();
+        connection.limitParser();
         boolean hasChanged = !now.permissions().equals(before.permissions())
                 || !token.identityOf(now).equals(authorizer.login().user());
         if (hasChanged && token.isUsed() && !tryCharge(now)) {

@@ -118,7 +118,7 @@ final class ClientOperations implements NatsSink {
     }
 
     private void onLoggedIn() {
-        connection.updater().limitParser();
+        connection.limitParser();
         if (options.namesAccount()) {
             connection.fail("authentication error", "Authorization Violation", CloseReason.AUTHENTICATION_FAILURE);
         } else if (options.protocol() != 0 && options.protocol() != 1) {
@@ -312,7 +312,7 @@ final class ClientOperations implements NatsSink {
         if (connected && !firstPongSent) {
             firstPongSent = true;
             if (options.protocol() >= 1) {
-                connection.updater().writeInfo(authorizer.account());
+                connection.writeInfo(authorizer.account());
             }
         }
     }

@@ -51,7 +51,7 @@ public final class ClientPort {
     public void update(UnaryOperator<ServerInfo> change) {
         ServerInfo before = info.getAndUpdate(change);
         if (!info().equals(before)) {
-            clients().forEach(client -> client.updater().onInfoChanged());
+            clients().forEach(Connection::onInfoChanged);
         }
     }
 
@@ -67,14 +67,14 @@ public final class ClientPort {
             if (tokens != null) {
                 tokens.listen(this::renew); // first, so that no change is missed between the two calls
             }
-            clients().forEach(client -> client.updater().onAuthenticatorChanged());
+            clients().forEach(Connection::onAuthenticatorChanged);
             loginListeners.forEach(listener -> listener.accept(account -> true));
         }
     }
 
     /** Rechecks the logins of an account whose permissions may have changed. */
     private void renew(String account) {
-        clients().forEach(client -> client.updater().onAccountChanged(account));
+        clients().forEach(client -> client.onAccountChanged(account));
         loginListeners.forEach(listener -> listener.accept(account::equals));
     }
 

@@ -7,6 +7,9 @@ import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.connection.status.InterestStatus;
 import io.stanchion.gateway.connection.status.SingleWriterCounter;
 import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.flow.LoopAccount;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.security.ClientNetwork;
 import io.stanchion.gateway.security.User;
@@ -15,6 +18,9 @@ import io.stanchion.gateway.websocket.UpgradeRequest;
 import io.stanchion.gateway.wire.ConnectOptions;
 import io.stanchion.gateway.wire.NatsParser;
 import io.stanchion.gateway.wire.NatsSink;
+import io.stanchion.gateway.wire.NatsWriter;
+import io.stanchion.gateway.wire.ServerInfo;
+import java.math.BigDecimal;
 import java.security.cert.CertificateException;
 import java.time.Instant;
 import java.util.List;
@@ -29,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The lifecycle of one client connection, which ends in one of three ways: {@link #close} flushes pending output first, {@link #abort}
  * discards it, and {@link #closeGracefully} moves the client to another node without message loss. {@link ClientOperations} executes what
- * the client sends, and {@link ConnectionUpdater} applies changes of the server's state.
+ * the client sends.
  *
  * <p>Owned by its event loop. Other threads may call the methods marked "Any thread".
  */
@@ -52,7 +58,6 @@ public final class Connection implements BufferHolder, LargeInput.Source {
     private final SubscriptionTable subscriptions;
     private final ClientLogin login;
     private final ClientOperations operations;
-    private final ConnectionUpdater updater;
     private final NatsSink beforeLogin;
     private final ProtocolTrace trace;
     private final ReadThrottle readThrottle;
@@ -107,8 +112,6 @@ public final class Connection implements BufferHolder, LargeInput.Source {
         this.login = new ClientLogin(this, name, gateway, port, upgradeRequest.credentials(), loopContext, authorizer);
         this.operations = new ClientOperations(
                 this, gateway, parser, writer, subscriptions, readThrottle, pings, stats, login, authorizer);
-        this.updater = new ConnectionUpdater(
-                this, name, gateway, readThrottle, parser, writer, subscriptions, login, authorizer);
         this.beforeLogin = new PreLoginSink(login, operations);
     }
 
@@ -125,12 +128,8 @@ public final class Connection implements BufferHolder, LargeInput.Source {
         return largeInput;
     }
 
-    ConnectionUpdater updater() {
-        return updater;
-    }
-
     /** Whether the connection is open and the client understands an unsolicited INFO. */
-    boolean acceptsAsyncInfo() {
+    private boolean acceptsAsyncInfo() {
         return !closed && operations.acceptsAsyncInfo();
     }
 
@@ -206,10 +205,10 @@ public final class Connection implements BufferHolder, LargeInput.Source {
         slot = gateway.tryRegister(this, acquired);
         if (slot != null) {
             log.debug("{} - Client connection created", name);
-            updater.limitParser(); // the limits may have changed just before
+            limitParser(); // the limits may have changed just before
             pings.start();
             login.start();
-            updater.renewLogin(); // a reload does not reach connections that are not admitted yet
+            renewLogin(); // a reload does not reach connections that are not admitted yet
         } else {
             failAsTooMany();
         }
@@ -318,6 +317,101 @@ public final class Connection implements BufferHolder, LargeInput.Source {
         outbound.dispose();
         lingeringClose.onClosed();
         gateway.onSocketClosed(this);
+    }
+
+    /** Any thread. */
+    void onInfoChanged() {
+        loopContext.tryExecute(() -> {
+            if (acceptsAsyncInfo()) {
+                writeInfo(null);
+            }
+        });
+    }
+
+    /** @param account null, except in the response to CONNECT */
+    void writeInfo(@Nullable Account account) {
+        ServerInfo.BoundAccount boundAccount = account == null
+                ? null
+                : new ServerInfo.BoundAccount(
+                        account.name(), account.equals(gateway.accounts().system()));
+        writer.write(port.info().encode(name.id(), name.ip(), "", payloadLimit(), boundAccount));
+    }
+
+    /** Any thread: asks the client in INFO to reconnect to another node. Some client libraries ignore the request. */
+    void sendLameDuckInfo() {
+        loopContext.tryExecute(() -> {
+            if (acceptsAsyncInfo()) {
+                ServerInfo info = port.info().asLameDuck();
+                writer.write(info.encode(name.id(), name.ip(), "", payloadLimit(), null));
+            }
+        });
+    }
+
+    /** Any thread. */
+    void onLimitsChanged() {
+        loopContext.tryExecute(this::limitParser);
+    }
+
+    void limitParser() {
+        parser.limit(gateway.limits().controlLineMaxBytes(), login.isRequired() ? 0 : payloadLimit());
+    }
+
+    /** From now on, the connection uses the time of this account. */
+    void moveTo(Account account) {
+        LoopAccount shares = loopContext.account(account.name());
+        readThrottle.moveTo(shares);
+        outbound.moveTo(shares);
+        subscriptions.moveTo(shares);
+    }
+
+    private int payloadLimit() {
+        return Math.min(authorizer.account().limits().payloadMaxBytes(), login.payloadMaxBytes());
+    }
+
+    /** Any thread: the stream imports of this account have changed. */
+    void onImportsChanged(Account account) {
+        loopContext.tryExecute(() -> {
+            if (!closed && authorizer.account().equals(account)) {
+                subscriptions.onImportsChanged(this::logEndedSubscription);
+            }
+        });
+    }
+
+    private void logEndedSubscription(Subject pattern) {
+        login.logViolation(
+                SubscriptionTable.TOO_MANY,
+                "Subject " + NatsWriter.quoted(pattern.toString())
+                        + " was unsubscribed, because new imports exceed its share of the memory for subscriptions");
+    }
+
+    /** Any thread. */
+    void onAuthenticatorChanged() {
+        loopContext.tryExecute(this::renewLogin);
+    }
+
+    /** Any thread. The event loop checks whether the client is in the account, because a login may be in progress. */
+    void onAccountChanged(String account) {
+        loopContext.tryExecute(() -> {
+            if (isInAccount(account)) {
+                renewLogin();
+            }
+        });
+    }
+
+    private void renewLogin() {
+        if (!closed && login.renew()) {
+            subscriptions.onPermissionsChanged();
+        }
+    }
+
+    /** Any thread. */
+    boolean hasWaitingInput() {
+        return readThrottle.hasWaitingInput();
+    }
+
+    /** Any thread: the node is stopping, so the input waits for no backlog any more. */
+    void disableBackpressure() {
+        loopContext.tryExecute(readThrottle.job()::disableBackpressure);
     }
 
     /** The TLS handshake has completed. */
@@ -450,7 +544,25 @@ public final class Connection implements BufferHolder, LargeInput.Source {
         if (operations.isConnected()) {
             loopContext.traffic().slowConsumers.add(1);
         }
-        SlowConsumerText.of(reason, limits, outbound).ifPresent(text -> log.info("{} - {}", name, text));
+        switch (reason) { // administrators search their logs for the exact texts of nats-server
+            case SLOW_CONSUMER_PENDING_BYTES ->
+                log.info("{} - Slow Consumer Detected: MaxPending of {} Exceeded", name, limits.pendingMaxBytes());
+            case SLOW_CONSUMER_WRITE_DEADLINE ->
+                log.info(
+                        "{} - Slow Consumer Detected: WriteDeadline of {}s exceeded with {} chunks of {} total bytes.",
+                        name,
+                        BigDecimal.valueOf(limits.writeDeadlineMillis(), 3)
+                                .stripTrailingZeros()
+                                .toPlainString(),
+                        outbound.pendingChunks(),
+                        outbound.pendingBytes());
+            case SLOW_CONSUMER_FAN_OUT ->
+                log.info(
+                        "{} - Slow Consumer Detected: its account has more subscriptions or queue groups for imported streams"
+                                + " than this node can serve without delaying the exporter; use fewer, or spread them over more nodes",
+                        name);
+            default -> {} // the client has not exceeded a limit of its own
+        }
     }
 
     /** Releases everything except the socket. Returns false if the connection was already closed. */

@@ -66,17 +66,17 @@ public final class ConnectionDirectory {
 
     /** Asks a client to reconnect to another node. Returns its status; null if there is no such client. */
     public @Nullable ConnectionStatus sendLameDuckInfo(long connectionId) {
-        return withConnection(connectionId, connection -> connection.updater().sendLameDuckInfo());
+        return withConnection(connectionId, Connection::sendLameDuckInfo);
     }
 
     /** Whether input that was read from a client waits for the turn of its account, or for a backlog. */
     public boolean hasWaitingInput() {
-        return open.values().stream().anyMatch(client -> client.updater().hasWaitingInput());
+        return open.values().stream().anyMatch(Connection::hasWaitingInput);
     }
 
     /** Lets the present clients fill the queues to other nodes and servers beyond their send windows. */
     public void disableBackpressure() {
-        open.values().forEach(client -> client.updater().disableBackpressure());
+        open.values().forEach(Connection::disableBackpressure);
     }
 
     private @Nullable ConnectionStatus withConnection(long connectionId, Consumer<Connection> what) {

@@ -101,7 +101,7 @@ public final class GatewayState {
                 .sorted(Comparator.comparingLong(Connection::id))
                 .skip(connectionsMax)
                 .forEach(Connection::closeAsTooMany);
-        connections.values().forEach(connection -> connection.updater().onLimitsChanged());
+        connections.values().forEach(Connection::onLimitsChanged);
     }
 
     /** Replaces the listener for connects and disconnects. */
@@ -136,10 +136,10 @@ public final class GatewayState {
         Account changed = accounts.named(account);
         AccountRules.Limits before = changed.limits();
         if (accounts.change(account, rules)) {
-            connections.values().forEach(connection -> connection.updater().onImportsChanged(changed));
+            connections.values().forEach(connection -> connection.onImportsChanged(changed));
         }
         if (!before.equals(rules.limits())) {
-            connections.values().forEach(connection -> connection.updater().onLimitsChanged());
+            connections.values().forEach(Connection::onLimitsChanged);
         }
     }
 

@@ -147,9 +147,7 @@ final class JwtLogin {
         JwtPrincipal present = principal;
         if (present != null && present.expires()) {
             long millis = present.millisToRenewal(Instant.now());
-            renewal = loopContext
-                    .loop()
-                    .schedule(connection.updater()::onAuthenticatorChanged, millis, TimeUnit.MILLISECONDS);
+            renewal = loopContext.loop().schedule(connection::onAuthenticatorChanged, millis, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -47,7 +47,7 @@ final class DeliveryRunner {
     private final Turns<Long> turns;
 
     /** Backlogs of subscriptions whose client is not connected at the moment, whose next page is being loaded, or that wait for a large message. */
-    private final Map<Long, SubscriptionBacklog> parked = new LinkedHashMap<>();
+    private final Map<Long, SubscriptionBacklog> suspended = new LinkedHashMap<>();
 
     /** Backlogs of subscriptions whose connection or node is congested. */
     private final Map<Long, SubscriptionBacklog> backpressured = new LinkedHashMap<>();
@@ -111,7 +111,7 @@ final class DeliveryRunner {
         long subscription = delivery.subscription();
         SubscriptionBacklog backlog = backlogOf(subscription);
         if (backlog == null || !backlog.goesTo(delivery.inbox())) {
-            parked.remove(subscription);
+            suspended.remove(subscription);
             backpressured.remove(subscription);
             backlog = new SubscriptionBacklog(delivery.inbox());
             backlog.add(delivery);
@@ -126,7 +126,7 @@ final class DeliveryRunner {
     private @Nullable SubscriptionBacklog backlogOf(long subscription) {
         SubscriptionBacklog backlog = backlogs.get(subscription);
         if (backlog == null) {
-            backlog = parked.get(subscription);
+            backlog = suspended.get(subscription);
         }
         return backlog != null ? backlog : backpressured.get(subscription);
     }
@@ -139,7 +139,7 @@ final class DeliveryRunner {
         }
         MessageBus bus = clients.to(backlog.first().channel()).bus();
         if (large.isBusy(subscription) || !inboxes.isPresent(backlog.first(), bus)) {
-            parked.put(subscription, backlog);
+            suspended.put(subscription, backlog);
             return;
         }
         if (!inboxes.hasCredit(subscription)) {
@@ -148,7 +148,7 @@ final class DeliveryRunner {
         }
         deliverPage(backlog, bus);
         if (backlog.isPageRequested() || large.isBusy(subscription)) {
-            parked.put(subscription, backlog);
+            suspended.put(subscription, backlog);
         } else if (!backlog.isEmpty()) {
             schedule(backlog);
         }
@@ -189,7 +189,7 @@ final class DeliveryRunner {
 
     /** Resumes a subscription whose client has connected again, or whose page is loaded. */
     void resume(long subscription) {
-        SubscriptionBacklog waiting = parked.remove(subscription);
+        SubscriptionBacklog waiting = suspended.remove(subscription);
         if (waiting != null) {
             schedule(waiting);
         }
@@ -215,7 +215,7 @@ final class DeliveryRunner {
      */
     long endPrefetch(long subscription) {
         long last = prefetcher.close(subscription);
-        dropFirstDeliveries(parked, subscription, last);
+        dropFirstDeliveries(suspended, subscription, last);
         dropFirstDeliveries(backpressured, subscription, last);
         dropFirstDeliveries(backlogs, subscription, last);
         return last;
@@ -234,7 +234,7 @@ final class DeliveryRunner {
 
     /** Drops all that waits for a subscription that is gone or has nothing pending, although its client may still listen. */
     void withdraw(long subscription) {
-        parked.remove(subscription);
+        suspended.remove(subscription);
         backpressured.remove(subscription);
         loader.cancel(subscription);
         large.cancel(subscription);
@@ -245,7 +245,7 @@ final class DeliveryRunner {
     /** Discards all queued deliveries. */
     void close() {
         backlogs.clear();
-        parked.clear();
+        suspended.clear();
         backpressured.clear();
         loader.close();
         page.clear();
@@ -337,7 +337,7 @@ final class DeliveryRunner {
         public void skip() {
             backlog.advance(delivery.first(), 0, 0);
             if (backlog.isEmpty()) {
-                parked.remove(delivery.subscription());
+                suspended.remove(delivery.subscription());
                 backlogs.remove(delivery.subscription());
             }
         }
