@@ -2,7 +2,6 @@ package io.stanchion.gateway.connection;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.fair.Slots;
 import io.stanchion.gateway.connection.status.ConnectionListener;
@@ -17,6 +16,7 @@ import io.stanchion.gateway.security.ClientErrorLog;
 import io.stanchion.gateway.security.FailedLoginLog;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.wire.ServerInfo;
+import io.stanchion.thread.Threads;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Map;
@@ -52,7 +52,7 @@ public final class GatewayState {
     private final ClientErrorLog clientErrors = new ClientErrorLog(log::error);
     private final FailedLoginLog failedLogins = new FailedLoginLog(log::error);
     private final FairExecutor authExecutor =
-            new FairExecutor(new DefaultThreadFactory("nats-login", true), Slots.of(LOGIN_THREADS));
+            new FairExecutor(Threads.numberedDaemons("nats-login"), Slots.of(LOGIN_THREADS));
     private final AtomicLong lastId = new AtomicLong();
     private final Map<Long, Connection> connections = new ConcurrentHashMap<>();
 

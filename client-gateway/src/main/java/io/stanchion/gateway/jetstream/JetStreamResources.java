@@ -1,11 +1,11 @@
 package io.stanchion.gateway.jetstream;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.fair.Slots;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.service.MessageCounters;
+import io.stanchion.thread.Threads;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -25,7 +25,7 @@ public final class JetStreamResources implements AutoCloseable {
 
     public JetStreamResources() {
         this(
-                new FairExecutor(new DefaultThreadFactory("jetstream-api", true), THREADS),
+                new FairExecutor(Threads.numberedDaemons("jetstream-api"), THREADS),
                 Runtime.getRuntime().maxMemory() / HEAP_PART);
     }
 

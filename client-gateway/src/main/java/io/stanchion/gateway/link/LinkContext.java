@@ -1,7 +1,6 @@
 package io.stanchion.gateway.link;
 
 import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.fair.Slots;
 import io.stanchion.gateway.connection.ConnectionLimits;
@@ -17,6 +16,7 @@ import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.wire.ServerInfo;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -43,7 +43,7 @@ public final class LinkContext {
     private final ConnectionSlots loginSlots =
             new ConnectionSlots(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / LOGIN_PART);
     private final FairExecutor lookups =
-            new FairExecutor(new DefaultThreadFactory("link-dns", true), Slots.of(LOOKUP_THREADS_MAX));
+            new FairExecutor(Threads.numberedDaemons("link-dns"), Slots.of(LOOKUP_THREADS_MAX));
 
     /** The two names may come from the replicated log, so nobody asks for them before {@link LinkService#open}. */
     public LinkContext(

@@ -16,8 +16,8 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.ChannelMatcher;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
@@ -39,7 +39,7 @@ public final class EventLoops {
     EventLoops(int threads) {
         group = new MultiThreadIoEventLoopGroup(
                 threads > 0 ? threads : Runtime.getRuntime().availableProcessors(),
-                new DefaultThreadFactory("nats-io", true),
+                Threads.numberedDaemons("nats-io"),
                 transport.newIoHandlers());
     }
 

@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.security.tls.TrustedAuthorities;
+import io.stanchion.thread.Threads;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -61,20 +62,16 @@ public final class WarmUp {
      */
     public static CompletableFuture<Void> begin(TlsSettings tls) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        int lines = runSession(tls).size();
-                        log.debug("warm-up: {} lines from the server", lines);
-                    } catch (IOException | RuntimeException e) {
-                        log.debug("no warm-up; the first client may have to wait", e);
-                    } finally {
-                        done.complete(null);
-                    }
-                },
-                "nats-warm-up");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.startDaemon("nats-warm-up", () -> {
+            try {
+                int lines = runSession(tls).size();
+                log.debug("warm-up: {} lines from the server", lines);
+            } catch (IOException | RuntimeException e) {
+                log.debug("no warm-up; the first client may have to wait", e);
+            } finally {
+                done.complete(null);
+            }
+        });
         return done;
     }
 

@@ -49,33 +49,33 @@ public final class StanService implements AutoCloseable {
     }
 
     public StanService(StanSubjects subjects, StanContext all, StanCounters counters, ChannelOwner owner) {
-        StanContext ports = all.in(subjects.account());
+        StanContext context = all.in(subjects.account());
         this.subjects = subjects;
         this.owner = owner;
-        this.bus = ports.bus();
-        this.names = ports.names();
-        this.livenessProbe =
-                new LivenessProbe(ports.requests(), ports.timers(), ports.allNodesConnected(), DUPLICATE_CHECK_MILLIS);
-        this.replies = new Replies(bus, ports.timers(), System::nanoTime);
+        this.bus = context.bus();
+        this.names = context.names();
+        this.livenessProbe = new LivenessProbe(
+                context.requests(), context.timers(), context.allNodesConnected(), DUPLICATE_CHECK_MILLIS);
+        this.replies = new Replies(bus, context.timers(), System::nanoTime);
         this.refusals = new RefusalLog(subjects.account());
-        RequestLog requests = new RequestLog(ports.log());
+        RequestLog requests = new RequestLog(context.log());
         this.connects = new ConnectRequests(
                 subjects,
                 owner,
                 replies,
-                ports.log(),
+                context.log(),
                 requests,
                 livenessProbe,
-                new NewSessions(ports.sessions(), ports.timers()),
+                new NewSessions(context.sessions(), context.timers()),
                 refusals);
-        this.pings = new PingRequests(replies, requests, ports.sessions());
-        StanAuthorizer authorizer = new StanAuthorizer(subjects, ports.deadLetters(), ports.exposed());
+        this.pings = new PingRequests(replies, requests, context.sessions());
+        StanAuthorizer authorizer = new StanAuthorizer(subjects, context.deadLetters(), context.exposed());
         this.publishes = new PublishRequests(bus, requests, replies, counters, authorizer, refusals, subjects);
-        this.acks = new StanAckRequests(ports.acks(), refusals);
-        this.subscribes = new SubscribeRequests(subjects, owner, replies, requests, authorizer, refusals, ports);
-        this.closes =
-                new CloseRequests(owner, replies, ports.log(), requests, ports.acks(), ports.sessions(), refusals);
-        bus.guardWith(new ServiceGuard(subjects, owner, authorizer, closes, ports.sessions()));
+        this.acks = new StanAckRequests(context.acks(), refusals);
+        this.subscribes = new SubscribeRequests(subjects, owner, replies, requests, authorizer, refusals, context);
+        this.closes = new CloseRequests(
+                owner, replies, context.log(), requests, context.acks(), context.sessions(), refusals);
+        bus.guardWith(new ServiceGuard(subjects, owner, authorizer, closes, context.sessions()));
     }
 
     public void start() {

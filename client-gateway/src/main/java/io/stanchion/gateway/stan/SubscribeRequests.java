@@ -58,20 +58,20 @@ final class SubscribeRequests implements Subscriber {
             RequestLog requests,
             StanAuthorizer authorizer,
             RefusalLog refusals,
-            StanContext ports) {
+            StanContext context) {
         this.refusals = refusals;
         this.authorizer = authorizer;
         this.subjects = subjects;
         this.owner = owner;
         this.replies = replies;
-        this.bus = ports.bus();
-        this.raftLog = ports.log();
+        this.bus = context.bus();
+        this.raftLog = context.log();
         this.requests = requests;
-        this.heartbeats = ports.requests();
-        this.acks = ports.acks();
-        this.sessions = ports.sessions();
-        this.timers = ports.timers();
-        this.allNodesInTouch = ports.allNodesConnected();
+        this.heartbeats = context.requests();
+        this.acks = context.acks();
+        this.sessions = context.sessions();
+        this.timers = context.timers();
+        this.allNodesInTouch = context.allNodesConnected();
     }
 
     @Override

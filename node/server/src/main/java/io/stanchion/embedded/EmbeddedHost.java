@@ -5,6 +5,7 @@ import io.stanchion.node.lifecycle.ListenAddresses;
 import io.stanchion.node.server.DrainDeadline;
 import io.stanchion.node.server.NodeSupervisor;
 import io.stanchion.node.server.StanchionNode;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -44,7 +45,7 @@ final class EmbeddedHost implements NodeSupervisor.Host {
 
     void start() {
         config.report().warnings().forEach(warning -> log.warn("{}", warning));
-        Thread thread = new Thread(this::run, "node-supervisor");
+        Thread thread = Threads.newThread("node-supervisor", this::run);
         thread.setDaemon(false);
         thread.start();
     }

@@ -4,6 +4,7 @@ import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.store.CheckpointSource;
 import io.stanchion.raftsm.store.CheckpointStaging;
 import io.stanchion.raftsm.store.LogPosition;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.util.OptionalLong;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -30,7 +31,7 @@ final class CheckpointInstaller implements AutoCloseable {
     private final RoleListener role;
     private final LongSupplier nanoTime;
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
-            1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1), CheckpointInstaller::newThread);
+            1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1), Threads.daemons("checkpoint-pull"));
 
     /** When a pulled checkpoint should be in use at the latest; empty if none waits. */
     private volatile OptionalLong installDue = OptionalLong.empty();
@@ -40,13 +41,6 @@ final class CheckpointInstaller implements AutoCloseable {
         this.source = source;
         this.role = role;
         this.nanoTime = nanoTime;
-    }
-
-    /** A daemon thread: a hanging download must not delay the exit, and a partial copy is useless. */
-    private static Thread newThread(Runnable job) {
-        Thread thread = new Thread(job, "checkpoint-pull");
-        thread.setDaemon(true);
-        return thread;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.ratis;
 
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
@@ -8,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -38,17 +38,11 @@ final class PurgedSegments implements AutoCloseable {
     private @Nullable Path directory;
 
     PurgedSegments() {
-        this(Executors.newSingleThreadScheduledExecutor(PurgedSegments::newThread));
+        this(Threads.newScheduler("log-purge"));
     }
 
     PurgedSegments(ScheduledExecutorService thread) {
         this.thread = thread;
-    }
-
-    private static Thread newThread(Runnable job) {
-        Thread thread = new Thread(job, "log-purge");
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** @param segments the directory in which Ratis keeps the log */

@@ -1,8 +1,8 @@
 package io.stanchion.raftsm.store;
 
+import io.stanchion.thread.Threads;
 import java.util.List;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -100,8 +100,7 @@ final class SpaceReclaimer implements AutoCloseable {
     private final BooleanSupplier hasOpenCheckpoint;
     private final CompactRangeOptions compaction =
             new CompactRangeOptions().setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
-    private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(SpaceReclaimer::newThread);
+    private final ScheduledExecutorService thread = Threads.newScheduler("store-reclaim");
     private volatile Usage usage;
 
     /** The trimmed bytes that the last compaction covered. */
@@ -123,12 +122,6 @@ final class SpaceReclaimer implements AutoCloseable {
         usage = new Usage(storedBytes, 0);
         // An earlier process may have left trimmed messages behind.
         compactedBytes = -Math.max(0, database.blobFiles().liveBytes() - storedBytes);
-    }
-
-    private static Thread newThread(Runnable job) {
-        Thread thread = new Thread(job, "store-reclaim");
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** @param onFault called if a compaction fails; no further ones are started */

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.store;
 
+import io.stanchion.thread.Threads;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -34,7 +35,12 @@ final class StoreWriter implements AutoCloseable {
     private final Consumer<Throwable> onFault;
     private final ApplyBatch.RunBuffer buffer = new ApplyBatch.RunBuffer();
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
-            1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(JOBS_MAX), job -> new Thread(job, "store-writer"));
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(JOBS_MAX),
+            job -> Threads.newThread("store-writer", job));
 
     /** Whether a thread waits for the batch, so that it must be written at once. */
     private volatile boolean hurried;

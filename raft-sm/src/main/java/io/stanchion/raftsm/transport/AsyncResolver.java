@@ -6,6 +6,7 @@ import io.netty.resolver.InetNameResolver;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Promise;
+import io.stanchion.thread.Threads;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -47,19 +48,15 @@ final class AsyncResolver extends AddressResolverGroup<InetSocketAddress> {
                 complete(lookup, promise); // an IP address needs no lookup
                 return;
             }
-            Thread thread = new Thread(
-                    () -> {
-                        Promise<T> found = executor().newPromise();
-                        complete(lookup, found);
-                        try {
-                            executor().execute(() -> pass(found, promise));
-                        } catch (RejectedExecutionException e) {
-                            log.debug("dropping the address of {}: the event loop has stopped", name);
-                        }
-                    },
-                    "resolve-" + name);
-            thread.setDaemon(true);
-            thread.start();
+            Threads.startDaemon("resolve-" + name, () -> {
+                Promise<T> found = executor().newPromise();
+                complete(lookup, found);
+                try {
+                    executor().execute(() -> pass(found, promise));
+                } catch (RejectedExecutionException e) {
+                    log.debug("dropping the address of {}: the event loop has stopped", name);
+                }
+            });
         }
 
         private static <T> void complete(Lookup<T> lookup, Promise<T> promise) {

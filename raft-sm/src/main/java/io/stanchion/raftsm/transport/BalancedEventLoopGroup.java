@@ -4,8 +4,8 @@ import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SingleThreadIoEventLoop;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import io.stanchion.thread.Threads;
 
 /**
  * Assigns each new connection to the event loop with the fewest connections. With round robin, two connections could
@@ -13,7 +13,7 @@ import io.netty.util.concurrent.EventExecutor;
  */
 final class BalancedEventLoopGroup extends MultiThreadIoEventLoopGroup {
     BalancedEventLoopGroup(String name, int threads, IoHandlerFactory handlers) {
-        super(threads, new DefaultThreadFactory(name, true), handlers);
+        super(threads, Threads.numberedDaemons(name), handlers);
     }
 
     @Override

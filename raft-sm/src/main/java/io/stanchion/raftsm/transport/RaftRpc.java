@@ -14,11 +14,11 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.ReadTimeoutHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.stanchion.raftsm.correction.LogReader;
 import io.stanchion.raftsm.transport.TransportSettings.Security;
 import io.stanchion.raftsm.transport.TransportSettings.Sockets;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
@@ -98,7 +98,7 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
             IDLE_SECONDS_MAX,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            new DefaultThreadFactory("raft-read", true));
+            Threads.numberedDaemons("raft-read"));
 
     private final Bootstrap connections;
     private final RaftRequestHandler raftRequestHandler;
@@ -129,7 +129,7 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
     }
 
     private static EventLoopGroup newLoop(String name, Sockets sockets) {
-        return new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(name, true), sockets.handlers());
+        return new MultiThreadIoEventLoopGroup(1, Threads.numberedDaemons(name), sockets.handlers());
     }
 
     @Override

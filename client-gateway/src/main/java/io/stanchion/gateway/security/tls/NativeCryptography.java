@@ -1,6 +1,7 @@
 package io.stanchion.gateway.security.tls;
 
 import com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider;
+import io.stanchion.thread.Threads;
 import java.security.Security;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -35,9 +36,7 @@ public final class NativeCryptography {
 
     private static void loadIfDue() {
         if (isAllowed && isNeeded && begun.compareAndSet(false, true)) {
-            Thread thread = new Thread(NativeCryptography::load, "load-cryptography");
-            thread.setDaemon(true);
-            thread.start();
+            Threads.startDaemon("load-cryptography", NativeCryptography::load);
         }
     }
 

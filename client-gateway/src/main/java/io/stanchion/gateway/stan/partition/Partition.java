@@ -52,11 +52,11 @@ public final class Partition {
     }
 
     /** Creates a streaming service for the channels of this partition. */
-    public StanService newService(StanSubjects subjects, StanContext ports, StanCounters counters) {
-        SessionLookup lookup = new SessionLookup(subjects, ports.bus(), ports.requests(), sessions, isPersistent);
-        HeldRequests held = new HeldRequests(ports.timers());
-        SessionGate gate = new SessionGate(ports, sessions, lookup, held);
-        return new StanService(subjects, ports.with(gate), counters, new Owner(subjects, ports, lookup, held));
+    public StanService newService(StanSubjects subjects, StanContext context, StanCounters counters) {
+        SessionLookup lookup = new SessionLookup(subjects, context.bus(), context.requests(), sessions, isPersistent);
+        HeldRequests held = new HeldRequests(context.timers());
+        SessionGate gate = new SessionGate(context, sessions, lookup, held);
+        return new StanService(subjects, context.with(gate), counters, new Owner(subjects, context, lookup, held));
     }
 
     private void withLock(Runnable task) {
@@ -70,13 +70,13 @@ public final class Partition {
 
     private final class Owner implements ChannelOwner {
         private final StanSubjects subjects;
-        private final StanContext ports;
+        private final StanContext context;
         private final SessionLookup lookup;
         private final HeldRequests held;
 
-        Owner(StanSubjects subjects, StanContext ports, SessionLookup lookup, HeldRequests held) {
+        Owner(StanSubjects subjects, StanContext context, SessionLookup lookup, HeldRequests held) {
             this.subjects = subjects;
-            this.ports = ports;
+            this.context = context;
             this.lookup = lookup;
             this.held = held;
         }
@@ -85,8 +85,8 @@ public final class Partition {
         public List<Interest> subscribe(Subscriber publishes, Subscriber acks, Subscriber connects) {
             ChannelRequests started = new ChannelRequests(
                     subjects,
-                    new PatternSubscriptions(ports.bus(), publishes),
-                    new PatternSubscriptions(ports.bus(), acks));
+                    new PatternSubscriptions(context.bus(), publishes),
+                    new PatternSubscriptions(context.bus(), acks));
             withLock(() -> {
                 requests = started;
                 started.subscribe();

@@ -60,13 +60,13 @@ final class SessionGate implements ReplicatedLog {
                 }
             }));
 
-    SessionGate(StanContext ports, SessionDirectory sessions, SessionLookup lookup, HeldRequests held) {
-        this.log = ports.log();
-        this.requests = ports.requests();
-        this.view = ports.sessions();
+    SessionGate(StanContext context, SessionDirectory sessions, SessionLookup lookup, HeldRequests held) {
+        this.log = context.log();
+        this.requests = context.requests();
+        this.view = context.sessions();
         this.sessions = sessions;
         this.lookup = lookup;
-        this.waits = new SessionWaits(lookup, ports.timers());
+        this.waits = new SessionWaits(lookup, context.timers());
         this.held = held;
     }
 

@@ -18,6 +18,7 @@ import io.stanchion.node.server.ExternalFailure;
 import io.stanchion.node.server.HeapRequirement;
 import io.stanchion.node.server.NodeSupervisor;
 import io.stanchion.node.server.StanchionNode;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
@@ -174,7 +175,7 @@ final class NodeProcess implements NodeSupervisor.Host {
             String unused = reload();
         });
         signals.on("USR1", NodeProcess::reopenLog);
-        Runtime.getRuntime().addShutdownHook(new Thread(this::awaitStop, "shutdown"));
+        Runtime.getRuntime().addShutdownHook(Threads.newThread("shutdown", this::awaitStop));
     }
 
     private void stopOnSignal(int number, int statusIfDone) {

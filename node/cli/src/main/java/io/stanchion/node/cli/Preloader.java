@@ -2,6 +2,7 @@ package io.stanchion.node.cli;
 
 import io.stanchion.gateway.net.WarmUp;
 import io.stanchion.raftsm.store.Store;
+import io.stanchion.thread.Threads;
 import java.lang.management.ManagementFactory;
 import java.util.Map;
 
@@ -26,8 +27,7 @@ final class Preloader {
     }
 
     private static void begin(String name, Runnable loading) {
-        Thread thread = new Thread(loading, name);
-        thread.setDaemon(true);
+        Thread thread = Threads.newDaemon(name, loading);
         thread.setUncaughtExceptionHandler((failed, cause) -> {}); // who needs the library will say so
         thread.start();
     }

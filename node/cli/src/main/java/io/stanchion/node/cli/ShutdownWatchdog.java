@@ -1,6 +1,7 @@
 package io.stanchion.node.cli;
 
 import io.stanchion.node.cli.logging.LogSetup;
+import io.stanchion.thread.Threads;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -27,25 +28,21 @@ final class ShutdownWatchdog {
      * @param status the exit status on timeout
      */
     static void begin(CountDownLatch closed, int status) {
-        Thread guard = new Thread(
-                () -> {
-                    try {
-                        if (!closed.await(SECONDS_MAX, TimeUnit.SECONDS)) {
-                            log.error(
-                                    LogSetup.fatal(),
-                                    "STREAM: this node does not stop, so its process ends now, with status {}."
-                                            + " Nothing on disk is lost. This is what it waits for:\n{}",
-                                    status,
-                                    closingThreads(Thread.getAllStackTraces()));
-                            Runtime.getRuntime().halt(status);
-                        }
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
-                },
-                "stop-guard");
-        guard.setDaemon(true);
-        guard.start();
+        Threads.startDaemon("stop-guard", () -> {
+            try {
+                if (!closed.await(SECONDS_MAX, TimeUnit.SECONDS)) {
+                    log.error(
+                            LogSetup.fatal(),
+                            "STREAM: this node does not stop, so its process ends now, with status {}."
+                                    + " Nothing on disk is lost. This is what it waits for:\n{}",
+                            status,
+                            closingThreads(Thread.getAllStackTraces()));
+                    Runtime.getRuntime().halt(status);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
     }
 
     /** Stack traces of the threads that are closing a component. */

@@ -3,6 +3,7 @@ package io.stanchion.node.cli;
 import io.stanchion.embedded.Stanchion;
 import io.stanchion.node.cli.logging.MutedThreads;
 import io.stanchion.node.storage.MemoryStore;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.UUID;
@@ -27,9 +28,7 @@ final class StandbyWarmUp {
 
     /** Returns at once. A takeover does not wait for the warm-up, and does not depend on it. */
     static void begin() {
-        Thread thread = new Thread(StandbyWarmUp::run, "standby-warm-up");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.startDaemon("standby-warm-up", StandbyWarmUp::run);
     }
 
     private static void run() {

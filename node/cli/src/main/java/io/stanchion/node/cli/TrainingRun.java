@@ -3,6 +3,7 @@ package io.stanchion.node.cli;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.stanchion.embedded.Stanchion;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -48,9 +49,7 @@ public final class TrainingRun {
     public static void main(String[] arguments) throws InterruptedException, IOException {
         List<Node> nodes = configure(Path.of(arguments[0]));
         int messages = Integer.parseInt(arguments[1]);
-        Thread trainer = new Thread(() -> train(nodes, messages), "trainer");
-        trainer.setDaemon(true);
-        trainer.start();
+        Threads.startDaemon("trainer", () -> train(nodes, messages));
         Main.main(new String[] {"-c", nodes.get(0).file().toString()});
     }
 

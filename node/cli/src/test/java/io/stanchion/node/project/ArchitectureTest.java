@@ -23,6 +23,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.stanchion.gateway.security.tls.NativeCryptography;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
+import io.stanchion.thread.Threads;
 import java.security.Security;
 import java.util.Map;
 import java.util.Set;
@@ -45,6 +46,9 @@ class ArchitectureTest {
                     && !location.contains("/io/stanchion/testkit/");
         }
     }
+
+    private static final Pattern CREATES_THREADS = Pattern.compile(
+            "(java|io\\.netty)\\.[\\w.]*(Thread(Factory)?\\.<init>|(Executors\\.new|PoolExecutor\\.<init>)(?!.*ThreadFactory))");
 
     private static final String[] PURE = {
         "io.stanchion.raftsm.command..",
@@ -267,6 +271,17 @@ class ArchitectureTest {
                     access -> Set.of("createSymbolicLink", "getPosixFilePermissions", "ATOMIC_MOVE")
                             .contains(access.getName())))
             .because("FileAccess and FileOperations also work on Windows");
+
+    @ArchTest
+    static final ArchRule threadsHaveOneFactory = noClasses()
+            .that()
+            .doNotBelongToAnyOf(Threads.class)
+            .should()
+            .accessTargetWhere(DescribedPredicate.describe(
+                    "it creates a thread, a thread factory, or an executor with the default factory",
+                    access -> CREATES_THREADS
+                            .matcher(access.getTarget().getFullName())
+                            .lookingAt()));
 
     @ArchTest
     static final ArchRule log4jIsConfined = onlyIn("org.apache.logging..", "io.stanchion.node.cli..");

@@ -1,8 +1,8 @@
 package io.stanchion.node.calls;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.fair.Slots;
+import io.stanchion.thread.Threads;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ThreadFactory;
@@ -25,7 +25,7 @@ final class ReadQueue implements AutoCloseable {
 
     private final CallContext context;
     private final BiConsumer<ReceivedCall, BooleanSupplier> reader;
-    private final ThreadFactory threads = new DefaultThreadFactory("leader-read", true);
+    private final ThreadFactory threads = Threads.numberedDaemons("leader-read");
     private final FairExecutor shortReads = new FairExecutor(threads, new Slots(4, 3, 2));
     private final FairExecutor longReads = new FairExecutor(threads, new Slots(6, 4, 2));
     private final AtomicBoolean isPolling = new AtomicBoolean();

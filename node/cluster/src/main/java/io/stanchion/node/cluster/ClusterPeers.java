@@ -151,9 +151,9 @@ public final class ClusterPeers
     /**
      * Connects to the other nodes and opens the peer port.
      *
-     * @param ports serves their requests
+     * @param service serves their requests
      */
-    public void start(PeerService ports) throws IOException {
+    public void start(PeerService service) throws IOException {
         if (!config.cluster().isStandalone()) {
             mesh.setPeers(addresses(peerAddresses.addresses()));
             server = PeerServer.start(
@@ -161,7 +161,7 @@ public final class ClusterPeers
                     config.cluster().listenHost(),
                     config.cluster().self().peerPort(),
                     tls,
-                    ports,
+                    service,
                     mesh);
         }
     }
@@ -171,16 +171,16 @@ public final class ClusterPeers
      * port.
      *
      * @param directory the data directory
-     * @param ports serves the requests
+     * @param service serves the requests
      */
-    public void openAdminPort(Path directory, PeerService ports) throws IOException {
+    public void openAdminPort(Path directory, PeerService service) throws IOException {
         if (!config.cluster().isStandalone()) {
             return;
         }
         AdminAddressFile file = AdminAddressFile.begin();
         String clusterId = config.streaming().clusterId();
         TlsIdentity identity = file.security(clusterId).identity().orElseThrow();
-        PeerServer opened = PeerServer.start(clusterId, LOOPBACK, 0, PeerTls.with(identity), ports, mesh);
+        PeerServer opened = PeerServer.start(clusterId, LOOPBACK, 0, PeerTls.with(identity), service, mesh);
         ending.lock();
         try {
             if (isClosed) { // this takes so long that the node may have stopped, and its directory may be gone

@@ -4,6 +4,7 @@ import io.stanchion.node.raft.RaftNode;
 import io.stanchion.node.storage.DiskSpaceMonitor;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.raftsm.ratis.GroupMember;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -71,16 +72,12 @@ public final class DiskAlarm {
     }
 
     private void transferLeadership() {
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        group.transferAmong(others::hasFreeSpace);
-                    } catch (IOException e) {
-                        log.warn("could not transfer leadership to a node with free disk space: {}", e.getMessage());
-                    }
-                },
-                "disk-leader-transfer");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.startDaemon("disk-leader-transfer", () -> {
+            try {
+                group.transferAmong(others::hasFreeSpace);
+            } catch (IOException e) {
+                log.warn("could not transfer leadership to a node with free disk space: {}", e.getMessage());
+            }
+        });
     }
 }

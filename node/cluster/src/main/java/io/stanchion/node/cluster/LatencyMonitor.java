@@ -3,6 +3,7 @@ package io.stanchion.node.cluster;
 import io.stanchion.node.peer.NodeStats;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
@@ -39,11 +40,7 @@ public final class LatencyMonitor implements AutoCloseable {
         this.broadcast = broadcast;
         this.syncs = new MovingAverage(machine::syncDurations);
         this.applications = new MovingAverage(machine::applyDurations);
-        this.thread = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread named = new Thread(task, "node-stats");
-            named.setDaemon(true);
-            return named;
-        });
+        this.thread = new ScheduledThreadPoolExecutor(1, Threads.daemons("node-stats"));
     }
 
     public void start() {

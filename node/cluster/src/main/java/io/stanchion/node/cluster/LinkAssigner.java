@@ -9,6 +9,7 @@ import io.stanchion.node.raft.RaftNode;
 import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.model.LinkAssignment;
 import io.stanchion.raftsm.model.view.ReplicaView;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
@@ -162,9 +163,7 @@ public final class LinkAssigner {
         if (better.isEmpty()) {
             missingLinks.reset(); // only a transfer that fails is repeated more slowly
         } else if (missingLinks.isExpired(true, now)) {
-            Thread thread = new Thread(() -> transferLeadership(better), "link-leader-transfer");
-            thread.setDaemon(true);
-            thread.start();
+            Threads.startDaemon("link-leader-transfer", () -> transferLeadership(better));
         }
     }
 

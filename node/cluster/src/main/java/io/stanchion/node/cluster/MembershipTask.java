@@ -6,6 +6,7 @@ import io.stanchion.node.lifecycle.RestartingTask;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.node.storage.DiskSpaceMonitor;
 import io.stanchion.raftsm.ratis.GroupMember;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.util.List;
 import org.slf4j.Logger;
@@ -53,9 +54,7 @@ public final class MembershipTask {
             return;
         }
         warnOfOtherMembers();
-        Thread thread = new Thread(this::attend, "membership");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.startDaemon("membership", this::attend);
     }
 
     private void attend() {

@@ -5,6 +5,7 @@ import io.stanchion.node.raft.LostCommitsException;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
 import io.stanchion.proto.peer.PeerStateReply;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -156,9 +157,7 @@ public final class Quarantine {
     }
 
     private static void start(Runnable task) {
-        Thread thread = new Thread(task, "quarantine");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.startDaemon("quarantine", task);
     }
 
     private void leaveWhenOthersCanDoWithout(String reason) {

@@ -9,6 +9,7 @@ import io.stanchion.proto.peer.PeerStateReply;
 import io.stanchion.proto.peer.Watermark;
 import io.stanchion.raftsm.ratis.GroupMember;
 import io.stanchion.raftsm.store.LogPosition;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -317,18 +318,14 @@ final class RollbackDetector {
 
     private CompletableFuture<Optional<PeerStateReply>> ask(String other) {
         CompletableFuture<Optional<PeerStateReply>> answer = new CompletableFuture<>();
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        answer.complete(Optional.of(
-                                peers.exchangeWatermark(other, data.directoryId(), Watermark.getDefaultInstance())));
-                    } catch (IOException | RuntimeException e) {
-                        answer.complete(Optional.empty());
-                    }
-                },
-                "ask-" + other);
-        thread.setDaemon(true);
-        thread.start();
+        Threads.startDaemon("ask-" + other, () -> {
+            try {
+                answer.complete(Optional.of(
+                        peers.exchangeWatermark(other, data.directoryId(), Watermark.getDefaultInstance())));
+            } catch (IOException | RuntimeException e) {
+                answer.complete(Optional.empty());
+            }
+        });
         return answer;
     }
 

@@ -55,16 +55,16 @@ final class DeadLetters {
             Supplier<DeadLetterRules> rules,
             Dispatchers dispatchers,
             Proposer proposer,
-            LeaderContext ports) {
+            LeaderContext context) {
         this.term = term;
         this.rules = rules;
         this.dispatchers = dispatchers;
         this.proposer = proposer;
-        this.log = ports.log();
-        this.clients = ports.clients();
-        this.reader = ports.reader();
-        this.clientOf = ports.clientOf();
-        this.counters = ports.counters();
+        this.log = context.log();
+        this.clients = context.clients();
+        this.reader = context.reader();
+        this.clientOf = context.clientOf();
+        this.counters = context.counters();
     }
 
     /**

@@ -69,7 +69,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
     private DeadLetterRules rules;
 
     private final Function<JetStreamDeliveryContext, JetStreamDeliveries> newJetStream;
-    private @Nullable JetStreamDeliveryContext jetStreamPorts;
+    private @Nullable JetStreamDeliveryContext jetStreamContext;
 
     /** Null until JetStream is used in this term. */
     private @Nullable JetStreamDeliveries jetStream;
@@ -97,14 +97,14 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
     Deliveries(
             Term term,
             LeaderSettings settings,
-            LeaderContext ports,
+            LeaderContext context,
             Proposer proposer,
             Mailbox mailbox,
             BooleanSupplier mayDeliver) {
         this.proposer = proposer;
-        this.clocks = ports.clocks();
+        this.clocks = context.clocks();
         this.tasks = new Turns<>(clocks, () -> true, Runnable::run);
-        this.counters = ports.counters();
+        this.counters = context.counters();
         this.rules = settings.deadLetters();
         this.dispatchers = new Dispatchers(
                 term.number(),
@@ -112,35 +112,36 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
                 this,
                 (channel, durable, queue) -> rules.deliveriesMax(channel, durable, queue));
         dispatchers.limitMemory(settings.machine().getMaxMemoryBytes());
-        DeadLetters deadLetters = new DeadLetters(term.number(), () -> rules, dispatchers, proposer, ports);
+        DeadLetters deadLetters = new DeadLetters(term.number(), () -> rules, dispatchers, proposer, context);
         this.isPending = dispatchers::isPending;
-        this.reports = new ProgressReports(dispatchers, deadLetters, proposer, ports.acks(), clocks);
-        RemoteBuffers buffers = new RemoteBuffers(term.number(), ports.acks());
+        this.reports = new ProgressReports(dispatchers, deadLetters, proposer, context.acks(), clocks);
+        RemoteBuffers buffers = new RemoteBuffers(term.number(), context.acks());
         this.inboxes = new InboxMonitor(
                 clocks,
                 tasks,
                 buffers,
                 subscription -> expiring.contains(subscription) || ackDeadlines.of(subscription) != Deadlines.NONE);
-        DeliveryTrace trace = new DeliveryTrace(ports.clientOf());
+        DeliveryTrace trace = new DeliveryTrace(context.clientOf());
         this.runner = new DeliveryRunner(
                 term,
-                ports.clients(),
-                ports.reader(),
+                context.clients(),
+                context.reader(),
                 mailbox,
                 new Prefetcher(buffers, mayDeliver, clocks::monotonicNanos),
-                ports.counters(),
+                context.counters(),
                 inboxes,
                 trace,
                 mayDeliver,
                 clocks);
-        this.groupPrefetcher = new GroupPrefetcher(buffers, new DeliveryPage(ports.reader()), runner, counters, trace);
+        this.groupPrefetcher =
+                new GroupPrefetcher(buffers, new DeliveryPage(context.reader()), runner, counters, trace);
         groupPrefetcher.setEnabled(settings.queueGroupPrefetch());
         this.newJetStream = given -> new JetStreamDeliveries(
                 term,
                 given,
                 new JetStreamDeliveries.Leader(
                         dispatchers,
-                        ports.reader(),
+                        context.reader(),
                         runner.largeMemory(),
                         clocks,
                         mailbox,
@@ -184,13 +185,13 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
     }
 
     void serveJetStream(JetStreamDeliveryContext given) {
-        jetStreamPorts = given;
+        jetStreamContext = given;
     }
 
     /** Does nothing on a node that does not serve JetStream. */
     private void withJetStream(Consumer<JetStreamConsumers> action) {
-        if (jetStream == null && jetStreamPorts != null) {
-            jetStream = newJetStream.apply(jetStreamPorts);
+        if (jetStream == null && jetStreamContext != null) {
+            jetStream = newJetStream.apply(jetStreamContext);
             jetStream.consumers().begin(deliveredUntilNanos);
         }
         if (jetStream != null) {

@@ -2,7 +2,6 @@ package io.stanchion.node.delivery;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
@@ -25,6 +24,7 @@ import io.stanchion.raftsm.delivery.jetstream.ScanResult;
 import io.stanchion.raftsm.delivery.jetstream.Status;
 import io.stanchion.raftsm.model.ConsumerScan;
 import io.stanchion.raftsm.store.MessageReader;
+import io.stanchion.thread.Threads;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -46,14 +46,14 @@ import org.jspecify.annotations.Nullable;
 final class JetStreamDeliveries implements JetStreamSink {
 
     private final Term term;
-    private final JetStreamDeliveryContext ports;
+    private final JetStreamDeliveryContext context;
     private final Leader leader;
     private final MessageReader reader;
     private final JetStreamConsumers consumers;
     private final PageLoader loader;
     private final ScanQueue scans;
     private final ExecutorService scanThreads =
-            FairExecutor.newPool(new DefaultThreadFactory("consumer-scan", true), ScanQueue.THREADS);
+            FairExecutor.newPool(Threads.numberedDaemons("consumer-scan"), ScanQueue.THREADS);
     private final Map<String, MatchingBudget> matchingByAccount = new HashMap<>();
     private final LargeDeliveries large;
     private final ViewLookups views;
@@ -107,9 +107,9 @@ final class JetStreamDeliveries implements JetStreamSink {
             BooleanSupplier mayDeliver,
             Consumer<CommandProto> propose) {}
 
-    JetStreamDeliveries(Term term, JetStreamDeliveryContext ports, Leader leader) {
+    JetStreamDeliveries(Term term, JetStreamDeliveryContext context, Leader leader) {
         this.term = term;
-        this.ports = ports;
+        this.context = context;
         this.leader = leader;
         reader = leader.reader;
         consumers = new JetStreamConsumers(leader.dispatchers, term.number(), leader.clocks::logNanos, this);
@@ -119,7 +119,7 @@ final class JetStreamDeliveries implements JetStreamSink {
         // Each iteration flushes the outboxes, and the consumers poll a congested destination.
         large = new LargeDeliveries(reader, leader.largeMemory, loader.threads(), leader.mailbox::post, outbox -> {});
         views = new ViewLookups(
-                ports.streams(), loader.threads(), leader.mailbox, new SkippedMessages(leader.dispatchers));
+                context.streams(), loader.threads(), leader.mailbox, new SkippedMessages(leader.dispatchers));
     }
 
     ViewLookups views() {
@@ -243,7 +243,7 @@ final class JetStreamDeliveries implements JetStreamSink {
     }
 
     private Router routerOf(Destination destination) {
-        return ports.routers().apply(destination.account());
+        return context.routers().apply(destination.account());
     }
 
     private Outbox outboxOf(long member, Destination destination) {
@@ -275,7 +275,7 @@ final class JetStreamDeliveries implements JetStreamSink {
 
     @Override
     public void send(long member, Destination destination, OutgoingMessage message) {
-        ports.traffic().onDelivered(1, message.size());
+        context.traffic().onDelivered(1, message.size());
         outboxOf(member, destination).add(destination, message);
     }
 
@@ -315,7 +315,7 @@ final class JetStreamDeliveries implements JetStreamSink {
 
     private ScanQueue.Scan newScan(ScanRequest request, Consumer<ScanResult> onResult) {
         return work -> {
-            ScanResult result = ports.streams()
+            ScanResult result = context.streams()
                     .readSnapshot(request.channelId(), content -> ConsumerScan.run(request, content, work));
             return result == null ? () -> {} : () -> onResult.accept(result);
         };
@@ -369,7 +369,7 @@ final class JetStreamDeliveries implements JetStreamSink {
 
     @Override
     public void requireDeleted(long channelId, long first, long last) {
-        ports.streams().requireDeleted(channelId, first, last);
+        context.streams().requireDeleted(channelId, first, last);
     }
 
     @Override
@@ -380,6 +380,6 @@ final class JetStreamDeliveries implements JetStreamSink {
 
     @Override
     public void publish(String account, Advisory advisory) {
-        ports.advisories().accept(account, advisory);
+        context.advisories().accept(account, advisory);
     }
 }

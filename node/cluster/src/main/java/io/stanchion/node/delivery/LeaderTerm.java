@@ -46,7 +46,7 @@ final class LeaderTerm implements Runnable {
     /** The longest sleep. A longer sleep would be indistinguishable from a {@link PauseDetector pause} of the process. */
     private final long sleepNanosMax;
 
-    private final LeaderContext ports;
+    private final LeaderContext context;
     private final Clocks clocks;
     private final EffectQueue effects;
     private final Queue<Runnable> mailbox = new ConcurrentLinkedQueue<>();
@@ -67,19 +67,19 @@ final class LeaderTerm implements Runnable {
 
     private volatile boolean closed;
 
-    LeaderTerm(long term, LeaderSettings settings, LeaderContext ports) {
+    LeaderTerm(long term, LeaderSettings settings, LeaderContext context) {
         this.term = term;
         this.sleepNanosMax = settings.pauseThresholdNanos() / 2;
-        this.ports = ports;
-        this.clocks = ports.clocks();
+        this.context = context;
+        this.clocks = context.clocks();
         this.effects = new EffectQueue(settings.effectsMax());
-        this.proposer = new Proposer(ports.log(), this::post);
+        this.proposer = new Proposer(context.log(), this::post);
         this.proposals = new TermProposals(term, settings, proposer, clocks);
         this.channels = new ChannelMonitor(proposer, clocks);
-        this.heartbeats = new ClientHeartbeats(settings, ports.clients(), proposer, this::post, clocks);
+        this.heartbeats = new ClientHeartbeats(settings, context.clients(), proposer, this::post, clocks);
         this.pauseDetector = new PauseDetector(settings.pauseThresholdNanos(), proposer, clocks);
-        this.lease = new LeaderLease(ports.isHeard(), settings.electionNanosMin(), clocks);
-        this.deliveries = new Deliveries(Term.of(term), settings, ports, proposer, this::post, this::mayDeliver);
+        this.lease = new LeaderLease(context.isHeard(), settings.electionNanosMin(), clocks);
+        this.deliveries = new Deliveries(Term.of(term), settings, context, proposer, this::post, this::mayDeliver);
     }
 
     long term() {
@@ -174,7 +174,7 @@ final class LeaderTerm implements Runnable {
             if (closed) {
                 logger.debug("cut short, term={}", term, e); // caused by the shutdown of a dependency
             } else {
-                ports.onFault().accept("the leader's work of term " + term + " failed", e);
+                context.onFault().accept("the leader's work of term " + term + " failed", e);
             }
         } finally {
             closed = true;
@@ -185,7 +185,7 @@ final class LeaderTerm implements Runnable {
 
     /** Asks the gateways for their acks. The term begins when they have answered. */
     void begin() {
-        awaited.addAll(ports.acks().ask(term));
+        awaited.addAll(context.acks().ask(term));
     }
 
     /** Does what is due, and a bounded part of what is queued. Returns false if there is nothing more to do now. */

@@ -9,6 +9,7 @@ import io.stanchion.proto.peer.AcksFrame;
 import io.stanchion.raftsm.delivery.ConsumerStatus;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.view.Listing;
+import io.stanchion.thread.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,11 +35,11 @@ public final class Leadership implements AutoCloseable {
     private static final long REPORT_MILLIS_MAX = 1_000;
     private static final long ANSWER_NANOS_MAX = 5_000_000_000L;
 
-    private final LeaderContext ports;
+    private final LeaderContext context;
     private volatile LeaderSettings settings;
     private volatile BooleanSupplier mayBegin = () -> true;
 
-    private volatile @Nullable Supplier<JetStreamDeliveryContext> jetStreamPorts;
+    private volatile @Nullable Supplier<JetStreamDeliveryContext> jetStreamContext;
     private final Lock lock = new ReentrantLock();
 
     // Guarded by the lock. The effective settings are derived from these fields.
@@ -48,15 +49,15 @@ public final class Leadership implements AutoCloseable {
 
     private final AtomicReference<@Nullable LeaderTerm> current = new AtomicReference<>();
 
-    public Leadership(LeaderSettings settings, LeaderContext ports) {
+    public Leadership(LeaderSettings settings, LeaderContext context) {
         this.settings = settings;
         this.configured = settings;
-        this.ports = ports;
+        this.context = context;
     }
 
     /** Loads the classes of a term ahead of time. In a cold process that takes long enough to delay a failover. */
     public void preloadClasses() {
-        new LeaderTerm(0, settings, ports).close();
+        new LeaderTerm(0, settings, context).close();
     }
 
     /**
@@ -69,17 +70,17 @@ public final class Leadership implements AutoCloseable {
         mayBegin = condition;
     }
 
-    /** Each later term serves the consumers of JetStream. It gets the ports when it begins, because they belong to the database that is open then. */
+    /** Each later term serves the consumers of JetStream. It gets the context when it begins, because the context belongs to the database that is open then. */
     public void serveJetStream(Supplier<JetStreamDeliveryContext> served) {
-        jetStreamPorts = served;
+        jetStreamContext = served;
     }
 
     /** This node leads, and everything of earlier terms is applied. Called on the apply thread. */
     public void onLeaderReady(long term) {
         LeaderSettings known = settings;
-        LeaderTerm begun = new LeaderTerm(term, known, ports);
+        LeaderTerm begun = new LeaderTerm(term, known, context);
         begun.beginOnlyIf(mayBegin);
-        Supplier<JetStreamDeliveryContext> served = jetStreamPorts;
+        Supplier<JetStreamDeliveryContext> served = jetStreamContext;
         if (served != null) {
             begun.deliveries().serveJetStream(served.get());
         }
@@ -87,9 +88,7 @@ public final class Leadership implements AutoCloseable {
         if (!known.equals(settings)) {
             begun.reconfigure(settings); // the settings changed meanwhile
         }
-        Thread thread = new Thread(begun, "leader-term");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.startDaemon("leader-term", begun);
     }
 
     /**
@@ -220,7 +219,7 @@ public final class Leadership implements AutoCloseable {
     /** Tells the clients of waiting pulls that this node stops, if it still leads. Blocks until that is sent, for one second at most. */
     public void endPulls() throws InterruptedException {
         CountDownLatch sent = new CountDownLatch(1);
-        boolean isLeading = jetStreamPorts != null
+        boolean isLeading = jetStreamContext != null
                 && withDeliveries(deliveries -> {
                     deliveries.endPulls();
                     sent.countDown();

@@ -1,10 +1,10 @@
 package io.stanchion.node.delivery;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.fair.FairQueue;
 import io.stanchion.fair.Slots;
 import io.stanchion.raftsm.store.MessageReader;
+import io.stanchion.thread.Threads;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -23,7 +23,7 @@ final class PageLoader {
     private final MessageReader reader;
     private final Mailbox mailbox;
     private final LongConsumer onLoaded;
-    private final FairExecutor threads = new FairExecutor(new DefaultThreadFactory("page-loader", true), LOADS);
+    private final FairExecutor threads = new FairExecutor(Threads.numberedDaemons("page-loader"), LOADS);
     private final FairQueue<Long> turns = new FairQueue<>(LOADS);
 
     /** By subscription, for those in {@link #turns}. */

@@ -1,6 +1,6 @@
 package io.stanchion.node.peer;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.stanchion.thread.Threads;
 import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -19,7 +19,7 @@ final class GrpcThreads {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
-            new DefaultThreadFactory("grpc-call", true));
+            Threads.numberedDaemons("grpc-call"));
 
     private GrpcThreads() {}
 }

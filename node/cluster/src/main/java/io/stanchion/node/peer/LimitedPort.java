@@ -6,8 +6,8 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.gateway.security.tls.NativeCryptography;
+import io.stanchion.thread.Threads;
 import java.util.List;
 
 /** The event loops of a gRPC server whose connections are counted by a {@link ConnectionQuota} before anything is read from them. */
@@ -18,8 +18,7 @@ final class LimitedPort implements AutoCloseable {
             newLoops("peer-io", Runtime.getRuntime().availableProcessors());
 
     private static EventLoopGroup newLoops(String name, int threads) {
-        return new MultiThreadIoEventLoopGroup(
-                threads, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
+        return new MultiThreadIoEventLoopGroup(threads, Threads.numberedDaemons(name), NioIoHandler.newFactory());
     }
 
     void limit(NettyServerBuilder server) {

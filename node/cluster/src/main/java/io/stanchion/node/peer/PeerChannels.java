@@ -6,8 +6,8 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.util.concurrent.FastThreadLocalThread;
 import io.stanchion.gateway.net.Transport;
+import io.stanchion.thread.Threads;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -60,15 +60,9 @@ public final class PeerChannels implements AutoCloseable {
     }
 
     private Connected connected(PeerAddress address) {
-        ThreadFactory threads = task -> newThread("peer-" + address.nodeId(), task);
+        ThreadFactory threads = Threads.eventLoopDaemon("peer-" + address.nodeId());
         EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, threads, transport.newIoHandlers());
         return new Connected(address, newChannel(address, loops), loops);
-    }
-
-    private static Thread newThread(String name, Runnable task) {
-        Thread thread = new FastThreadLocalThread(task, name);
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** The connection to a node; null if the node is not a peer. */

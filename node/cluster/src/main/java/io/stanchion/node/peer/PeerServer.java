@@ -29,6 +29,7 @@ import io.stanchion.proto.peer.PeerStateRequest;
 import io.stanchion.proto.peer.PullRequest;
 import io.stanchion.proto.peer.StatusReply;
 import io.stanchion.proto.peer.StatusRequest;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Instant;
@@ -46,18 +47,14 @@ public final class PeerServer implements AutoCloseable {
     private static final int FLOW_CONTROL_WINDOW = 4 << 20;
 
     private final String clusterId;
-    private final PeerService ports;
+    private final PeerService service;
     private final PeerMesh mesh;
     private final @Nullable LimitedPort limited;
     private final Server server;
     private volatile Instant lastBackup = Instant.EPOCH;
 
     /** Runs slow work: checkpoints and changes of members. Idle threads end. */
-    private final ExecutorService slow = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "peer-slow");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService slow = Executors.newCachedThreadPool(Threads.daemons("peer-slow"));
 
     /**
      * @param tls refuses connections from anything but nodes of this cluster
@@ -65,8 +62,9 @@ public final class PeerServer implements AutoCloseable {
      * @throws IOException with the address, if the port cannot be opened
      */
     public static PeerServer start(
-            String clusterId, String host, int port, PeerTls tls, PeerService ports, PeerMesh mesh) throws IOException {
-        PeerServer started = new PeerServer(clusterId, host, port, tls, ports, mesh);
+            String clusterId, String host, int port, PeerTls tls, PeerService service, PeerMesh mesh)
+            throws IOException {
+        PeerServer started = new PeerServer(clusterId, host, port, tls, service, mesh);
         try {
             started.server.start();
         } catch (IOException e) {
@@ -81,9 +79,9 @@ public final class PeerServer implements AutoCloseable {
         return started;
     }
 
-    private PeerServer(String clusterId, String host, int port, PeerTls tls, PeerService ports, PeerMesh mesh) {
+    private PeerServer(String clusterId, String host, int port, PeerTls tls, PeerService service, PeerMesh mesh) {
         this.clusterId = clusterId;
-        this.ports = ports;
+        this.service = service;
         this.mesh = mesh;
         MeshOnLoop meshOnLoop = new MeshOnLoop();
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
@@ -142,7 +140,7 @@ public final class PeerServer implements AutoCloseable {
 
         @Override
         public void append(AppendRequest request, StreamObserver<AppendResponse> caller) {
-            var unused = ports.append(request.getBatch()).whenComplete((reply, failure) -> {
+            var unused = service.append(request.getBatch()).whenComplete((reply, failure) -> {
                 if (reply == null) {
                     caller.onError(Status.UNAVAILABLE
                             .withDescription(String.valueOf(failure))
@@ -162,7 +160,7 @@ public final class PeerServer implements AutoCloseable {
                 return;
             }
             slow.execute(new CheckpointSender(
-                    ports::newCheckpoint, request.getAtLeastIndex(), (ServerCallStreamObserver<CheckpointChunk>)
+                    service::newCheckpoint, request.getAtLeastIndex(), (ServerCallStreamObserver<CheckpointChunk>)
                             receiver));
         }
 
@@ -174,7 +172,7 @@ public final class PeerServer implements AutoCloseable {
                 return;
             }
             slow.execute(new BackupSender(
-                    ports.backups(), request, CallerAddress.present(), (ServerCallStreamObserver<CheckpointChunk>)
+                    service.backups(), request, CallerAddress.present(), (ServerCallStreamObserver<CheckpointChunk>)
                             receiver));
         }
 
@@ -198,11 +196,11 @@ public final class PeerServer implements AutoCloseable {
                 return;
             }
             try {
-                PeerStateReply reply = ports.peerState(request.getNodeId(), request.getDirectoryId());
+                PeerStateReply reply = service.peerState(request.getNodeId(), request.getDirectoryId());
                 caller.onNext(
                         request.hasWatermark()
                                 ? reply.toBuilder()
-                                        .mergeFrom(ports.exchangeWatermark(
+                                        .mergeFrom(service.exchangeWatermark(
                                                 request.getNodeId(), request.getDirectoryId(), request.getWatermark()))
                                         .build()
                                 : reply);
@@ -222,7 +220,7 @@ public final class PeerServer implements AutoCloseable {
                 return;
             }
             try {
-                caller.onNext(ports.discover(report));
+                caller.onNext(service.discover(report));
                 caller.onCompleted();
             } catch (IOException e) {
                 caller.onError(refusal(String.valueOf(e.getMessage())));
@@ -235,14 +233,18 @@ public final class PeerServer implements AutoCloseable {
                     request,
                     caller,
                     "has lost its data, and is removed from the group",
-                    ignored -> ports.removeVoter(request.getNodeId()));
+                    ignored -> service.removeVoter(request.getNodeId()));
         }
 
         @Override
         public void addVoter(MemberRequest request, StreamObserver<MemberReply> caller) {
             Member self = request.getSelf();
             String address = self.getHost() + ":" + self.getPeerPort();
-            change(request, caller, (self.getMoved() ? "has moved to " : "has joined at ") + address, ports::addVoter);
+            change(
+                    request,
+                    caller,
+                    (self.getMoved() ? "has moved to " : "has joined at ") + address,
+                    service::addVoter);
         }
 
         @Override
@@ -256,7 +258,7 @@ public final class PeerServer implements AutoCloseable {
             slow.execute(() -> {
                 ChangeReply reply;
                 try {
-                    reply = ports.change(request);
+                    reply = service.change(request);
                 } catch (RuntimeException e) {
                     reply = ChangeReply.newBuilder()
                             .setError(fault("a change", e))
@@ -270,7 +272,7 @@ public final class PeerServer implements AutoCloseable {
 
         @Override
         public void status(StatusRequest request, StreamObserver<StatusReply> caller) {
-            caller.onNext(ports.status().toBuilder().setClusterId(clusterId).build());
+            caller.onNext(service.status().toBuilder().setClusterId(clusterId).build());
             caller.onCompleted();
         }
 
@@ -287,7 +289,7 @@ public final class PeerServer implements AutoCloseable {
             slow.execute(() -> {
                 AdminReply reply;
                 try {
-                    reply = ports.onAdminRequest(located);
+                    reply = service.onAdminRequest(located);
                 } catch (RuntimeException e) {
                     reply = AdminReply.newBuilder()
                             .setRefusal(fault(located.getRequestCase().name(), e))

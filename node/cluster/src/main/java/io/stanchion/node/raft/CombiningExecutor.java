@@ -1,5 +1,6 @@
 package io.stanchion.node.raft;
 
+import io.stanchion.thread.Threads;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -35,8 +36,7 @@ final class CombiningExecutor implements AutoCloseable {
     CombiningExecutor(String name, Work work, Consumer<Throwable> onFault) {
         this.work = work;
         this.onFault = onFault;
-        this.thread = new Thread(this::run, name);
-        thread.setDaemon(true);
+        this.thread = Threads.newDaemon(name, this::run);
     }
 
     void start() {

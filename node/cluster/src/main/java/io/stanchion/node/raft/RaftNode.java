@@ -16,6 +16,7 @@ import io.stanchion.raftsm.ratis.RaftIds;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
 import io.stanchion.raftsm.transport.RaftTransport;
 import io.stanchion.raftsm.transport.TransportSettings;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -465,19 +466,15 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
      */
     public void closeForExit() {
         CompletableFuture<Void> ended = new CompletableFuture<>();
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        close();
-                    } catch (IOException | RuntimeException e) {
-                        log.warn("closing the Raft server failed", e);
-                    } finally {
-                        ended.complete(null);
-                    }
-                },
-                "raft-end");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.startDaemon("raft-end", () -> {
+            try {
+                close();
+            } catch (IOException | RuntimeException e) {
+                log.warn("closing the Raft server failed", e);
+            } finally {
+                ended.complete(null);
+            }
+        });
         CompletableFuture.anyOf(ended, machine.closed()).join();
         data.marks().close();
     }

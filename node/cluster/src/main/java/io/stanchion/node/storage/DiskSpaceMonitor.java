@@ -1,10 +1,10 @@
 package io.stanchion.node.storage;
 
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -41,11 +41,7 @@ public final class DiskSpaceMonitor implements AutoCloseable {
     private final DiskUsage use;
     private final long lowBytes;
     private final LongSupplier usable;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread made = new Thread(task, "disk-space");
-        made.setDaemon(true);
-        return made;
-    });
+    private final ScheduledExecutorService thread = Threads.newScheduler("disk-space");
     private volatile long freeBytes = Long.MAX_VALUE;
     private volatile boolean isShort;
     private volatile boolean isTight;

@@ -2,13 +2,13 @@ package io.stanchion.node.storage;
 
 import io.stanchion.node.config.io.IoErrors;
 import io.stanchion.raftsm.store.LogPosition;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -33,11 +33,7 @@ public final class LogMarks implements AutoCloseable {
     private final String bootId;
     private final boolean wasRunning;
     private final Runnable onDoubtEnded;
-    private final ScheduledExecutorService syncs = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "log-marks");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService syncs = Threads.newScheduler("log-marks");
 
     // Heartbeats and votes read these without the lock, so that they never wait for the disk.
     private volatile LogPosition committed;

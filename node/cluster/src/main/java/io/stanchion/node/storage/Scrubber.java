@@ -3,6 +3,7 @@ package io.stanchion.node.storage;
 import io.stanchion.node.config.ScrubConfig;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
 import io.stanchion.raftsm.store.Throttle;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ public final class Scrubber implements AutoCloseable {
     private final StanchionStateMachine machine;
     private final ScrubConfig settings;
     private final Consumer<String> onCorruption;
-    private final Thread thread = new Thread(this::run, "scrub");
+    private final Thread thread = Threads.newDaemon("scrub", this::run);
 
     /** @param onCorruption receives a short description of the corrupt data */
     public Scrubber(
@@ -31,7 +32,6 @@ public final class Scrubber implements AutoCloseable {
         this.machine = machine;
         this.settings = settings;
         this.onCorruption = onCorruption;
-        thread.setDaemon(true);
     }
 
     public void start() {

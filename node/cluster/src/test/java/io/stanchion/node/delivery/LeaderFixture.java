@@ -96,7 +96,7 @@ final class LeaderFixture implements ReplicatedLog, AckSources, MessageReader {
     }
 
     LeaderFixture(SettingsProto machine, int requestsMax) {
-        term = new LeaderTerm(TERM, settings(machine), ports(requestsMax));
+        term = new LeaderTerm(TERM, settings(machine), context(requestsMax));
     }
 
     LeaderSettings settings(SettingsProto machine) {
@@ -113,7 +113,7 @@ final class LeaderFixture implements ReplicatedLog, AckSources, MessageReader {
                 requestsMax);
     }
 
-    LeaderContext ports(int requestsMax) {
+    LeaderContext context(int requestsMax) {
         Requests requests = newRequests(router, requestsMax);
         Clocks clocks = new Clocks(() -> nowNanos, () -> nowNanos, () -> nowNanos / MILLI + suspendedMillis);
         return new LeaderContext(

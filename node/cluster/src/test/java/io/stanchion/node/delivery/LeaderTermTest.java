@@ -294,7 +294,7 @@ class LeaderTermTest {
                         1,
                         DeadLetterRules.NONE,
                         true),
-                portsReading((id, first, last, to) -> {
+                contextReading((id, first, last, to) -> {
                     reading.countDown();
                     awaitQuietly(goOn);
                 }));
@@ -332,21 +332,21 @@ class LeaderTermTest {
     @Test
     void shouldReportCorruptionAsAFault() throws Exception {
         AtomicReference<Throwable> fault = new AtomicReference<>();
-        LeaderContext ports = portsReading((id, first, last, to) -> {
+        LeaderContext context = contextReading((id, first, last, to) -> {
             throw new CorruptMessageException("checksum");
         });
         LeaderTerm term = new LeaderTerm(
                 1,
                 LeaderSettings.of(SettingsProto.getDefaultInstance(), 1_000, 1_000, 300),
                 new LeaderContext(
-                        ports.clients(),
-                        ports.log(),
-                        ports.acks(),
-                        ports.isHeard(),
-                        ports.reader(),
-                        ports.counters(),
-                        ports.clocks(),
-                        ports.clientOf(),
+                        context.clients(),
+                        context.log(),
+                        context.acks(),
+                        context.isHeard(),
+                        context.reader(),
+                        context.counters(),
+                        context.clocks(),
+                        context.clientOf(),
                         (what, cause) -> fault.set(cause)));
         term.submit(List.of(deliver()));
         Thread leader = new Thread(term, "leader-term-test");
@@ -356,20 +356,20 @@ class LeaderTermTest {
         assertThat(fault.get()).isInstanceOf(CorruptMessageException.class);
     }
 
-    private static LeaderContext portsReading(MessageReader reader) {
+    private static LeaderContext contextReading(MessageReader reader) {
         LeaderFixture world = new LeaderFixture();
-        LeaderContext ports = world.ports(10);
-        ports.clients().in("").bus().subscribe(Subject.of("inbox"), null, Scope.CLUSTER, message -> true);
+        LeaderContext context = world.context(10);
+        context.clients().in("").bus().subscribe(Subject.of("inbox"), null, Scope.CLUSTER, message -> true);
         return new LeaderContext(
-                ports.clients(),
+                context.clients(),
                 world,
                 world,
-                ports.isHeard(),
+                context.isHeard(),
                 reader,
-                ports.counters(),
-                ports.clocks(),
-                ports.clientOf(),
-                ports.onFault());
+                context.counters(),
+                context.clocks(),
+                context.clientOf(),
+                context.onFault());
     }
 
     private static void awaitQuietly(CountDownLatch latch) {

@@ -27,7 +27,7 @@ class LeadershipTest {
     void shouldBeginTheNextTermWithTheSettingsThatChangedMeanwhile() throws Exception {
         LeaderFixture fixture = new LeaderFixture();
         try (Leadership leadership =
-                new Leadership(fixture.settings(SettingsProto.getDefaultInstance()), fixture.ports(10))) {
+                new Leadership(fixture.settings(SettingsProto.getDefaultInstance()), fixture.context(10))) {
             leadership.reconfigure(fixture.settings(AGED));
             leadership.onLeaderReady(8);
             await().until(() -> !fixture.configured().isEmpty());
@@ -56,7 +56,7 @@ class LeadershipTest {
         LeaderFixture fixture = new LeaderFixture();
         LeaderSettings large = fixture.settings(
                 SettingsProto.newBuilder().setMaxMemoryBytes(900).build());
-        try (Leadership leadership = new Leadership(large, fixture.ports(10))) {
+        try (Leadership leadership = new Leadership(large, fixture.context(10))) {
             leadership.capMemory(300);
             leadership.reconfigure(large);
             leadership.onLeaderReady(8);
@@ -76,7 +76,7 @@ class LeadershipTest {
         world.keepers = Set.of("a", "b");
         LeaderSettings longGrace =
                 new LeaderSettings(AGED, 1_000_000, 1_000, 1_000, 1_000, 300, 10, DeadLetterRules.NONE, true);
-        try (Leadership leadership = new Leadership(longGrace, world.ports(10))) {
+        try (Leadership leadership = new Leadership(longGrace, world.context(10))) {
             leadership.onLeaderReady(8);
             await().until(() -> !world.configured().isEmpty());
             leadership.onAcks("a", AcksFrame.newBuilder().setAnswersTerm(7).build());
@@ -98,7 +98,7 @@ class LeadershipTest {
             received.incrementAndGet();
             return true;
         });
-        Leadership leadership = new Leadership(LeaderSettings.of(AGED, 1_000, 1_000, 300), world.ports(10));
+        Leadership leadership = new Leadership(LeaderSettings.of(AGED, 1_000, 1_000, 300), world.context(10));
         leadership.onEffects(3, List.of(LeaderFixture.subscribed(1, "inbox", 1)));
         leadership.onLeaderReady(3);
         leadership.onEffects(2, List.of(LeaderFixture.subscribed(2, "inbox", 1)));
@@ -120,7 +120,7 @@ class LeadershipTest {
     @Test
     void shouldListTheOldestConsumersAndCountAll() throws Exception {
         LeaderFixture world = new LeaderFixture();
-        try (Leadership leadership = new Leadership(LeaderSettings.of(AGED, 1_000, 1_000, 300), world.ports(10))) {
+        try (Leadership leadership = new Leadership(LeaderSettings.of(AGED, 1_000, 1_000, 300), world.context(10))) {
             assertThat(leadership.consumers(0, 10)).as("does not lead").isEmpty();
             leadership.onLeaderReady(3);
             assertThat(leadership.consumers(0, 10)).as("has not taken over").isEmpty();

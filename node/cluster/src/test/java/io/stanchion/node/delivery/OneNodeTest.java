@@ -311,7 +311,7 @@ class OneNodeTest {
     private void lead() {
         clock.end();
         clock.begin(machine.state().clockNanos());
-        LeaderContext ports = new LeaderContext(
+        LeaderContext context = new LeaderContext(
                 new AccountBuses(new AccountBuses.Path(router, requests), account -> {
                     throw new AssertionError(account);
                 }),
@@ -325,7 +325,7 @@ class OneNodeTest {
                 (what, cause) -> {
                     throw new AssertionError(what, cause);
                 });
-        term = new LeaderTerm(++termNumber, LeaderSettings.of(SETTINGS, 30_000, 10_000, 300), ports);
+        term = new LeaderTerm(++termNumber, LeaderSettings.of(SETTINGS, 30_000, 10_000, 300), context);
         kept.values().forEach(frame -> term.acknowledge("a", frame));
         run();
     }

@@ -295,7 +295,7 @@ final class SimulatedCluster implements AckSources {
         unheardUntil = 0;
         AccountBuses.Path clients =
                 new AccountBuses.Path(leader.router, new Requests(leader.router, (delay, task) -> () -> {}, 100));
-        LeaderContext ports = new LeaderContext(
+        LeaderContext context = new LeaderContext(
                 new AccountBuses(clients, account -> clients),
                 machine,
                 this,
@@ -311,7 +311,7 @@ final class SimulatedCluster implements AckSources {
                 SettingsProto.newBuilder().setHeartbeatFailCount(10).build();
         LeaderSettings leaderSettings =
                 LeaderSettings.of(settings, NEVER_MILLIS, NEVER_MILLIS, 300).with(new DeadLetterRules(deadLetterRules));
-        term = new LeaderTerm(++termNumber, leaderSettings, ports);
+        term = new LeaderTerm(++termNumber, leaderSettings, context);
         term.begin();
     }
 

@@ -47,7 +47,7 @@ class CheckpointTransferIT {
     private final PeerAddress leader = MeshNode.newAddress("leader");
     private final PeerAddress broken = MeshNode.newAddress("broken");
     private final List<PeerAddress> peers = List.of(leader, broken);
-    private final ScriptedPeerService ports = new ScriptedPeerService();
+    private final ScriptedPeerService service = new ScriptedPeerService();
     private final PeerChannels channels = new PeerChannels(PeerTls.OFF, peers);
     private final PeerCalls calls =
             new PeerCalls(new LocalIdentity(MeshNode.CLUSTER, "b", 1, ClientAddresses.NONE), channels);
@@ -65,13 +65,13 @@ class CheckpointTransferIT {
         state = store.machine();
         store.skipped(END);
         store.flush(state);
-        ports.checkpoints = this::newCheckpoint;
+        service.checkpoints = this::newCheckpoint;
         server = PeerServer.start(
                 MeshNode.CLUSTER,
                 leader.host(),
                 leader.port(),
                 PeerTls.OFF,
-                ports,
+                service,
                 Meshes.withoutPeers(MeshNode.CLUSTER));
         brokenServer = NettyServerBuilder.forAddress(new InetSocketAddress(broken.host(), broken.port()))
                 .addService(brokenSender)
@@ -125,7 +125,7 @@ class CheckpointTransferIT {
 
     @Test
     void shouldSayWhyThereIsNoCheckpoint() {
-        ports.checkpoints = () -> {
+        service.checkpoints = () -> {
             throw new IOException("already 4 checkpoints are being copied");
         };
         assertThatThrownBy(() -> calls.pull("leader", 1, directory))

@@ -25,7 +25,7 @@ class PeerServerIT {
     private static final Member SELF = Member.newBuilder().setNodeId("known").build();
 
     private final PeerAddress leader = MeshNode.newAddress("leader");
-    private final ScriptedPeerService ports = new ScriptedPeerService();
+    private final ScriptedPeerService service = new ScriptedPeerService();
     private final PeerChannels channels = new PeerChannels(PeerTls.OFF, List.of(leader));
     private final PeerCalls calls = newCalls(MeshNode.CLUSTER, "known");
     private PeerServer server;
@@ -41,7 +41,7 @@ class PeerServerIT {
                 leader.host(),
                 leader.port(),
                 PeerTls.OFF,
-                ports,
+                service,
                 Meshes.withoutPeers(MeshNode.CLUSTER));
     }
 
@@ -66,7 +66,7 @@ class PeerServerIT {
                         leader.host(),
                         leader.port(),
                         PeerTls.OFF,
-                        ports,
+                        service,
                         Meshes.withoutPeers(MeshNode.CLUSTER)))
                 .hasMessage("cannot listen for peers on " + leader.host() + ":" + leader.port()
                         + ": the port is taken; stop what listens there, or choose another with streaming.cluster.peers,"
@@ -76,7 +76,7 @@ class PeerServerIT {
                         "192.0.2.1",
                         leader.port(),
                         PeerTls.OFF,
-                        ports,
+                        service,
                         Meshes.withoutPeers(MeshNode.CLUSTER)))
                 .hasMessageEndingWith(": this is not an address of this machine; correct streaming.cluster.listen");
         assertThatThrownBy(() -> PeerServer.start(
@@ -84,21 +84,21 @@ class PeerServerIT {
                         "nobody.invalid",
                         leader.port(),
                         PeerTls.OFF,
-                        ports,
+                        service,
                         Meshes.withoutPeers(MeshNode.CLUSTER)))
                 .hasMessageEndingWith(": unknown host; correct streaming.cluster.listen");
     }
 
     @Test
     void shouldAnswerABatchWhenItIsApplied() throws IOException {
-        ports.onAppend = batch -> CompletableFuture.completedFuture(text("reply to " + batch.toStringUtf8()));
+        service.onAppend = batch -> CompletableFuture.completedFuture(text("reply to " + batch.toStringUtf8()));
 
         assertThat(calls.append("leader", text("batch"))).isEqualTo(text("reply to batch"));
     }
 
     @Test
     void shouldSayWhyABatchMayNotHaveBeenApplied() {
-        ports.onAppend = batch -> CompletableFuture.failedFuture(new IOException("no leader"));
+        service.onAppend = batch -> CompletableFuture.failedFuture(new IOException("no leader"));
 
         assertThatThrownBy(() -> calls.append("leader", text("batch")))
                 .isInstanceOf(IOException.class)
@@ -114,7 +114,7 @@ class PeerServerIT {
 
     @Test
     void shouldSayWhoIsKnownAndWhoLeads() throws IOException {
-        ports.leader = "x";
+        service.leader = "x";
         PeerStateReply reply = calls.peerState("leader", "today");
 
         assertThat(reply.getKnown()).isTrue();
@@ -141,7 +141,7 @@ class PeerServerIT {
     @Test
     void shouldPassOnWhyANodeIsNotReadmitted() throws IOException {
         calls.addVoter("leader", SELF);
-        ports.readmissionError = "this node does not lead";
+        service.readmissionError = "this node does not lead";
 
         assertThatThrownBy(() -> calls.addVoter("leader", SELF))
                 .isInstanceOf(IOException.class)
@@ -159,7 +159,7 @@ class PeerServerIT {
 
     @Test
     void shouldServeItsPeersWhileUnauthenticatedPeersSendGarbage() throws Exception {
-        ports.onAppend = batch -> CompletableFuture.completedFuture(text("fine"));
+        service.onAppend = batch -> CompletableFuture.completedFuture(text("fine"));
         long seed = 4711;
         Random random = new Random(seed);
         for (int i = 0; i < 50; i++) {

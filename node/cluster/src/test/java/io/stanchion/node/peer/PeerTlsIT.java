@@ -23,14 +23,14 @@ class PeerTlsIT {
 
     private final PeerAddress address = MeshNode.newAddress("leader");
     private final PeerTls tls = secret("known to the nodes only");
-    private final ScriptedPeerService ports = new ScriptedPeerService();
+    private final ScriptedPeerService service = new ScriptedPeerService();
     private PeerServer server;
 
     @BeforeEach
     void start() throws IOException {
-        ports.onAppend = batch -> CompletableFuture.completedFuture(batch);
+        service.onAppend = batch -> CompletableFuture.completedFuture(batch);
         server = PeerServer.start(
-                MeshNode.CLUSTER, address.host(), address.port(), tls, ports, Meshes.withoutPeers(MeshNode.CLUSTER));
+                MeshNode.CLUSTER, address.host(), address.port(), tls, service, Meshes.withoutPeers(MeshNode.CLUSTER));
     }
 
     @AfterEach

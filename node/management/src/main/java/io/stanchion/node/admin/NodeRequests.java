@@ -20,6 +20,7 @@ import io.stanchion.proto.admin.Refused;
 import io.stanchion.proto.peer.ChangeRequest;
 import io.stanchion.proto.peer.StatusReply;
 import io.stanchion.raftsm.ratis.GroupMember;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -72,11 +73,8 @@ public final class NodeRequests implements AutoCloseable {
         this.settings = settings;
         this.calls = calls;
         this.needsLogin = needsLogin;
-        this.thread = new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), task -> {
-            Thread named = new Thread(task, "node-requests");
-            named.setDaemon(true);
-            return named;
-        });
+        this.thread = new ThreadPoolExecutor(
+                1, 1, 1, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), Threads.daemons("node-requests"));
         thread.allowCoreThreadTimeOut(true);
         String prefix = PREFIX + settings.clusterId() + ".node.";
         this.interests = List.of(

@@ -6,6 +6,7 @@ import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.NodeInfo;
 import io.stanchion.proto.admin.NodesRequest;
 import io.stanchion.raftsm.ratis.GroupMember;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,12 +33,8 @@ public final class NodeStatusCollector {
     private final Supplier<NodeInfo> self;
     private final Predicate<String> isConnected;
     private final OtherNodes others;
-    private final ThreadPoolExecutor threads =
-            new ThreadPoolExecutor(0, WAITING_MAX, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
-                Thread thread = new Thread(task, "ask-node");
-                thread.setDaemon(true);
-                return thread;
-            });
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
+            0, WAITING_MAX, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), Threads.daemons("ask-node"));
 
     /**
      * @param members the members of the cluster; empty before the start of the Raft server

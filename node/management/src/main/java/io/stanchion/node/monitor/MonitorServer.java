@@ -15,12 +15,12 @@ import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.stanchion.gateway.net.BindFailedException;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.InstantSource;
@@ -51,7 +51,7 @@ public final class MonitorServer implements AutoCloseable {
     private static final long CLOSE_MILLIS_MAX = 1_000;
 
     private final EventLoopGroup loop =
-            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("monitor-io", true), NioIoHandler.newFactory());
+            new MultiThreadIoEventLoopGroup(1, Threads.numberedDaemons("monitor-io"), NioIoHandler.newFactory());
     private final ChannelGroup sockets = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final IdleConnections idle = new IdleConnections();
     private final RequestMemory memory = new RequestMemory();

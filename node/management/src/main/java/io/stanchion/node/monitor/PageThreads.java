@@ -1,8 +1,8 @@
 package io.stanchion.node.monitor;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.fair.Slots;
+import io.stanchion.thread.Threads;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -40,7 +40,7 @@ final class PageThreads implements AutoCloseable {
     private final ThreadPoolExecutor operations;
 
     private final FairExecutor logins =
-            new FairExecutor(new DefaultThreadFactory("monitor-login", true), Slots.of(LOGIN_THREADS));
+            new FairExecutor(Threads.numberedDaemons("monitor-login"), Slots.of(LOGIN_THREADS));
 
     /** @param connectionsMax each connection has at most one request in a queue */
     PageThreads(int connectionsMax) {
@@ -58,7 +58,7 @@ final class PageThreads implements AutoCloseable {
                 1,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(waitingMax),
-                new DefaultThreadFactory(name, true));
+                Threads.numberedDaemons(name));
         threads.allowCoreThreadTimeOut(true);
         return threads;
     }

@@ -2,13 +2,13 @@ package io.stanchion.node.resolver;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.thread.Threads;
 import java.nio.charset.StandardCharsets;
 import java.util.Queue;
 import java.util.concurrent.Callable;
@@ -37,7 +37,7 @@ final class ClaimEndpoints implements AutoCloseable {
             1,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(WAITING_MAX),
-            new DefaultThreadFactory("account-claims", true));
+            Threads.numberedDaemons("account-claims"));
 
     /** Serves one request, and answers it if it has an inbox. */
     @FunctionalInterface

@@ -1,9 +1,9 @@
 package io.stanchion.node.resolver;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.fair.Slots;
 import io.stanchion.gateway.security.jwt.AccountSource;
+import io.stanchion.thread.Threads;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,7 +31,7 @@ final class FetchQueue implements AccountSource {
     private static final int RESULTS_MAX = 1_024;
 
     private final FairExecutor threads =
-            new FairExecutor(new DefaultThreadFactory("account-fetch", true), Slots.of(FETCHES_MAX));
+            new FairExecutor(Threads.numberedDaemons("account-fetch"), Slots.of(FETCHES_MAX));
     private final UnaryOperator<String> fetch;
     private final Duration waitMax;
     private final LongSupplier nanoTime;

@@ -1,6 +1,5 @@
 package io.stanchion.node.resolver;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.security.JwtException;
@@ -11,6 +10,7 @@ import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import io.stanchion.gateway.service.RateLimitedLog;
 import io.stanchion.node.config.AccountsConfig;
 import io.stanchion.node.lifecycle.PeriodicTask;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -50,7 +50,7 @@ final class UrlResolver implements AccountResolver {
     private final Duration refreshInterval;
     private final RateLimitedLog warnings = new RateLimitedLog(log::warn);
     private final ScheduledExecutorService refreshThread =
-            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("account-refresh", true));
+            Executors.newSingleThreadScheduledExecutor(Threads.numberedDaemons("account-refresh"));
 
     /** The accounts that the configuration names, which are fetched before any login. */
     private final List<String> configured;

@@ -1,7 +1,6 @@
 package io.stanchion.node.system;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.fair.Slots;
 import io.stanchion.gateway.core.Interest;
@@ -12,6 +11,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.RateLimitedLog;
+import io.stanchion.thread.Threads;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -45,7 +45,7 @@ final class RequestDispatcher implements AutoCloseable {
     RequestDispatcher(Envelope envelope, String name, Slots slots, BooleanSupplier open) {
         this.envelope = envelope;
         this.open = open;
-        this.threads = new FairExecutor(new DefaultThreadFactory(name, true), slots);
+        this.threads = new FairExecutor(Threads.numberedDaemons(name), slots);
     }
 
     /** Serves the clients of an account, whichever node they are connected to. */

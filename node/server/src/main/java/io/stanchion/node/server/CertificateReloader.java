@@ -9,9 +9,9 @@ import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.ResolverConfig;
 import io.stanchion.node.lifecycle.PeriodicTask;
 import io.stanchion.node.resolver.AccountResolver;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -29,11 +29,7 @@ final class CertificateReloader implements AutoCloseable {
     private final WatchedFiles peerFiles;
     private final WatchedFiles resolverFiles;
     private final ResolverConfig resolverConfig;
-    private final ScheduledExecutorService poller = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "certificate-reloader");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService poller = Threads.newScheduler("certificate-reloader");
 
     /** Names the current files for the other nodes. Guarded by this. */
     private NodeConfig peerConfig;

@@ -273,7 +273,7 @@ final class ClientServices {
             String account, MessageBus clients, BooleanSupplier allNodesInTouch, StanService.Factory factory) {
         StanSubjects subjects = new StanSubjects(
                 config.streaming().clusterId(), config.streaming().discoverPrefix(), account);
-        StanContext ports = new StanContext(
+        StanContext context = new StanContext(
                 clients,
                 paths.in(account).requests(),
                 Timers.of(timers),
@@ -287,7 +287,7 @@ final class ClientServices {
                         : jetStream.exposedIn(
                                 account.isEmpty() ? config.accounts().streaming() : account),
                 allNodesInTouch);
-        return factory.create(subjects, ports, counters);
+        return factory.create(subjects, context, counters);
     }
 
     private Leadership newLeadership(ClusterMember member) {

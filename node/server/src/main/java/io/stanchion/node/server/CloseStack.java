@@ -1,5 +1,6 @@
 package io.stanchion.node.server;
 
+import io.stanchion.thread.Threads;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Function;
@@ -58,7 +59,7 @@ final class CloseStack implements AutoCloseable {
 
     private void close(Function<Part, AutoCloseable> action) {
         closing = true;
-        Thread thread = new Thread(() -> closeParts(action), "closing");
+        Thread thread = Threads.newThread("closing", () -> closeParts(action));
         thread.start();
         boolean interrupted = false;
         while (thread.isAlive()) {

@@ -13,6 +13,7 @@ import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.node.raft.BatchingProposer;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.raftsm.ratis.GroupMember;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -312,9 +313,7 @@ final class ExternalClientAccess implements ClientAccess {
         }
         admission.wakeWaiters();
         if (disconnectTimeout.isExpired(admission.isOpen() && !nats.isConnected(), System.nanoTime())) {
-            Thread thread = new Thread(this::transferLeadership, "nats-leader-transfer");
-            thread.setDaemon(true);
-            thread.start();
+            Threads.startDaemon("nats-leader-transfer", this::transferLeadership);
         }
     }
 

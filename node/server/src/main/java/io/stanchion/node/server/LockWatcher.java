@@ -1,6 +1,7 @@
 package io.stanchion.node.server;
 
 import io.stanchion.node.storage.StoreLock;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -17,9 +18,7 @@ final class LockWatcher implements AutoCloseable {
     /** @param onLost called at most once, on the watcher's thread */
     static LockWatcher start(StoreLock lock, Consumer<IOException> onLost) {
         LockWatcher watcher = new LockWatcher();
-        Thread thread = new Thread(() -> watcher.watch(lock, onLost), "store-lock");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.startDaemon("store-lock", () -> watcher.watch(lock, onLost));
         return watcher;
     }
 

@@ -11,6 +11,7 @@ import io.stanchion.gateway.stan.partition.OverlapResponder;
 import io.stanchion.gateway.stan.partition.Partition;
 import io.stanchion.gateway.stan.partition.PartitionPatterns;
 import io.stanchion.node.lifecycle.PeriodicTask;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -70,13 +71,7 @@ final class PartitionClaim implements AutoCloseable {
     private final Partition partition;
     private final Node node;
     private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
-            1,
-            task -> {
-                Thread created = new Thread(task, "partition-check");
-                created.setDaemon(true);
-                return created;
-            },
-            new ThreadPoolExecutor.DiscardPolicy());
+            1, Threads.daemons("partition-check"), new ThreadPoolExecutor.DiscardPolicy());
     private final Subject checkSubject;
     private final OverlapCheck check;
     private final Interest answers;

@@ -2,6 +2,7 @@ package io.stanchion.node.server;
 
 import io.stanchion.gateway.net.BindFailedException;
 import io.stanchion.node.config.type.HostPort;
+import io.stanchion.thread.Threads;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -51,9 +52,8 @@ final class RouteTransport implements ProbeTransport {
     /** The routes that have accepted a connection without answering, and have only timed out since. */
     private final Set<HostPort> silent = ConcurrentHashMap.newKeySet();
 
-    private final ExecutorService threads = Executors.newCachedThreadPool(RouteTransport::newThread);
-    private final ScheduledExecutorService deadlines =
-            Executors.newSingleThreadScheduledExecutor(RouteTransport::newThread);
+    private final ExecutorService threads = Executors.newCachedThreadPool(Threads.daemons("ft-route"));
+    private final ScheduledExecutorService deadlines = Threads.newScheduler("ft-route");
 
     private RouteTransport(@Nullable ServerSocket listener, List<HostPort> routes, Receiver receiver) {
         this.listener = listener;
@@ -86,12 +86,6 @@ final class RouteTransport implements ProbeTransport {
         }
         log.info("Listening for route connections on {}", new HostPort(address.host(), listener.getLocalPort()));
         return listener;
-    }
-
-    private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "ft-route");
-        thread.setDaemon(true);
-        return thread;
     }
 
     private void accept(ServerSocket open) {

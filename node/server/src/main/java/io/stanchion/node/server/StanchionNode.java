@@ -22,6 +22,7 @@ import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DirectorySize;
 import io.stanchion.node.system.SystemServices;
 import io.stanchion.raftsm.model.version.FeatureLevel;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
@@ -176,13 +177,7 @@ public final class StanchionNode implements AutoCloseable {
     /** Tasks that are submitted while the node stops are dropped. */
     private static ScheduledExecutorService newTimers(CloseStack closeStack) {
         ScheduledExecutorService timers = new ScheduledThreadPoolExecutor(
-                1,
-                task -> {
-                    Thread thread = new Thread(task, "node-timers");
-                    thread.setDaemon(true);
-                    return thread;
-                },
-                new ThreadPoolExecutor.DiscardPolicy());
+                1, Threads.daemons("node-timers"), new ThreadPoolExecutor.DiscardPolicy());
         closeStack.add("timers", timers::shutdownNow);
         return timers;
     }
@@ -233,9 +228,7 @@ public final class StanchionNode implements AutoCloseable {
 
     /** Loading the classes of the admin port takes half a second of CPU time. Recovery has priority until clients are served. */
     private void startAdminAccess() {
-        Thread operators = new Thread(() -> member.openAdminPort(healthCheck, admin), "admin-port");
-        operators.setDaemon(true);
-        operators.start();
+        Threads.startDaemon("admin-port", () -> member.openAdminPort(healthCheck, admin));
     }
 
     /** With an external NATS server, that server has the system account. */

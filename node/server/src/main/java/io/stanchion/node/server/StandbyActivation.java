@@ -12,11 +12,11 @@ import io.stanchion.node.storage.DataDirectoryException;
 import io.stanchion.node.storage.SharedDirectoryLock;
 import io.stanchion.node.storage.StoreLock;
 import io.stanchion.proto.ft.Member;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -240,11 +240,7 @@ final class StandbyActivation {
     }
 
     private void startProbing() {
-        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread thread = new Thread(task, "ft-probe");
-            thread.setDaemon(true);
-            return thread;
-        });
+        ScheduledExecutorService timer = Threads.newScheduler("ft-probe");
         closeStack.add("timer of the probe", timer::shutdownNow);
         var unused = timer.scheduleWithFixedDelay(
                 new PeriodicTask("the probe for rivals", this::probeAsActive),

@@ -10,6 +10,7 @@ import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ImportMessagesProto;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.stan.MsgProto;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,8 @@ public final class ImportBatcher implements AutoCloseable {
     private static final int ITEMS_MAX = 4_000;
 
     private final Log log;
-    private final ExecutorService sender = Executors.newSingleThreadExecutor(task -> new Thread(task, "import-send"));
+    private final ExecutorService sender =
+            Executors.newSingleThreadExecutor(task -> Threads.newThread("import-send", task));
     private List<Item> collected = new ArrayList<>();
     private List<Item> sent = List.of();
     private Future<List<ReplyProto>> replies = CompletableFuture.completedFuture(List.of());

@@ -2,6 +2,7 @@ package io.stanchion.node.sql;
 
 import io.stanchion.raftsm.ratis.ChangeFeed;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
+import io.stanchion.thread.Threads;
 import java.sql.SQLException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,7 @@ public final class SqlMirror implements AutoCloseable {
     private final MirrorTarget target;
     private final StanchionStateMachine machine;
     private final Listener listener;
-    private final Thread thread = new Thread(this::run, "sql-mirror");
+    private final Thread thread = Threads.newDaemon("sql-mirror", this::run);
 
     /** Null while this node does not lead. */
     private volatile @Nullable WriterClaim claim;
@@ -80,7 +81,6 @@ public final class SqlMirror implements AutoCloseable {
         this.target = target;
         this.machine = machine;
         this.listener = listener;
-        thread.setDaemon(true);
     }
 
     public void start() {

@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.command;
 
+import io.stanchion.thread.Threads;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -11,7 +12,7 @@ final class InterruptOnExit implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
 
     InterruptOnExit() {
-        Runtime.getRuntime().addShutdownHook(new Thread(this::onExit, "interrupt-on-exit"));
+        Runtime.getRuntime().addShutdownHook(Threads.newThread("interrupt-on-exit", this::onExit));
     }
 
     private void onExit() {

@@ -2,8 +2,8 @@ package io.stanchion.node.cli.command;
 
 import io.stanchion.node.admin.HumanFormat;
 import io.stanchion.node.cli.backup.ProgressListener;
+import io.stanchion.thread.Threads;
 import java.io.PrintWriter;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,7 +15,7 @@ final class ProgressPrinter implements ProgressListener, AutoCloseable {
     private static final long PERIOD_SECONDS = 3;
 
     private final PrintWriter err;
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final ScheduledExecutorService timer = Threads.newScheduler("progress");
     private volatile @Nullable Step current;
 
     private record Step(String name, long bytes, AtomicLong readBytes, long beginNanos) {}

@@ -1,10 +1,10 @@
 package io.stanchion.node.cli.logging;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.gateway.security.tls.TlsErrors;
 import io.stanchion.node.admin.HumanFormat;
 import io.stanchion.node.config.SyslogConfig;
 import io.stanchion.platform.Platform;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
@@ -69,7 +69,7 @@ final class SyslogLog extends AbstractAppender {
     public void start() {
         if (!isStarted()) {
             super.start();
-            new DefaultThreadFactory("syslog", true).newThread(this::sendAll).start();
+            Threads.numberedDaemons("syslog").newThread(this::sendAll).start();
         }
     }
 

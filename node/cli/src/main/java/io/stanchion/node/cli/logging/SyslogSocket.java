@@ -15,11 +15,11 @@ import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.gateway.net.Transport;
 import io.stanchion.gateway.security.tls.TlsErrors;
 import io.stanchion.node.config.SyslogConfig;
 import io.stanchion.platform.Platform;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -42,7 +42,7 @@ final class SyslogSocket implements AutoCloseable {
     private final SyslogConfig config;
     private final Transport transport = Transport.best();
     private final EventLoopGroup loop =
-            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("syslog-io", true), transport.newIoHandlers());
+            new MultiThreadIoEventLoopGroup(1, Threads.numberedDaemons("syslog-io"), transport.newIoHandlers());
     private @Nullable Channel socket;
 
     /** Discards input. An error closes the socket, so that the next message opens a new one. */

@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.process;
 
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -24,8 +24,7 @@ final class SignalFiles implements AutoCloseable {
 
     private final EndpointFile endpointFile;
     private final Map<String, Runnable> actions = new ConcurrentHashMap<>();
-    private final ScheduledExecutorService poller =
-            Executors.newSingleThreadScheduledExecutor(task -> newDaemon(task, "signal-files"));
+    private final ScheduledExecutorService poller = Threads.newScheduler("signal-files");
 
     /** Receives the signals for this process from now on: also a standby, which has no endpoint yet, must be able to stop. */
     SignalFiles(EndpointFile endpointFile) {
@@ -45,18 +44,12 @@ final class SignalFiles implements AutoCloseable {
                 .ifPresent(directory -> actions.forEach((signal, action) -> {
                     try {
                         if (Files.deleteIfExists(directory.signalFile(signal))) {
-                            newDaemon(action, "signal-" + signal).start();
+                            Threads.startDaemon("signal-" + signal, action);
                         }
                     } catch (IOException e) {
                         log.debug("cannot receive the signal {} yet", signal, e);
                     }
                 }));
-    }
-
-    private static Thread newDaemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** The directories of the running nodes that this user can signal. */

@@ -2,6 +2,7 @@ package io.stanchion.node.cluster.discovery;
 
 import io.stanchion.node.config.type.HostPort;
 import io.stanchion.proto.peer.NodeReport;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -76,9 +77,7 @@ final class Dialer {
         if (isDue(target)) {
             target.isCalling = true;
             calls++;
-            Thread thread = new Thread(() -> attempt(address, target), "discovery");
-            thread.setDaemon(true);
-            thread.start();
+            Threads.startDaemon("discovery", () -> attempt(address, target));
         }
     }
 

@@ -2,7 +2,6 @@ package io.stanchion.node.server.jetstream;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.fair.Slots;
 import io.stanchion.gateway.core.memory.ClientMemory;
@@ -16,6 +15,7 @@ import io.stanchion.proto.Records;
 import io.stanchion.proto.StreamRecords;
 import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.raftsm.model.ReplicaEvent.MessagesToRepublish;
+import io.stanchion.thread.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +42,7 @@ final class Republisher implements AutoCloseable {
     private final ClientMemory memory =
             ClientMemory.forQueuedItems(Runtime.getRuntime().maxMemory() / HEAP_PART);
     private final FairExecutor threads =
-            new FairExecutor(new DefaultThreadFactory("jetstream-republish", true), new Slots(2, 1, 1));
+            new FairExecutor(Threads.numberedDaemons("jetstream-republish"), new Slots(2, 1, 1));
 
     /** By account, so that the warnings for one account hide none for another. */
     private final Map<String, RateLimitedLog> drops = new ConcurrentHashMap<>();

@@ -1,7 +1,6 @@
 package io.stanchion.node.server.jetstream;
 
 import com.google.protobuf.ByteString;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.fair.FairQueue;
 import io.stanchion.fair.Slots;
 import io.stanchion.gateway.service.ReplicatedLog;
@@ -15,6 +14,7 @@ import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.model.CopyStep;
 import io.stanchion.raftsm.store.StreamEntry;
+import io.stanchion.thread.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +45,7 @@ final class StreamCopier implements AutoCloseable {
 
     private final JetStreamParts parts;
     private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
-            1, new DefaultThreadFactory("jetstream-copy", true), new ThreadPoolExecutor.DiscardPolicy());
+            1, Threads.numberedDaemons("jetstream-copy"), new ThreadPoolExecutor.DiscardPolicy());
 
     /** The IDs of the streams with a step under way, and whether one has become due since it was planned. */
     private final Map<Long, Boolean> active = new ConcurrentHashMap<>();
