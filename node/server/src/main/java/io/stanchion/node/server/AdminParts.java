@@ -6,40 +6,50 @@ import io.stanchion.node.admin.AdminService;
 import io.stanchion.node.admin.ClientLocator;
 import io.stanchion.node.admin.Inventory;
 import io.stanchion.node.admin.NodeStatusCollector;
+import io.stanchion.node.admin.OldServerCheck;
 import io.stanchion.node.admin.StoredMessages;
 import io.stanchion.node.admin.StreamInventory;
 import io.stanchion.node.cluster.ClusterPeers;
+import io.stanchion.node.cluster.FeatureLevelUpgrader;
+import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.delivery.AccountBuses;
 import io.stanchion.node.delivery.Leadership;
 import io.stanchion.node.server.jetstream.JetStreamNode;
 import io.stanchion.node.server.jetstream.NodeJetStreamView;
+import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.admin.NodeInfo;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the components from which administration and monitoring read channels, streams and consumers. */
+/** Builds the admin service, and the components from which administration and monitoring read channels, streams and consumers. */
 final class AdminParts {
     private final NodeConfig config;
     private final LocalReplica replica;
+    private final ClientTransport transport;
+    private final StanNode stan;
     private final Inventory inventory;
     private final StreamInventory streams;
 
+    private volatile AdminConfig settings;
+
     /** @param jetStream null if JetStream is off */
     AdminParts(
-            NodeConfig config,
-            LocalReplica replica,
+            NodeContext node,
+            ClientTransport transport,
             Leadership leadership,
-            AccountBuses paths,
+            StanNode stan,
             @Nullable JetStreamNode jetStream) {
-        this.config = config;
-        this.replica = replica;
+        this.config = node.config();
+        this.replica = node.replica();
+        this.transport = transport;
+        this.stan = stan;
+        this.settings = config.admin();
         this.inventory = new Inventory(
                 replica.machine().view(),
                 replica.machine().messages(),
                 leadership,
-                new ClientLocator(config.cluster().nodeId(), paths),
+                new ClientLocator(config.cluster().nodeId(), transport.paths()),
                 this::logNanos);
         this.streams = new StreamInventory(
                 new NodeJetStreamView(replica.machine(), jetStream),
@@ -56,7 +66,16 @@ final class AdminParts {
     }
 
     /** @param condition the health of this node */
-    AdminService newService(ClusterPeers links, AdminCommands adminCommands, Supplier<NodeInfo> condition) {
+    AdminService newService(ClusterPeers links, FeatureLevelUpgrader level, Supplier<NodeInfo> condition) {
+        AdminCommands adminCommands = new AdminCommands(
+                replica.log(),
+                new OldServerCheck(replica.importWait(), stan.access()::hasDuplicateServer),
+                level,
+                replica.machine().view(),
+                streams,
+                replica::adminPublishRefusal,
+                this::payloadMaxBytes,
+                stan::moreAccounts);
         AdminQueries adminQueries = new AdminQueries(
                 config.streaming().clusterId(),
                 replica.machine().view(),
@@ -79,6 +98,20 @@ final class AdminParts {
                 adminCommands,
                 nodeStatusCollector,
                 links::sendAdminRequest);
+    }
+
+    /** A low {@code max_payload} does not restrict operators. */
+    private int payloadMaxBytes() {
+        int configured = Math.max(transport.gateway().limits().payloadMaxBytes(), LargeRecord.INLINE_BYTES_MAX);
+        return Math.min(transport.bus().payloadMaxBytes(), configured);
+    }
+
+    void reconfigure(AdminConfig changed) {
+        settings = settings.reloaded(changed);
+    }
+
+    AdminConfig settings() {
+        return settings;
     }
 
     Inventory inventory() {

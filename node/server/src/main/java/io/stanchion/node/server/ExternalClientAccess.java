@@ -75,24 +75,19 @@ final class ExternalClientAccess implements ClientAccess {
      * @param newService creates the service for one term of leadership, on the given bus
      */
     ExternalClientAccess(
-            NodeConfig config,
+            NodeContext node,
             ExternalNats nats,
-            RaftNode raft,
-            RaftAdmin group,
-            AdminCalls calls,
-            BatchingProposer raftLog,
-            ScheduledExecutorService timers,
-            BooleanSupplier waitsForImport,
             @Nullable PartitionClaim claim,
             BiFunction<MessageBus, StanService.Factory, StanService> newService) {
-        this.config = config;
+        this.config = node.config();
         this.nats = nats;
-        this.raft = raft;
-        this.group = group;
-        this.calls = calls;
-        this.raftLog = raftLog;
-        this.timers = timers;
-        this.waitsForImport = waitsForImport;
+        this.raft = node.replica().raft();
+        this.group = node.replica().group();
+        this.calls = new AdminCalls(node.peers().tls());
+        this.raftLog = node.replica().log();
+        this.timers = node.scheduler();
+        this.waitsForImport =
+                () -> node.replica().importWait().isWaiting() || node.member().isForming();
         this.claim = claim;
         this.mustProbe = probesLate(config);
         this.newService = newService;

@@ -159,7 +159,7 @@ final class ReadinessGate {
 
     private String unreadyReason() {
         String reason = isEarly ? "" : healthCheck.unreadyReason();
-        if (reason.isEmpty() && !clients.isWarm()) {
+        if (reason.isEmpty() && !clients.transport().isWarm()) {
             return "classes are being loaded";
         } else if (!reason.isEmpty() || isEarly || raft.isLeader()) {
             return reason;
@@ -195,7 +195,7 @@ final class ReadinessGate {
         importWait.logEnd();
         links.announce(clients.gateway().addresses());
         log.info("Server is ready");
-        clients.role().onOpen();
+        clients.onAnnounced();
         onOpen.run();
         recovered.complete(null);
     }

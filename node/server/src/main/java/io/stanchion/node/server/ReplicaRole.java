@@ -62,10 +62,6 @@ final class ReplicaRole implements ReplicaEvents.RoleObserver {
         notifyReady();
     }
 
-    boolean isOpen() {
-        return isOpen;
-    }
-
     /** Scripts wait for this line and connect at once, so the port must be open by then. The line is logged once per promotion. */
     private void notifyReady() {
         if (isOpen && isPromoted && hasNotifiedReady.compareAndSet(false, true)) {

@@ -209,7 +209,7 @@ record RunningNodeView(
 
     @Override
     public AdminConfig admin() {
-        return clients.admin();
+        return clients.adminParts().settings();
     }
 
     @Override
@@ -261,7 +261,7 @@ record RunningNodeView(
     public Map<String, LargeMessageMemory.Usage> largeMessages() {
         return Map.of(
                 "clients",
-                clients.largeMessages(),
+                clients.transport().largeMessages(),
                 "disk",
                 streaming().largeDeliveries(),
                 "nodes",

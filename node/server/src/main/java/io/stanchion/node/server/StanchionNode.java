@@ -109,8 +109,8 @@ public final class StanchionNode implements AutoCloseable {
         this.member = new ClusterMember(config, storage, links, replica, reports, events, timers, closeStack);
         this.lines = new StartupBanner(
                 config, () -> replica.machine().view().totals().channels());
-        this.clients = new ClientServices(
-                config, storage.data().root(), accounts, links, replica, member, reports, lines, timers, closeStack);
+        NodeContext context = new NodeContext(config, accounts, links, replica, member, timers, closeStack);
+        this.clients = new ClientServices(context, storage.data().root(), reports, lines);
 
         this.serverLinks = closeStack.add(
                 "ports for links",
@@ -130,8 +130,9 @@ public final class StanchionNode implements AutoCloseable {
                 clients::publishRefusal,
                 replica.machine()::isInstallOverdue,
                 events);
-        this.admin = clients.newAdminService(
-                links, member.level(), new NodeHealth(healthCheck, replica, member, clients, Instant.now()));
+        this.admin = clients.adminParts()
+                .newService(
+                        links, member.level(), new NodeHealth(healthCheck, replica, member, clients, Instant.now()));
         NodeInfo nodeInfo = ComponentConfigs.nodeInfo(config, clients.gateway(), streamingId);
         NodeView view = new RunningNodeView(
                 healthCheck,
@@ -191,7 +192,7 @@ public final class StanchionNode implements AutoCloseable {
                 && storage.data().stage() == DataDirectory.Stage.NEW
                 && !config.streaming().waitsForImport()
                 && !config.jetStream().isOn();
-        clients.warmUp();
+        clients.transport().warmUp();
         closeStack.add("log", replica.log()).start();
         closeStack.add("peers", links);
         clients.start();
@@ -208,7 +209,7 @@ public final class StanchionNode implements AutoCloseable {
         }
         member.connectToPeers(healthCheck, admin);
         lines.onStart();
-        clients.preloadClasses();
+        clients.leadership().preloadClasses();
         serveSystemAccount();
         member.startReplica(); // waits until enough other nodes have reported their watermarks for this node
         member.startMonitors(healthCheck);
@@ -258,11 +259,11 @@ public final class StanchionNode implements AutoCloseable {
             closeStack.add(
                     "node requests",
                     new NodeRequests(
-                            clients.bus(),
+                            clients.transport().bus(),
                             replica.raft(),
                             ComponentConfigs.raft(config),
                             new AdminCalls(links.tls()),
-                            () -> clients.admin().needsLogin()));
+                            () -> clients.adminParts().settings().needsLogin()));
         }
     }
 
@@ -288,9 +289,7 @@ public final class StanchionNode implements AutoCloseable {
 
     /** Applies the settings that a leader can change during its term. Any thread. */
     public void reconfigure(NodeConfig changed) {
-        clients.access().onChannelsListed(changed.streaming().limits().listedChannels());
-        clients.reconfigure(ComponentConfigs.leader(changed));
-        clients.reconfigureJetStream(changed);
+        clients.reconfigureLeader(changed);
     }
 
     /** Reloads this node's certificates or shared secret. Connections to other nodes stay open; any thread. */
@@ -300,7 +299,7 @@ public final class StanchionNode implements AutoCloseable {
 
     /** Applies the settings that can change while clients are connected. Any thread. */
     public void reconfigureClients(NodeConfig changed) throws IOException {
-        clients.reconfigure(changed);
+        clients.reconfigureClients(changed);
     }
 
     /** Throws if {@link #reconfigureLinks} would, and changes nothing. Any thread. */
