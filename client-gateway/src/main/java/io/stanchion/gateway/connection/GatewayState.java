@@ -16,6 +16,8 @@ import io.stanchion.gateway.security.ClientErrorLog;
 import io.stanchion.gateway.security.FailedLoginLog;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.wire.ServerInfo;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.thread.Threads;
 import java.util.Collection;
 import java.util.Comparator;
@@ -47,8 +49,8 @@ public final class GatewayState {
     private final DrainingPublishers drainingPublishers = new DrainingPublishers();
     private final ConnectionSlots slots;
     private final ClientMemory clientMemory;
-    private final ClientMemory connectionMemory = ClientMemory.forConnectionsOnly();
-    private final LargeMessageMemory largeMessages = new LargeMessageMemory();
+    private final ClientMemory connectionMemory;
+    private final LargeMessageMemory largeMessages;
     private final ClientErrorLog clientErrors = new ClientErrorLog(log::error);
     private final FailedLoginLog failedLogins = new FailedLoginLog(log::error);
     private final FairExecutor authExecutor =
@@ -61,8 +63,8 @@ public final class GatewayState {
 
     private final Map<EventLoop, EventLoopContext> loopContexts = new ConcurrentHashMap<>();
     private volatile Predicate<String> isExempt = account -> false;
-    private volatile ClientMemory allowance = ClientMemory.forRequestsDuringSaturation();
-    private final GatewayMetrics metrics = new GatewayMetrics(connections::size, largeMessages);
+    private volatile ClientMemory allowance;
+    private final GatewayMetrics metrics;
     private final ConnectionDirectory directory = new ConnectionDirectory(connections);
 
     private record Bounds(ConnectionLimits limits, int connectionsMax, int tracedBytesMax) {}
@@ -81,8 +83,13 @@ public final class GatewayState {
             LongSupplier nanoTime) {
         this.accounts = accounts;
         this.bounds = new Bounds(limits, connectionsMax, tracedBytesMax);
-        this.clientMemory = ClientMemory.forConnectionsAndSubscriptions(accounts::peerInterestBytes);
-        this.slots = new ConnectionSlots(connectionsMax, Runtime.getRuntime().maxMemory() / 32);
+        MemoryPlan plan = accounts.memoryPlan();
+        this.clientMemory = ClientMemory.forConnectionsAndSubscriptions(plan, accounts::peerInterestBytes);
+        this.slots = new ConnectionSlots(connectionsMax, plan.bytes(MemoryPool.CLIENT_LOGINS));
+        this.connectionMemory = ClientMemory.forConnectionsOnly(plan);
+        this.allowance = ClientMemory.forRequestsDuringSaturation(plan);
+        this.largeMessages = new LargeMessageMemory(plan, MemoryPool.LARGE_FROM_CLIENTS);
+        this.metrics = new GatewayMetrics(connections::size, largeMessages);
         this.saturated = saturated;
         this.interestComplete = interestComplete;
         this.nanoTime = nanoTime;
@@ -146,7 +153,8 @@ public final class GatewayState {
     /** See {@link MemoryGuard}. */
     public void guardMemory() {
         MemoryGuard.ofNetworkBuffers(sockets).run();
-        MemoryGuard.ofQueuedDeliveries(sockets, loopContexts.values()).run();
+        MemoryGuard.ofQueuedDeliveries(sockets, loopContexts.values(), accounts.memoryPlan())
+                .run();
     }
 
     /** Puts a socket under the {@link MemoryGuard}, until {@link #onSocketClosed}. */
@@ -196,7 +204,7 @@ public final class GatewayState {
     /** Resumes reading from the clients that were paused because the streaming service was saturated. */
     public void resumePublishers() {
         if (!saturated.getAsBoolean()) {
-            allowance = ClientMemory.forRequestsDuringSaturation();
+            allowance = ClientMemory.forRequestsDuringSaturation(accounts.memoryPlan());
         }
         loopContexts.values().forEach(EventLoopContext::resumePublishers);
     }

@@ -4,6 +4,8 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.internal.PlatformDependent;
 import io.stanchion.gateway.core.memory.LargestHolders;
 import io.stanchion.gateway.core.memory.LargestHolders.Held;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import java.util.Collection;
 import java.util.function.LongSupplier;
 
@@ -32,6 +34,7 @@ final class MemoryGuard implements Runnable {
         this.maxBytes = maxBytes;
     }
 
+    /** Direct memory is not in the {@link MemoryPlan}: all nodes of a JVM share one allocator, and each sees the usage of all. */
     static MemoryGuard ofNetworkBuffers(Collection<? extends BufferHolder> connections) {
         return new MemoryGuard(
                 connections, PooledByteBufAllocator.DEFAULT::pinnedDirectMemory, PlatformDependent.maxDirectMemory());
@@ -39,17 +42,19 @@ final class MemoryGuard implements Runnable {
 
     /**
      * Guards the heap against deliveries that wait for another event loop. Each counts as {@link OutboundBuffer#OVERHEAD_BYTES}, about twice its
-     * size. So clients are disconnected when these deliveries take a thirty-second of the heap.
+     * size, and the guard acts at half of its limit. So the limit is four times the pool.
      */
     static MemoryGuard ofQueuedDeliveries(
-            Collection<? extends BufferHolder> connections, Collection<EventLoopContext> loopContexts) {
+            Collection<? extends BufferHolder> connections,
+            Collection<EventLoopContext> loopContexts,
+            MemoryPlan plan) {
         return new MemoryGuard(
                 connections,
                 () -> loopContexts.stream()
                                 .mapToLong(EventLoopContext::queuedDeliveries)
                                 .sum()
                         * OutboundBuffer.OVERHEAD_BYTES,
-                Runtime.getRuntime().maxMemory() / 8);
+                4 * plan.bytes(MemoryPool.QUEUED_DELIVERIES));
     }
 
     /**

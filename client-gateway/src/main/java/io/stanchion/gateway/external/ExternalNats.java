@@ -20,6 +20,8 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.Recipient;
 import java.io.IOException;
 import java.time.Duration;
@@ -46,7 +48,7 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
     private static final int OUTGOING_MESSAGES_MAX = 16_384;
     private static final long OUTGOING_DELIVERY_BYTES_MAX = 8L << 20;
     private static final long WAITING_MESSAGES_MAX = 1L << 19;
-    private static final long WAITING_BYTES_MAX = 256L << 20;
+    private static final long WAITING_BYTES_MAX = MemoryPool.EXTERNAL_INPUT.fixedBytes() / 2; // for each dispatcher
     private static final ClientMemory.Owner ALL_CLIENTS = ClientMemory.Owner.of("", "", 0);
     private static final Duration PUSH_TIMEOUT = Duration.ofSeconds(2);
 
@@ -70,14 +72,15 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
     /** Separate from requests, which may have to wait for the log: heartbeat replies must not wait. */
     private final Dispatcher replies;
 
-    private final LargeMessageMemory largeRequests = new LargeMessageMemory();
+    private final LargeMessageMemory largeRequests;
     private volatile BooleanSupplier receivesAcks = () -> true;
 
-    private ExternalNats(Connection connection, ConnectionEvents events) {
+    private ExternalNats(Connection connection, ConnectionEvents events, MemoryPlan memory) {
         this.connection = connection;
         this.events = events;
         this.requests = dispatcher(connection);
         this.replies = dispatcher(connection);
+        this.largeRequests = new LargeMessageMemory(memory, MemoryPool.LARGE_FROM_CLIENTS);
     }
 
     private static Dispatcher dispatcher(Connection connection) {
@@ -93,16 +96,17 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
      * @param onClosed called on any thread with the reason if the server refuses this node permanently
      * @throws IOException with one line that says what to correct
      */
-    public static ExternalNats connect(ExternalNatsConfig config, String name, Consumer<String> onClosed)
+    public static ExternalNats connect(
+            ExternalNatsConfig config, String name, Consumer<String> onClosed, MemoryPlan memory)
             throws IOException, InterruptedException {
         ConnectionEvents events = new ConnectionEvents(name, onClosed);
         Options options = options(config, events, config.isSecure());
         try {
-            return new ExternalNats(Nats.connect(options), events);
+            return new ExternalNats(Nats.connect(options), events, memory);
         } catch (IOException | IllegalArgumentException | IllegalStateException e) {
             String problem = events.lastProblemOr(e.getMessage());
             if (!config.isSecure() && problem.contains(WANTS_TLS)) {
-                return connectSecured(config, new ConnectionEvents(name, onClosed));
+                return connectSecured(config, new ConnectionEvents(name, onClosed), memory);
             }
             throw failed(config, problem, e);
         }
@@ -114,11 +118,11 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
     }
 
     /** For a server that requires TLS although none is configured. Uses the JVM's default trust store. */
-    private static ExternalNats connectSecured(ExternalNatsConfig config, ConnectionEvents events)
+    private static ExternalNats connectSecured(ExternalNatsConfig config, ConnectionEvents events, MemoryPlan memory)
             throws IOException, InterruptedException {
         Options options = options(config, events, true);
         try {
-            return new ExternalNats(Nats.connect(options), events);
+            return new ExternalNats(Nats.connect(options), events, memory);
         } catch (IOException | IllegalArgumentException | IllegalStateException e) {
             throw failed(config, events.lastProblemOr(e.getMessage()), e);
         }

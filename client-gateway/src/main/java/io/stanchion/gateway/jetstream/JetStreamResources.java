@@ -5,31 +5,34 @@ import io.stanchion.fair.Slots;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.service.MessageCounters;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.thread.Threads;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** What the JetStream services of all accounts on a node share: threads for JSON, memory for open requests, and slots in the log. Thread-safe. */
 public final class JetStreamResources implements AutoCloseable {
-    /** The divisor of the heap size. */
-    public static final int HEAP_PART = 32;
 
     /** An account has one thread at a time. So its tasks need no locks, and a long one leaves the other thread to the other accounts. */
     static final Slots THREADS = new Slots(2, 1, 1);
 
+    private final MemoryPlan plan;
     private final FairExecutor worker;
     private final ClientMemory memory;
     private final CommandQueue commands = new CommandQueue();
     private final Map<String, Publishers> publishers = new ConcurrentHashMap<>();
     private final MessageCounters traffic = new MessageCounters();
 
-    public JetStreamResources() {
+    public JetStreamResources(MemoryPlan plan) {
         this(
                 new FairExecutor(Threads.numberedDaemons("jetstream-api"), THREADS),
-                Runtime.getRuntime().maxMemory() / HEAP_PART);
+                plan,
+                plan.bytes(MemoryPool.JETSTREAM_REQUESTS));
     }
 
-    JetStreamResources(FairExecutor worker, long memoryBytes) {
+    JetStreamResources(FairExecutor worker, MemoryPlan plan, long memoryBytes) {
+        this.plan = plan;
         this.worker = worker;
         this.memory = ClientMemory.forQueuedItems(memoryBytes);
     }
@@ -37,6 +40,10 @@ public final class JetStreamResources implements AutoCloseable {
     /** The tasks of a user run in order. The queue has no limit of its own, because each task holds a {@link #newCharge charge}. */
     void execute(String account, Object user, Runnable task) {
         worker.execute(account, user, task);
+    }
+
+    MemoryPlan plan() {
+        return plan;
     }
 
     MemoryCharge newCharge(ClientMemory.Owner owner) {

@@ -53,7 +53,8 @@ public final class JetStreamService implements AutoCloseable {
                 responses,
                 context.publishers(),
                 context.resources().traffic(),
-                context.channelAccess());
+                context.channelAccess(),
+                context.resources().plan());
     }
 
     /** Answers the requests in an account without JetStream with an error, until the result is closed. */

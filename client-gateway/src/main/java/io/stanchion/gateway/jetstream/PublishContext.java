@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.FencedRefusals;
 import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.gateway.service.StreamLog;
+import io.stanchion.memory.MemoryPlan;
 
 /**
  * What the streams of one account need to store messages.
@@ -19,4 +20,5 @@ record PublishContext(
         Responses responses,
         Publishers publishers,
         MessageCounters traffic,
-        ChannelAccess channelAccess) {}
+        ChannelAccess channelAccess,
+        MemoryPlan memory) {}

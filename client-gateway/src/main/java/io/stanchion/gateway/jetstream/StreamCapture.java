@@ -6,7 +6,6 @@ import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.account.RequestInfoHeader;
-import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.jetstream.StreamConfig;
@@ -109,7 +108,9 @@ final class StreamCapture implements Subscriber {
             ApiException.refuseIf(
                     dataBytes > LargeRecord.INLINE_BYTES_MAX
                             && (dataBytes > LargeRecord.DATA_BYTES_MAX
-                                    || !LargeMessageMemory.problem(dataBytes).isEmpty()),
+                                    || !context.memory()
+                                            .largeMessageProblem(dataBytes)
+                                            .isEmpty()),
                     JetStreamError.MESSAGE_TOO_LARGE);
             new PendingStreamPublication(this, message, ackTo, conditions).submit();
         } catch (ApiException e) {

@@ -21,19 +21,20 @@ public final class LearnedAccounts {
 
     private static final int NAME_LENGTH_MAX = 256;
 
-    /** A quarter of the memory for links: less than the share of an owner, because this memory is never released. */
-    private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / ClientMemory.LINKS_PART / 4;
-
     private static final ClientMemory.Owner OWNER = new ClientMemory.Owner("", "accounts of links", 0);
 
     private final RateLimitedLog refusals = new RateLimitedLog(log::warn);
     private final Accounts accounts;
+
+    /** A quarter of the memory for links: less than the share of an owner, because this memory is never released. */
+    private final long bytesMax;
 
     /** Guarded by itself. */
     private final MemoryCharge charge;
 
     LearnedAccounts(Accounts accounts, ClientMemory memory) {
         this.accounts = accounts;
+        this.bytesMax = memory.maxBytes() / 4;
         this.charge = new MemoryCharge(memory, OWNER);
     }
 
@@ -62,7 +63,7 @@ public final class LearnedAccounts {
     private boolean tryCharge() {
         synchronized (charge) {
             long wanted = charge.bytes() + ACCOUNT_BYTES;
-            return wanted <= BYTES_MAX && charge.tryResize(wanted);
+            return wanted <= bytesMax && charge.tryResize(wanted);
         }
     }
 }

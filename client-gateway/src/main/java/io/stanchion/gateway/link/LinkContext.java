@@ -16,6 +16,8 @@ import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.wire.ServerInfo;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.util.concurrent.RejectedExecutionException;
@@ -26,8 +28,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What all links of one node share. They use the event loops and the limits of its clients. Thread-safe. */
 public final class LinkContext {
-    /** Accepted links that have not logged in may take the heap divided by this. Beyond that, a new link evicts one of them. */
-    public static final int LOGIN_PART = 64;
 
     private static final int LOOKUP_THREADS_MAX = 4;
 
@@ -38,10 +38,9 @@ public final class LinkContext {
     private final Supplier<String> clusterIdentity;
     private final EventLoop control;
     private final LinkServing serving;
-    private final ClientMemory memory = ClientMemory.forLinks();
+    private final ClientMemory memory;
     private final LinkDirectory links = new LinkDirectory();
-    private final ConnectionSlots loginSlots =
-            new ConnectionSlots(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / LOGIN_PART);
+    private final ConnectionSlots loginSlots;
     private final FairExecutor lookups =
             new FairExecutor(Threads.numberedDaemons("link-dns"), Slots.of(LOOKUP_THREADS_MAX));
 
@@ -50,6 +49,9 @@ public final class LinkContext {
             NatsServer server, NodeFacts facts, Supplier<String> clusterName, Supplier<String> clusterIdentity) {
         this.server = server;
         this.facts = facts;
+        MemoryPlan plan = server.accounts().memoryPlan();
+        this.memory = ClientMemory.forLinks(plan);
+        this.loginSlots = new ConnectionSlots(Integer.MAX_VALUE, plan.bytes(MemoryPool.LINK_LOGINS));
         this.learnedAccounts = new LearnedAccounts(server.accounts(), memory);
         this.clusterName = clusterName;
         this.clusterIdentity = clusterIdentity;

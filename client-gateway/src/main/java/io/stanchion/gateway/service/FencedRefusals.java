@@ -1,6 +1,7 @@
 package io.stanchion.gateway.service;
 
 import io.stanchion.gateway.core.LinkAsSender;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.TickProto;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FencedRefusals {
     /** For all accounts of this node. Further refusals are dropped. */
-    public static final long BYTES_MAX = 8 << 20;
+    public static final long BYTES_MAX = MemoryPool.FENCED_REFUSALS.fixedBytes();
 
     private final ReplicatedLog log;
 

@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.memory.LargestHolders;
 import io.stanchion.gateway.core.memory.LargestHolders.Held;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.Recipient;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PendingReplies {
     static final long TIMEOUT_MILLIS = 10_000;
-    static final long BYTES_MAX = 8L << 20;
+    static final long BYTES_MAX = MemoryPool.PENDING_REPLIES.fixedBytes();
 
     /** An upper estimate of the memory that a response needs besides its bytes. */
     private static final int OVERHEAD_BYTES = 100;

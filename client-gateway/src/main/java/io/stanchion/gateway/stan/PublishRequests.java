@@ -9,11 +9,11 @@ import io.stanchion.gateway.core.PublishOrder;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
-import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.service.BytesCache;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.gateway.service.Replies;
 import io.stanchion.gateway.service.WireReader;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.StanErrors;
@@ -30,6 +30,7 @@ final class PublishRequests implements Subscriber {
 
     private final String subjectPrefix;
     private final MessageBus bus;
+    private final MemoryPlan memory;
     private final RequestLog log;
     private final Replies replies;
     private final StanCounters counters;
@@ -40,7 +41,7 @@ final class PublishRequests implements Subscriber {
     private final BytesCache<ByteString> connIds;
 
     PublishRequests(
-            MessageBus bus,
+            StanContext context,
             RequestLog log,
             Replies replies,
             StanCounters counters,
@@ -49,7 +50,8 @@ final class PublishRequests implements Subscriber {
             StanSubjects subjects) {
         String account = subjects.account();
         this.subjectPrefix = subjects.publishes() + ".";
-        this.bus = bus;
+        this.bus = context.bus();
+        this.memory = context.memory();
         this.replies = replies;
         this.log = log;
         this.counters = counters;
@@ -112,7 +114,7 @@ final class PublishRequests implements Subscriber {
     private boolean isDeliverable(PubFields fields, int largeBytes) {
         return Math.max(fields.replyLength, fields.dataLength) <= LargeRecord.INLINE_BYTES_MAX
                 && largeBytes <= LargeRecord.DATA_BYTES_MAX
-                && (largeBytes == 0 || LargeMessageMemory.problem(largeBytes).isEmpty())
+                && (largeBytes == 0 || memory.largeMessageProblem(largeBytes).isEmpty())
                 && DeliverySize.max(fields.replyLength, fields.dataLength + largeBytes, fields.channelLength)
                         <= bus.payloadMaxBytes();
     }

@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.service.AckSink;
 import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.gateway.service.ReplicatedLog;
+import io.stanchion.memory.MemoryPlan;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -25,11 +26,12 @@ public record StanContext(
         SubscriptionNames names,
         DeadLetterOrigins deadLetters,
         ExposedChannels exposed,
-        BooleanSupplier allNodesConnected) {
+        BooleanSupplier allNodesConnected,
+        MemoryPlan memory) {
     /** A copy with another log. */
     public StanContext with(ReplicatedLog other) {
         return new StanContext(
-                bus, requests, timers, other, acks, sessions, names, deadLetters, exposed, allNodesConnected);
+                bus, requests, timers, other, acks, sessions, names, deadLetters, exposed, allNodesConnected, memory);
     }
 
     /**
@@ -48,6 +50,7 @@ public record StanContext(
                 names,
                 deadLetters,
                 exposed,
-                allNodesConnected);
+                allNodesConnected,
+                memory);
     }
 }

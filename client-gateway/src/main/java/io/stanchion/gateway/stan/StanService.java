@@ -70,7 +70,7 @@ public final class StanService implements AutoCloseable {
                 refusals);
         this.pings = new PingRequests(replies, requests, context.sessions());
         StanAuthorizer authorizer = new StanAuthorizer(subjects, context.deadLetters(), context.exposed());
-        this.publishes = new PublishRequests(bus, requests, replies, counters, authorizer, refusals, subjects);
+        this.publishes = new PublishRequests(context, requests, replies, counters, authorizer, refusals, subjects);
         this.acks = new StanAckRequests(context.acks(), refusals);
         this.subscribes = new SubscribeRequests(subjects, owner, replies, requests, authorizer, refusals, context);
         this.closes = new CloseRequests(

@@ -17,6 +17,7 @@ import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.websocket.UpgradeRequest;
 import io.stanchion.gateway.wire.ServerInfo;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.testkit.Timeouts;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -84,7 +85,7 @@ class ReadThrottleTest {
 
     @Test
     void shouldServeAUserWhileAnotherOneHasUsedUpItsShareWithManyConnections() {
-        int connections = (int) (Runtime.getRuntime().maxMemory() / 64 / MEGABYTE) + 1;
+        int connections = (int) (MemoryPlan.ofWholeHeap().totalBytes() / 64 / MEGABYTE) + 1;
         for (int i = 0; i < connections; i++) {
             write(connect("eve"), request("eve", MEGABYTE));
         }

@@ -23,6 +23,7 @@ import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.websocket.UpgradeRequest;
 import io.stanchion.gateway.wire.ServerInfo;
+import io.stanchion.memory.MemoryPool;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -243,8 +244,8 @@ class SubscriptionMemoryTest {
     @CsvSource({"10000, false", "5000, true"})
     void shouldFitTheStreamingClientsOfOneUserIntoTheDefaultHeap(int clients, boolean isTls) {
         long heap = 910L << 20;
-        ClientMemory connections = new ClientMemory(heap / ClientMemory.CONNECTIONS_PART, () -> 0);
-        ClientMemory shared = new ClientMemory(heap / ClientMemory.SUBSCRIPTIONS_PART, () -> 0);
+        ClientMemory connections = new ClientMemory(heap / MemoryPool.CONNECTIONS.divisor(), () -> 0);
+        ClientMemory shared = new ClientMemory(heap / MemoryPool.SUBSCRIPTIONS.divisor(), () -> 0);
         long connection = ConnectionCost.PLAIN_BYTES + (isTls ? ConnectionCost.TLS_BYTES : 0L);
         long inboxes = 5 * SubscriptionCost.local(Subject.of("_INBOX." + "x".repeat(22)), null, Subject.of("1"));
 

@@ -8,6 +8,7 @@ import io.nats.client.Options;
 import io.stanchion.gateway.external.ExternalNatsConfig.Login;
 import io.stanchion.gateway.external.ExternalNatsConfig.Tls;
 import io.stanchion.gateway.security.TestKeys;
+import io.stanchion.memory.MemoryPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,7 +110,7 @@ class ClientTlsTest {
                 List.of(ServerUrl.parse("nats://nobody.invalid:4222").orElseThrow()),
                 ExternalNatsConfig.Login.ANONYMOUS,
                 ExternalNatsConfig.NONE.tls());
-        assertThatThrownBy(() -> ExternalNats.connect(config, "test", reason -> {}))
+        assertThatThrownBy(() -> ExternalNats.connect(config, "test", reason -> {}, MemoryPlan.ofWholeHeap()))
                 .isInstanceOf(IOException.class)
                 .hasMessage("cannot connect to NATS at nats://nobody.invalid:4222: unknown host nobody.invalid");
     }
@@ -123,6 +124,7 @@ class ClientTlsTest {
         return ExternalNats.connect(
                 new ExternalNatsConfig(List.of(ServerUrl.parse(nats.url()).orElseThrow()), Login.ANONYMOUS, tls),
                 "test",
-                reason -> {});
+                reason -> {},
+                MemoryPlan.ofWholeHeap());
     }
 }

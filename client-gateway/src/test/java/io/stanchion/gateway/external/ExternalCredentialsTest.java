@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nats.client.NKey;
 import io.stanchion.gateway.external.ExternalNatsConfig.Login;
+import io.stanchion.memory.MemoryPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +37,8 @@ class ExternalCredentialsTest {
             ExternalNatsConfig config = new ExternalNatsConfig(
                     List.of(ServerUrl.parse(url).orElseThrow()), Login.ANONYMOUS, ExternalNatsConfig.NONE.tls());
 
-            ExternalNats.connect(config, "test", reason -> {}).close();
+            ExternalNats.connect(config, "test", reason -> {}, MemoryPlan.ofWholeHeap())
+                    .close();
 
             assertThat(server.connect()).contains("\"user\":\"app\"", "\"pass\":\"s3c@r3t#A?é\"");
         }
@@ -98,7 +100,7 @@ class ExternalCredentialsTest {
                 List.of(ServerUrl.parse(url.replace("://", "://me:secret@")).orElseThrow()),
                 Login.ANONYMOUS,
                 ExternalNatsConfig.NONE.tls());
-        assertThatThrownBy(() -> ExternalNats.connect(config, "test", reason -> {}))
+        assertThatThrownBy(() -> ExternalNats.connect(config, "test", reason -> {}, MemoryPlan.ofWholeHeap()))
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith("cannot connect to NATS at " + url + ": ")
                 .hasMessageNotContaining("secret");
@@ -132,7 +134,8 @@ class ExternalCredentialsTest {
                 new ExternalNatsConfig(
                         List.of(ServerUrl.parse(server.url()).orElseThrow()), login, ExternalNatsConfig.NONE.tls()),
                 "test",
-                reason -> {});
+                reason -> {},
+                MemoryPlan.ofWholeHeap());
     }
 
     private static boolean isSigned(String connect, NKey key) throws Exception {

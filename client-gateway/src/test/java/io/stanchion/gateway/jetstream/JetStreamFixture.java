@@ -17,6 +17,7 @@ import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.gateway.service.LeaderCalls;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.gateway.service.StreamPublication;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.Recipient;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.JetStreamSettings;
@@ -43,8 +44,10 @@ final class JetStreamFixture implements StreamLog, LeaderCalls {
     static final Sender ROOT = new StubSender("", Permissions.ALL, 1);
 
     final Router router = new Router();
-    final JetStreamResources resources =
-            new JetStreamResources(new FairExecutor(Runnable::run, JetStreamResources.THREADS, () -> 0), MEMORY_BYTES);
+    final JetStreamResources resources = new JetStreamResources(
+            new FairExecutor(Runnable::run, JetStreamResources.THREADS, () -> 0),
+            MemoryPlan.ofWholeHeap(),
+            MEMORY_BYTES);
     final JetStreamService service;
     final List<CommandProto> commands = new ArrayList<>();
     final List<StreamPublication> publications = new ArrayList<>();

@@ -14,10 +14,11 @@ import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
-import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.core.router.Origin;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.net.LeakDetectorExtension;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.Login;
 import java.io.IOException;
 import java.util.List;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(LeakDetectorExtension.class)
 class LargeLinkInputTest {
     private static final int LARGE_BYTES = ChunkedBuffer.SMALL_BYTES_MAX + 1;
-    private static final int ALL_MEMORY_BYTES = (int) (Runtime.getRuntime().maxMemory() / LargeMessageMemory.HEAP_PART);
+    private static final int ALL_MEMORY_BYTES = (int) MemoryPlan.ofWholeHeap().bytes(MemoryPool.LARGE_FROM_CLIENTS);
     private static final LinkTimeouts PATIENT = new LinkTimeouts(NO_TIMEOUTS.loginMillis(), 0, 0, 10L * TIMEOUT_MILLIS);
     private static final LinkTimeouts IMPATIENT = new LinkTimeouts(NO_TIMEOUTS.loginMillis(), 0, 0, 100);
 

@@ -21,6 +21,8 @@ import io.stanchion.gateway.net.LeakDetectorExtension;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
@@ -337,7 +339,7 @@ class LinkTest {
         RawPeer greedy = node.logIn(listener, "{}");
         Link link = node.nextAccepted().link;
         RawPeer modest = subscriber("{}", "a");
-        long halfOfBudget = Runtime.getRuntime().maxMemory() / 16;
+        long halfOfBudget = MemoryPlan.ofWholeHeap().totalBytes() / 16;
         link.execute(() -> link.tryCharge(halfOfBudget - 200_000));
         assertThat(greedy.roundTrip()).containsExactly("LS+ a");
 
@@ -368,7 +370,7 @@ class LinkTest {
     void shouldChargeALargeConnectBeforeAndAfterTheLogin() throws Exception {
         start(LIMITS, NO_TIMEOUTS);
         String objects = "[" + "{},".repeat(20_000) + "{}]"; // more than 1.6 MB of heap
-        long fitting = Runtime.getRuntime().maxMemory() / LinkContext.LOGIN_PART / 1_600_000;
+        long fitting = MemoryPlan.ofWholeHeap().bytes(MemoryPool.LINK_LOGINS) / 1_600_000;
         node.logIn(listener, "{\"objects\":" + objects + "}");
         assertThat(takenBytes()).isGreaterThan(1_600_000);
 

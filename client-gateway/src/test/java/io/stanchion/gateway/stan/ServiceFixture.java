@@ -20,6 +20,7 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.ExposedChannels;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Recipient;
@@ -86,7 +87,8 @@ public final class ServiceFixture {
                         ackInbox -> null,
                         channel -> List.of(),
                         ExposedChannels.NONE,
-                        () -> allNodesInTouch),
+                        () -> allNodesInTouch,
+                        MemoryPlan.ofWholeHeap()),
                 counters);
         service.start();
         router.subscribe(Subject.of(INBOX), null, Scope.CLUSTER, message -> answers.add(bytes(message)));

@@ -1,5 +1,6 @@
 package io.stanchion.embedded;
 
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.Program;
@@ -15,11 +16,13 @@ import java.util.stream.Stream;
  * @param file names the text in errors; includes are relative to it
  * @param overrides command line flags that override the text
  */
-record EmbeddedConfig(List<String> defaults, Path file, String text, List<String> overrides) {
+record EmbeddedConfig(List<String> defaults, Path file, String text, List<String> overrides, MemoryPlan memory) {
 
     NodeConfig load() {
         try {
-            return new ConfigLoader(Program.STANCHION).loadText(defaults, file, text, overrides);
+            return new ConfigLoader(Program.STANCHION)
+                    .loadText(defaults, file, text, overrides)
+                    .with(memory);
         } catch (InvalidConfigException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
@@ -29,7 +32,7 @@ record EmbeddedConfig(List<String> defaults, Path file, String text, List<String
     EmbeddedConfig withPorts(int client, int monitor, boolean isMonitorSecure) {
         Stream<String> ports = Stream.concat(flag("-p", client), flag(isMonitorSecure ? "-ms" : "-m", monitor));
         return new EmbeddedConfig(
-                defaults, file, text, Stream.concat(overrides.stream(), ports).toList());
+                defaults, file, text, Stream.concat(overrides.stream(), ports).toList(), memory);
     }
 
     private static Stream<String> flag(String name, int port) {

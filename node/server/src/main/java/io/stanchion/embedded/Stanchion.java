@@ -42,7 +42,7 @@ public final class Stanchion implements AutoCloseable {
 
     /** Returns a builder for a standalone node on a free loopback port, with its data in a temporary directory. */
     public static StanchionBuilder builder() {
-        return new StanchionBuilder();
+        return new StanchionBuilder(1);
     }
 
     /**

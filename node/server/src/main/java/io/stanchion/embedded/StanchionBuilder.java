@@ -1,5 +1,6 @@
 package io.stanchion.embedded;
 
+import io.stanchion.memory.MemoryPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,12 +24,22 @@ public final class StanchionBuilder {
     private static final String DIRECTORY_FLAG = "-dir";
     private static final Path TEXT_NAME = Path.of("config");
 
+    /** The default heap of the executable. */
+    private static final long DEFAULT_MEMORY_BYTES = 1L << 30;
+
+    private static final long MEMORY_BYTES_MIN = 16L << 20;
+
     private final Map<String, String> flags = new LinkedHashMap<>();
     private String text = "";
     private @Nullable Path file;
     private NodeListener listener = new NodeListener() {};
+    private MemoryPlan memory;
 
-    StanchionBuilder() {}
+    /** @param nodes how many nodes share the heap by default */
+    StanchionBuilder(int nodes) {
+        this.memory = new MemoryPlan(
+                Math.min(DEFAULT_MEMORY_BYTES, MemoryPlan.ofWholeHeap().totalBytes() / nodes));
+    }
 
     /**
      * Sets the configuration, in the syntax of a configuration file. Replaces an earlier text or file. Includes and other paths are relative to
@@ -91,6 +102,21 @@ public final class StanchionBuilder {
                 .flag("-cluster_peers", String.join(",", peers));
     }
 
+    /**
+     * Sets the part of the heap from which the node derives its memory limits, as the executable does from {@code STANCHION_HEAP}. Nothing is
+     * allocated in advance. A size above the heap means the whole heap. The default is 1 GB; in a {@link StanchionCluster}, it is at most an
+     * equal part of the heap.
+     *
+     * @throws IllegalArgumentException if the size is less than 16 MB
+     */
+    public StanchionBuilder memory(long bytes) {
+        if (bytes < MEMORY_BYTES_MIN) {
+            throw new IllegalArgumentException("memory must be at least 16 MB, but is " + bytes + " bytes");
+        }
+        this.memory = new MemoryPlan(Math.min(bytes, MemoryPlan.ofWholeHeap().totalBytes()));
+        return this;
+    }
+
     /** Sets the receiver of lifecycle events. By default they are only logged. */
     public StanchionBuilder listener(NodeListener listener) {
         this.listener = Objects.requireNonNull(listener);
@@ -142,7 +168,8 @@ public final class StanchionBuilder {
                 .toList();
         try {
             Path name = Objects.requireNonNullElse(file, TEXT_NAME);
-            EmbeddedHost host = new EmbeddedHost(new EmbeddedConfig(defaults, name, content, overrides), listener);
+            EmbeddedHost host =
+                    new EmbeddedHost(new EmbeddedConfig(defaults, name, content, overrides, memory), listener);
             host.start();
             return new Stanchion(host, temp);
         } catch (RuntimeException e) {

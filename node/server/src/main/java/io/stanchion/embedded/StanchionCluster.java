@@ -64,7 +64,7 @@ public final class StanchionCluster implements AutoCloseable {
                 .mapToObj(i -> nodeId(i) + "=" + Stanchion.LOOPBACK + ":" + (firstPort + i * PORTS_PER_NODE))
                 .toList();
         for (int i = 0; i < size; i++) {
-            StanchionBuilder builder = Stanchion.builder()
+            StanchionBuilder builder = new StanchionBuilder(size)
                     .port(firstPort + i * PORTS_PER_NODE + 2)
                     .dataDirectory(directory.path().resolve(nodeId(i)));
             if (size > 1) {

@@ -1,15 +1,20 @@
 package io.stanchion.embedded;
 
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.testkit.LoopbackPorts;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,6 +70,34 @@ class StanchionIT {
         Path data = directory.resolve("orders, east");
         Stanchion.builder().dataDirectory(data).start().close();
         assertThat(data.resolve("raft")).isNotEmptyDirectory();
+    }
+
+    @Test
+    void shouldSizeItsPoolsFromItsOwnMemory() throws Exception {
+        try (Stanchion server = Stanchion.builder().memory(16 << 20).start();
+                Socket client = new Socket(Stanchion.LOOPBACK, server.clientPort())) {
+            StringBuilder requests = new StringBuilder("CONNECT {\"verbose\":false}\r\n");
+            for (int sid = 0; sid < 2_000; sid++) { // about 2 MB, of which one connection may have half
+                requests.append("SUB orders.%d %d\r\n".formatted(sid, sid));
+            }
+            client.getOutputStream().write((requests + "PING\r\n").getBytes(UTF_8));
+
+            BufferedReader replies = new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8));
+            assertThat(replies.lines()
+                            .filter(line -> line.startsWith("-ERR") || line.equals("PONG"))
+                            .findFirst()
+                            .orElseThrow())
+                    .containsIgnoringCase("maximum subscriptions exceeded");
+        }
+    }
+
+    @Test
+    void shouldDivideTheHeapAmongTheNodesOfACluster() {
+        long thirdMegabytes = (MemoryPlan.ofWholeHeap().totalBytes() / 3) >> 20;
+
+        assertThatThrownBy(() -> StanchionCluster.start(3, node -> node.config("max_payload: 64MB")))
+                .hasMessageContainingAll(
+                        "the heap of " + Math.min(1024, thirdMegabytes) + " MB", "StanchionBuilder.memory");
     }
 
     @Test
@@ -152,7 +185,8 @@ class StanchionIT {
 
     private EmbeddedHost startHost() throws IOException, InterruptedException {
         List<String> flags = List.of("-a=127.0.0.1", "-p=-1", "-m=-1", "-dir=" + directory);
-        EmbeddedHost host = new EmbeddedHost(new EmbeddedConfig(List.of(), Path.of("config"), "", flags), listener);
+        EmbeddedHost host = new EmbeddedHost(
+                new EmbeddedConfig(List.of(), Path.of("config"), "", flags, MemoryPlan.ofWholeHeap()), listener);
         host.start();
         host.awaitReady(TIMEOUT);
         return host;

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.budget;
 
+import io.stanchion.memory.FairShare;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.command.Refusal;
 import java.util.Comparator;
@@ -17,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * restored from its rows.
  */
 final class MemoryShares {
-    private static final int USER_FACTOR = 6;
-    private static final int ACCOUNT_FACTOR = 16;
+    private static final FairShare USER_SHARE = new FairShare(6);
+    private static final FairShare ACCOUNT_SHARE = new FairShare(16);
 
     private final Map<BudgetOwner, UserUsage> users = new TreeMap<>();
     private final Map<String, AccountUsage> accounts = new TreeMap<>();
@@ -49,7 +50,7 @@ final class MemoryShares {
         }
 
         long available(long maxBytes) {
-            return availableToUser(held, availableToAccount(account.bytes, maxBytes));
+            return USER_SHARE.availableBytes(held, availableToAccount(account.bytes, maxBytes));
         }
 
         long held() {
@@ -87,7 +88,7 @@ final class MemoryShares {
         AccountUsage account = accounts.get(owner.account());
         long ofAccount = account == null ? 0 : account.bytes;
         long forAccount = availableToAccount(ofAccount, maxBytes);
-        if (more <= 0 || more <= availableToUser(bytesOf(owner), forAccount)) {
+        if (more <= 0 || more <= USER_SHARE.availableBytes(bytesOf(owner), forAccount)) {
             return null;
         } else if (more > maxBytes - bytes) {
             return refusal("the cluster", bytes, maxBytes);
@@ -101,12 +102,8 @@ final class MemoryShares {
         return Refusals.of(Refusal.Code.MEMORY_LIMIT, who, Long.toString(held), Long.toString(maxBytes));
     }
 
-    private static long availableToUser(long held, long forAccount) {
-        return (USER_FACTOR * forAccount - held) / (USER_FACTOR + 1);
-    }
-
     private long availableToAccount(long held, long maxBytes) {
-        return (ACCOUNT_FACTOR * (maxBytes - bytes) - held) / (ACCOUNT_FACTOR + 1);
+        return ACCOUNT_SHARE.availableBytes(held, maxBytes - bytes);
     }
 
     /** The owners that hold most, the largest first. */

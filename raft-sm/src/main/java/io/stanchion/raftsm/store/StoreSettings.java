@@ -1,5 +1,7 @@
 package io.stanchion.raftsm.store;
 
+import io.stanchion.memory.MemoryPool;
+
 /**
  * Memory limits of a store. A run counts with its records and its overhead.
  *
@@ -21,7 +23,13 @@ public record StoreSettings(
     private static final long MIB = 1 << 20;
 
     public static StoreSettings defaults() {
-        return new StoreSettings(32 * MIB, 32 * MIB, 8 * MIB, 32 * MIB, 32 * MIB, 10_000);
+        return new StoreSettings(
+                MemoryPool.RECENT_RUNS.fixedBytes(),
+                MemoryPool.UNWRITTEN_RUNS.fixedBytes(),
+                MemoryPool.READ_CACHE.fixedBytes(),
+                32 * MIB,
+                32 * MIB,
+                10_000);
     }
 
     /** Fewer trimmed bytes are not worth a compaction of their own. */

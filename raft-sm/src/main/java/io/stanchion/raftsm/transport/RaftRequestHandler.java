@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.transport;
 
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.raftsm.correction.CorrectedFollower;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,8 @@ import org.apache.ratis.server.RaftServer;
 
 /** Passes the requests of all connections to the server, and those of a leader through {@link CorrectedFollower}. Thread-safe. */
 final class RaftRequestHandler {
-    private static final long UNAPPLIED_BYTES_MAX = 32 << 20;
+    /** The rest of the pool is for the entries that the leader has in flight. */
+    private static final long UNAPPLIED_BYTES_MAX = MemoryPool.UNAPPLIED_ENTRIES.fixedBytes() - (8L << 20);
 
     private final RaftServer server;
     private final RequestGuard guard;

@@ -3,16 +3,16 @@ package io.stanchion.raftsm.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import org.junit.jupiter.api.Test;
 
 final class HeapCheckTest {
     @Test
     void shouldAlwaysHoldABudgetThatThisNodeHasSet() {
-        assertThat(HeapCheck.problem(HeapCheck.budgetBytes(0, HeapCheck.HEAP_BYTES)))
+        assertThat(HeapCheck.problem(MemoryPlan.ofWholeHeap().bytes(MemoryPool.REPLICATED_STATE)))
                 .isEmpty();
-        assertThat(HeapCheck.problem(HeapCheck.budgetBytes(Long.MAX_VALUE, HeapCheck.HEAP_BYTES)))
-                .isEmpty();
-        assertThat(HeapCheck.budgetBytes(1 << 20, HeapCheck.HEAP_BYTES)).isEqualTo(1 << 20);
+        assertThat(HeapCheck.problem(MemoryPlan.ofWholeHeap().budgetBytesMax())).isEmpty();
     }
 
     @Test

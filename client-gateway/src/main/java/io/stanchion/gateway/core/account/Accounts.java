@@ -3,6 +3,7 @@ package io.stanchion.gateway.core.account;
 import io.stanchion.gateway.core.Registration;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.memory.MemoryPlan;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -31,18 +32,27 @@ public final class Accounts {
     private final Map<Integer, Term> terms = new HashMap<>();
 
     private final AtomicLong peerInterestBytes = new AtomicLong();
-    private final ClientMemory evictableMemory = ClientMemory.forEvictableEntries();
+    private final ClientMemory evictableMemory;
+    private final MemoryPlan memoryPlan;
     private final Account global;
     private final Account system;
 
+    /** For a server that has the JVM to itself. */
     public Accounts() {
-        this(Account.SYSTEM);
+        this(Account.SYSTEM, MemoryPlan.ofWholeHeap());
     }
 
     /** @param system the name of the system account */
-    public Accounts(String system) {
+    public Accounts(String system, MemoryPlan memoryPlan) {
+        this.memoryPlan = memoryPlan;
+        this.evictableMemory = ClientMemory.forEvictableEntries(memoryPlan);
         this.global = named(Account.GLOBAL);
         this.system = named(system);
+    }
+
+    /** The memory of the node, which all accounts share. */
+    public MemoryPlan memoryPlan() {
+        return memoryPlan;
     }
 
     /** The default account, for users without an explicit account. */

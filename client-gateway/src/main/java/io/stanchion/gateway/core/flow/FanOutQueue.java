@@ -8,6 +8,7 @@ import io.stanchion.fair.Slots;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.thread.Threads;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,7 +30,7 @@ public final class FanOutQueue {
     private static final AtomicLong NUMBERS = new AtomicLong();
 
     /** Further messages are dropped. */
-    private static final long BYTES_MAX = 8 << 20;
+    private static final long BYTES_MAX = MemoryPool.FAN_OUT.fixedBytes();
 
     private static final long WRITABLE_BYTES_MAX = BYTES_MAX / 8;
 

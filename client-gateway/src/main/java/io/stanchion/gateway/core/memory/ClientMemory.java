@@ -1,7 +1,8 @@
 package io.stanchion.gateway.core.memory;
 
-import java.util.HashMap;
-import java.util.Map;
+import io.stanchion.memory.FairShare;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import java.util.function.LongSupplier;
 
 /**
@@ -13,16 +14,11 @@ import java.util.function.LongSupplier;
  * user and account. The subscriptions of other nodes do not reduce the reserve, because this node does not know their owners.
  */
 public final class ClientMemory {
-    /** Divisors of the heap size. */
-    public static final int SUBSCRIPTIONS_PART = 8;
 
-    public static final int CONNECTIONS_PART = 16;
-    public static final int LINKS_PART = 16;
-    private static final int EVICTABLE_PART = 64;
-    private static final int SATURATION_PART = 64;
-
-    private static final int USER_FACTOR = 2;
-    private static final int ACCOUNT_FACTOR = 4;
+    private static final FairShare CONNECTION_SHARE = new FairShare(1);
+    private static final FairShare USER_SHARE = new FairShare(2);
+    private static final FairShare ACCOUNT_SHARE = new FairShare(4);
+    private static final FairShare QUEUED_ITEMS_SHARE = new FairShare(2);
 
     /** Links are few, so their shares are this many times those of clients. */
     private static final int LINK_FACTOR = 4;
@@ -36,8 +32,8 @@ public final class ClientMemory {
     private final Object lock = new Object();
 
     // Guarded by the lock
-    private final Usage taken = new Usage();
-    private final Usage takenFromReserve = new Usage();
+    private final MemoryLedger taken = new MemoryLedger();
+    private final MemoryLedger takenFromReserve = new MemoryLedger();
     private long setAsideBytes;
 
     /**
@@ -71,32 +67,6 @@ public final class ClientMemory {
         ALL_HOLDERS
     }
 
-    /** Bytes in total, by account and by user. */
-    private static final class Usage {
-        private final Map<String, Long> byAccount = new HashMap<>();
-        private final Map<Owner, Long> byUser = new HashMap<>();
-        private long total;
-
-        long ofAccount(Owner owner) {
-            return byAccount.getOrDefault(owner.account, 0L);
-        }
-
-        long ofUser(Owner owner) {
-            return byUser.getOrDefault(owner, 0L);
-        }
-
-        void add(Owner owner, long bytes) {
-            total += bytes;
-            add(byUser, owner, bytes);
-            add(byAccount, owner.account, bytes);
-        }
-
-        private static <K> void add(Map<K, Long> sums, K key, long bytes) {
-            sums.merge(key, bytes, Long::sum);
-            sums.remove(key, 0L);
-        }
-    }
-
     /** @param peerBytes the memory that the subscriptions of other nodes use on this node */
     public ClientMemory(long maxBytes, LongSupplier peerBytes) {
         this(maxBytes, peerBytes, 1, AccountLimit.LARGE_HOLDERS);
@@ -111,30 +81,30 @@ public final class ClientMemory {
         this.peerBytes = peerBytes;
     }
 
-    /** An eighth of the heap. A client that exceeds its share is refused. */
-    public static ClientMemory forConnectionsAndSubscriptions(LongSupplier peerBytes) {
-        return new ClientMemory(Runtime.getRuntime().maxMemory() / SUBSCRIPTIONS_PART, peerBytes);
+    /** A client that exceeds its share is refused. */
+    public static ClientMemory forConnectionsAndSubscriptions(MemoryPlan plan, LongSupplier peerBytes) {
+        return new ClientMemory(plan.bytes(MemoryPool.SUBSCRIPTIONS), peerBytes);
     }
 
-    /** A sixteenth of the heap. A connection that exceeds its share is charged to the memory for connections and subscriptions instead. */
-    public static ClientMemory forConnectionsOnly() {
-        return new ClientMemory(Runtime.getRuntime().maxMemory() / CONNECTIONS_PART, () -> 0);
+    /** A connection that exceeds its share is charged to the memory for connections and subscriptions instead. */
+    public static ClientMemory forConnectionsOnly(MemoryPlan plan) {
+        return new ClientMemory(plan.bytes(MemoryPool.CONNECTIONS), () -> 0);
     }
 
-    /** A sixteenth of the heap, for routes, gateways and links to hubs. A node that has such links takes it from its clients with {@link #setAside}. */
-    public static ClientMemory forLinks() {
+    /** Half of the pool, for routes, gateways and links to hubs. A node that has such links takes it from its clients with {@link #setAside}. */
+    public static ClientMemory forLinks(MemoryPlan plan) {
         return new ClientMemory(
-                Runtime.getRuntime().maxMemory() / LINKS_PART, () -> 0, LINK_FACTOR, AccountLimit.LARGE_HOLDERS);
+                plan.bytes(MemoryPool.SUBSCRIPTIONS) / 2, () -> 0, LINK_FACTOR, AccountLimit.LARGE_HOLDERS);
     }
 
-    /** A sixty-fourth of the heap. A {@link ChargedMap} that exceeds its share evicts entries, so it never causes the refusal of a connection. */
-    public static ClientMemory forEvictableEntries() {
-        return new ClientMemory(Runtime.getRuntime().maxMemory() / EVICTABLE_PART, () -> 0);
+    /** A {@link ChargedMap} that exceeds its share evicts entries, so it never causes the refusal of a connection. */
+    public static ClientMemory forEvictableEntries(MemoryPlan plan) {
+        return new ClientMemory(plan.bytes(MemoryPool.EVICTABLE_ENTRIES), () -> 0);
     }
 
-    /** A sixty-fourth of the heap, for the requests that a saturated streaming service still accepts. A client that exceeds its share waits. */
-    public static ClientMemory forRequestsDuringSaturation() {
-        return new ClientMemory(Runtime.getRuntime().maxMemory() / SATURATION_PART, () -> 0);
+    /** For the requests that a saturated streaming service still accepts. A client that exceeds its share waits. */
+    public static ClientMemory forRequestsDuringSaturation(MemoryPlan plan) {
+        return new ClientMemory(plan.bytes(MemoryPool.PARKED_OVERRUN) / 2, () -> 0);
     }
 
     /**
@@ -159,16 +129,17 @@ public final class ClientMemory {
      */
     public boolean tryTake(Owner owner, long bytes, long connectionBytes) {
         synchronized (lock) {
-            long free = maxBytes - setAsideBytes - peerBytes.getAsLong() - taken.total - bytes;
-            long share = shareFactor * free;
+            long free = maxBytes - setAsideBytes - peerBytes.getAsLong() - taken.total() - bytes;
+            long scaledFree = shareFactor * free;
             boolean hasRoom = free >= reserveBytes
-                    && (accountLimit == AccountLimit.LARGE_HOLDERS || taken.ofAccount(owner) + bytes <= 2 * free);
+                    && (accountLimit == AccountLimit.LARGE_HOLDERS
+                            || QUEUED_ITEMS_SHARE.allows(taken.ofAccount(owner) + bytes, free));
             boolean isEnough = connectionBytes + bytes <= smallConnectionBytesMax
                     ? hasRoom || tryTakeFromReserve(owner, bytes)
                     : hasRoom
-                            && connectionBytes + bytes <= share
-                            && taken.ofUser(owner) + bytes <= USER_FACTOR * share
-                            && taken.ofAccount(owner) + bytes <= ACCOUNT_FACTOR * share;
+                            && CONNECTION_SHARE.allows(connectionBytes + bytes, scaledFree)
+                            && USER_SHARE.allows(taken.ofUser(owner) + bytes, scaledFree)
+                            && ACCOUNT_SHARE.allows(taken.ofAccount(owner) + bytes, scaledFree);
             if (isEnough) {
                 taken.add(owner, bytes);
             }
@@ -177,7 +148,7 @@ public final class ClientMemory {
     }
 
     private boolean tryTakeFromReserve(Owner owner, long bytes) {
-        boolean isEnough = takenFromReserve.total + bytes <= reserveBytes
+        boolean isEnough = takenFromReserve.total() + bytes <= reserveBytes
                 && takenFromReserve.ofAccount(owner) + bytes <= reserveBytes / 2
                 && takenFromReserve.ofUser(owner) + bytes <= reserveBytes / 8;
         if (isEnough) {
@@ -194,10 +165,14 @@ public final class ClientMemory {
         }
     }
 
+    public long maxBytes() {
+        return maxBytes;
+    }
+
     /** The bytes that the clients of this node have reserved. */
     public long takenBytes() {
         synchronized (lock) {
-            return taken.total;
+            return taken.total();
         }
     }
 }

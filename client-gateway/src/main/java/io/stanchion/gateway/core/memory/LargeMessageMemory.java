@@ -1,10 +1,11 @@
 package io.stanchion.gateway.core.memory;
 
 import io.stanchion.gateway.core.memory.ClientMemory.Owner;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,14 +23,8 @@ import org.jspecify.annotations.Nullable;
  * node, so a shared instance could deadlock.
  */
 public final class LargeMessageMemory {
-    /** The divisor of the heap size, for each instance. */
-    public static final int HEAP_PART = 32;
 
-    /** No limit on the heap leaves less than this part unused. */
-    private static final int SPARE_HEAP_PART = 8;
-
-    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
-
+    private final MemoryPlan plan;
     private final long maxBytes;
     private final Object lock = new Object();
 
@@ -37,27 +32,16 @@ public final class LargeMessageMemory {
     /** The user whose turn is next comes first. */
     private final Map<Owner, Deque<Reservation>> waiting = new LinkedHashMap<>();
 
-    private final Map<Owner, Long> byUser = new HashMap<>();
-    private final Map<String, Long> byAccount = new HashMap<>();
-    private long heldBytes;
+    private final MemoryLedger taken = new MemoryLedger();
 
-    public LargeMessageMemory() {
-        this(HEAP_BYTES / HEAP_PART);
+    public LargeMessageMemory(MemoryPlan plan, MemoryPool pool) {
+        this.plan = plan;
+        this.maxBytes = plan.bytes(pool);
     }
 
-    LargeMessageMemory(long maxBytes) {
-        this.maxBytes = maxBytes;
-    }
-
-    /**
-     * Returns why this node cannot hold a message at all, with the remedy; empty if it can. The message may have been accepted by another node, or
-     * with an earlier configuration.
-     */
-    public static String problem(int bytes) {
-        return bytes <= HEAP_BYTES / SPARE_HEAP_PART
-                ? ""
-                : "its " + bytes + " bytes are too many for the heap of this node (" + (HEAP_BYTES >> 20)
-                        + " MB); set STANCHION_HEAP to " + ((bytes >> 20) + 1) * HEAP_PART + "m";
+    /** See {@link MemoryPlan#largeMessageProblem}. */
+    public String problem(int bytes) {
+        return plan.largeMessageProblem(bytes);
     }
 
     /**
@@ -77,7 +61,8 @@ public final class LargeMessageMemory {
     public Usage usage() {
         synchronized (lock) {
             return new Usage(
-                    heldBytes, waiting.values().stream().mapToInt(Deque::size).sum());
+                    taken.total(),
+                    waiting.values().stream().mapToInt(Deque::size).sum());
         }
     }
 
@@ -85,14 +70,14 @@ public final class LargeMessageMemory {
         List<Reservation> granted = new ArrayList<>();
         synchronized (lock) {
             for (Reservation next = next();
-                    next != null && (heldBytes == 0 || heldBytes + next.bytes <= maxBytes);
+                    next != null && (taken.total() == 0 || taken.total() + next.bytes <= maxBytes);
                     next = next()) {
                 Deque<Reservation> ofUser = waiting.remove(next.owner);
                 if (ofUser != null && ofUser.remove(next) && !ofUser.isEmpty()) {
                     waiting.put(next.owner, ofUser);
                 }
                 next.isHeld = true;
-                charge(next.owner, next.bytes);
+                taken.add(next.owner, next.bytes);
                 granted.add(next);
             }
         }
@@ -104,25 +89,13 @@ public final class LargeMessageMemory {
         Reservation next = null;
         for (Deque<Reservation> ofUser : waiting.values()) {
             Reservation first = ofUser.element();
-            long held = byUser.getOrDefault(first.owner, 0L);
+            long held = taken.ofUser(first.owner);
             boolean isWithinShare = held == 0 || held + first.bytes <= maxBytes / 2;
-            if (isWithinShare && (next == null || heldByAccountOf(first) < heldByAccountOf(next))) {
+            if (isWithinShare && (next == null || taken.ofAccount(first.owner) < taken.ofAccount(next.owner))) {
                 next = first;
             }
         }
         return next;
-    }
-
-    private long heldByAccountOf(Reservation reservation) {
-        return byAccount.getOrDefault(reservation.owner.account(), 0L);
-    }
-
-    private void charge(Owner owner, long bytes) {
-        heldBytes += bytes;
-        byUser.merge(owner, bytes, Long::sum);
-        byUser.remove(owner, 0L);
-        byAccount.merge(owner.account(), bytes, Long::sum);
-        byAccount.remove(owner.account(), 0L);
     }
 
     /** @param waiting how many messages wait for memory */
@@ -151,7 +124,7 @@ public final class LargeMessageMemory {
                 Deque<Reservation> ofUser = waiting.get(owner);
                 if (isHeld) {
                     isHeld = false;
-                    charge(owner, -bytes);
+                    taken.add(owner, -bytes);
                 } else if (ofUser != null && ofUser.remove(this) && ofUser.isEmpty()) {
                     waiting.remove(owner);
                 }

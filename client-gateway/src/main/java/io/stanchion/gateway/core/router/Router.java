@@ -13,6 +13,7 @@ import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.flow.FanOutQueue;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.memory.MemoryCharge;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
 import java.util.List;
@@ -62,7 +63,8 @@ public final class Router implements MessageBus {
     public Router() {
         this(
                 bytes -> {},
-                new MemoryCharge(ClientMemory.forEvictableEntries(), ClientMemory.Owner.of("", "", 0)),
+                new MemoryCharge(
+                        ClientMemory.forEvictableEntries(MemoryPlan.ofWholeHeap()), ClientMemory.Owner.of("", "", 0)),
                 System::nanoTime);
     }
 

@@ -3,6 +3,7 @@ package io.stanchion.gateway.core.router;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.flow.Backlog;
 import io.stanchion.gateway.core.flow.Backpressure;
+import io.stanchion.memory.FairShare;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,8 +27,7 @@ public final class SendWindows {
     /** A pause would also hold up the messages for other receivers, and a short queue gains nothing while nobody reads it. */
     private static final int SILENT_FACTOR = 8;
 
-    /** An account may hold this many times as much as remains free. */
-    private static final int ACCOUNT_FACTOR = 3;
+    private static final FairShare ACCOUNT_SHARE = new FairShare(3);
 
     private static final int RECEIPTS_PER_WINDOW = 4;
 
@@ -120,7 +120,7 @@ public final class SendWindows {
 
         /** False if a message must be dropped. Only senders that cannot wait get this far. */
         public boolean hasRoom() {
-            return !exceeds(1) || bytes.get() < ACCOUNT_FACTOR * (bytesMax - totalBytes.get());
+            return !exceeds(1) || ACCOUNT_SHARE.allows(bytes.get() + 1, bytesMax - totalBytes.get());
         }
 
         public void add(int itemBytes) {

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.stan.partition;
 
 import io.stanchion.gateway.core.Timers;
+import io.stanchion.memory.MemoryPool;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Requests that wait for their session, in one queue for each client ID, so that other clients do not wait. Limited in bytes. Thread-safe. */
 final class HeldRequests {
-    static final long BYTES_MAX = 32 << 20;
+    static final long BYTES_MAX = MemoryPool.HELD_REQUESTS.fixedBytes();
 
     /** The heap that a request takes besides its payload, including its reply subject. */
     private static final int REQUEST_BYTES = 768;

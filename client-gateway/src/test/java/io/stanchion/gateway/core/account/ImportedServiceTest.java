@@ -20,6 +20,7 @@ import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.core.router.SendWindows;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.Login;
 import io.stanchion.testkit.Timeouts;
 import java.util.ArrayList;
@@ -194,6 +195,7 @@ class ImportedServiceTest {
     }
 
     private static MemoryCharge newCharge() {
-        return new MemoryCharge(ClientMemory.forEvictableEntries(), ClientMemory.Owner.of("SHOP", "", 0));
+        return new MemoryCharge(
+                ClientMemory.forEvictableEntries(MemoryPlan.ofWholeHeap()), ClientMemory.Owner.of("SHOP", "", 0));
     }
 }

@@ -3,12 +3,15 @@ package io.stanchion.gateway.core.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.memory.LargeMessageMemory.Reservation;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LargeMessageMemoryTest {
-    private final LargeMessageMemory memory = new LargeMessageMemory(100);
+    private final LargeMessageMemory memory = new LargeMessageMemory(
+            new MemoryPlan(100L * MemoryPool.LARGE_FROM_CLIENTS.divisor()), MemoryPool.LARGE_FROM_CLIENTS);
     private final List<String> granted = new ArrayList<>();
 
     private Reservation reserve(String account, String user, int bytes) {
@@ -75,7 +78,8 @@ class LargeMessageMemoryTest {
 
     @Test
     void shouldNameTheHeapForAMessageThatCannotBeHeld() {
-        assertThat(LargeMessageMemory.problem(2 << 20)).isEmpty();
-        assertThat(LargeMessageMemory.problem(Integer.MAX_VALUE)).contains("set STANCHION_HEAP to 65536m");
+        assertThat(MemoryPlan.ofWholeHeap().largeMessageProblem(2 << 20)).isEmpty();
+        assertThat(MemoryPlan.ofWholeHeap().largeMessageProblem(Integer.MAX_VALUE))
+                .contains("set STANCHION_HEAP to 65536m");
     }
 }

@@ -3,17 +3,19 @@ package io.stanchion.gateway.core.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.memory.ClientMemory.Owner;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import org.junit.jupiter.api.Test;
 
 /** The part of the memory for subscriptions that only links can take. */
 class LinkShareTest {
-    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+    private static final long HEAP_BYTES = MemoryPlan.ofWholeHeap().totalBytes();
 
-    private final ClientMemory links = ClientMemory.forLinks();
+    private final ClientMemory links = ClientMemory.forLinks(MemoryPlan.ofWholeHeap());
 
     @Test
     void shouldKeepClientsAndLinksTogetherWithinTheMemoryForSubscriptions() {
-        ClientMemory clients = ClientMemory.forConnectionsAndSubscriptions(() -> 0);
+        ClientMemory clients = ClientMemory.forConnectionsAndSubscriptions(MemoryPlan.ofWholeHeap(), () -> 0);
         clients.setAside(links);
         clients.setAside(links);
 
@@ -23,13 +25,13 @@ class LinkShareTest {
             links.tryTake(owner, HEAP_BYTES >> 15, 0);
         }
 
-        long max = HEAP_BYTES / ClientMemory.SUBSCRIPTIONS_PART;
+        long max = HEAP_BYTES / MemoryPool.SUBSCRIPTIONS.divisor();
         assertThat(clients.takenBytes() + links.takenBytes()).isBetween(max / 100 * 99, max);
     }
 
     @Test
     void shouldGiveOneLinkFourFifthsAndLeaveTheRestToOthers() {
-        long percent = HEAP_BYTES / ClientMemory.LINKS_PART / 100;
+        long percent = links.maxBytes() / 100;
         MemoryCharge large = new MemoryCharge(links, Owner.of("link 1", "", 1));
 
         assertThat(large.tryResize(79 * percent)).isTrue();

@@ -10,6 +10,7 @@ import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.memory.MemoryCharge;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.Login;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,7 @@ class RoutedRepliesTest {
 
     @Test
     void shouldUsePrefixesForTwoSeconds() {
-        ClientMemory memory = ClientMemory.forEvictableEntries();
+        ClientMemory memory = ClientMemory.forEvictableEntries(MemoryPlan.ofWholeHeap());
         MemoryCharge charge = new MemoryCharge(memory, ClientMemory.Owner.of("", "", 0));
         Router timed = new Router(bytes -> {}, charge, () -> nowNanos);
         timed.acceptRoutedReplies(OWN);

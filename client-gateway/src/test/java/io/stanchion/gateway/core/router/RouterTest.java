@@ -14,6 +14,7 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
 import java.nio.charset.StandardCharsets;
@@ -255,7 +256,7 @@ class RouterTest {
 
     @Test
     void shouldNotifyListenersOfAnAccountBeforeItCanBeUsed() throws Exception {
-        Accounts accounts = new Accounts("OPS");
+        Accounts accounts = new Accounts("OPS", MemoryPlan.ofWholeHeap());
         List<String> told = new ArrayList<>();
         AutoCloseable listening =
                 accounts.listen(account -> told.add(account + " " + accounts.contains(account.name())));

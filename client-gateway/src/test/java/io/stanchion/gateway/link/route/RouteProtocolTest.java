@@ -22,6 +22,8 @@ import io.stanchion.gateway.link.network.LinksConfig;
 import io.stanchion.gateway.link.network.ServerLinks;
 import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -277,7 +279,7 @@ class RouteProtocolTest {
     void shouldTakeMemoryFromClientsOnlyIfLinksAreConfigured() throws IOException {
         MemoryCharge client =
                 new MemoryCharge(node.server.state().clientMemory(), ClientMemory.Owner.of("A", "user", 0));
-        long third = Runtime.getRuntime().maxMemory() / ClientMemory.SUBSCRIPTIONS_PART / 3;
+        long third = MemoryPlan.ofWholeHeap().bytes(MemoryPool.SUBSCRIPTIONS) / 3;
 
         resources.add(new ServerLinks(node.context, LinksConfig.OFF));
         assertThat(client.tryResize(third)).isTrue();

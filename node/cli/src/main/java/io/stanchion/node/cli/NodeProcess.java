@@ -124,12 +124,13 @@ final class NodeProcess implements NodeSupervisor.Host {
                 config.streaming().clusterId(),
                 Program.VERSION);
         log.info(
-                "Java {} profile={} cpus={} heap={}MB",
+                "Java {} profile={} cpus={} heap={}MB peak_need={}MB",
                 Runtime.version(),
                 System.getProperty("stanchion.jvm.profile", "none"),
                 Runtime.getRuntime().availableProcessors(),
-                Runtime.getRuntime().maxMemory() >> 20);
-        HeapRequirement.warning(config, Runtime.getRuntime().maxMemory()).ifPresent(warning -> log.warn("{}", warning));
+                config.memory().totalBytes() >> 20,
+                HeapRequirement.peakBytes(config) >> 20);
+        HeapRequirement.warning(config, config.memory().totalBytes()).ifPresent(warning -> log.warn("{}", warning));
         config.report().warnings().forEach(warning -> log.warn("{}", warning));
         config.report().effective().forEach(line -> log.debug("config: {}", line));
         try {

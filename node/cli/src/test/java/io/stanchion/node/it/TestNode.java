@@ -90,7 +90,11 @@ final class TestNode {
             Files.createDirectories(directory);
             Files.writeString(file, change.apply(configuration));
             Events events = new Events();
-            server = Stanchion.builder().configFile(file).listener(events).startAsync();
+            server = Stanchion.builder()
+                    .memory(Long.MAX_VALUE)
+                    .configFile(file)
+                    .listener(events)
+                    .startAsync();
             events.started.get();
         } catch (IOException | IllegalArgumentException e) {
             throw new IllegalStateException("node " + id + " does not start: " + e.getMessage(), e);

@@ -21,6 +21,7 @@ import com.tngtech.archunit.lang.CompositeArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.stanchion.gateway.security.tls.NativeCryptography;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
 import io.stanchion.thread.Threads;
@@ -119,6 +120,32 @@ class ArchitectureTest {
             .orShould()
             .dependOnClassesThat()
             .haveFullyQualifiedName("java.lang.Thread");
+
+    /** Nodes with different heaps must decide alike. */
+    @ArchTest
+    static final ArchRule theMachineDoesNotKnowTheMemoryPlan = noClasses()
+            .that()
+            .resideInAnyPackage(PURE)
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(MemoryPlan.class);
+
+    @ArchTest
+    static final ArchRule onlyThePlanAndMonitoringReadTheHeapSize = noClasses()
+            .that()
+            .haveNameNotMatching(".*\\.(MemoryPlan|ProcessStats)")
+            .should()
+            .callMethod(Runtime.class, "maxMemory");
+
+    /** Nodes may share a JVM. The exceptions are tools, defaults, and checks of what the JVM can hold. */
+    @ArchTest
+    static final ArchRule poolsAreGivenThePlanOfTheirNode = noClasses()
+            .that()
+            .resideOutsideOfPackages("io.stanchion.node.cli..", "io.stanchion.node.config..", "io.stanchion.embedded")
+            .and()
+            .haveNameNotMatching(".*\\.(Accounts|Router|HeapCheck|HeapRequirement|MessageCursor)")
+            .should()
+            .callMethod(MemoryPlan.class, "ofWholeHeap");
 
     @ArchTest
     static final ArchRule storeDoesNotKnowCommands = noClasses()

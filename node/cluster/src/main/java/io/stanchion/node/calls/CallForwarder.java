@@ -3,8 +3,9 @@ package io.stanchion.node.calls;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.gateway.core.EventLoopIteration;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.MemoryLedger;
 import io.stanchion.gateway.service.LeaderCalls;
+import io.stanchion.memory.FairShare;
 import io.stanchion.node.peer.MeshConnection;
 import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.jetstream.LeaderReply;
@@ -15,7 +16,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +37,8 @@ public final class CallForwarder implements LeaderCalls, AutoCloseable {
             LeaderReply.newBuilder().setFailure(LeaderReply.Failure.OVERLOADED).build();
     private static final long POLL_MILLIS = 50;
     private static final int FRAME_BYTES_MAX = 256 << 10;
+    private static final FairShare USER_SHARE = new FairShare(1);
+    private static final FairShare ACCOUNT_SHARE = new FairShare(2);
 
     private final CallContext context;
     private final Consumer<LeaderFrame> ownServer;
@@ -46,9 +48,7 @@ public final class CallForwarder implements LeaderCalls, AutoCloseable {
     // Guarded by this.
     private final Deque<PendingCall> unsent = new ArrayDeque<>();
     private final Map<Long, PendingCall> sent = new LinkedHashMap<>();
-    private final Map<ClientMemory.Owner, Long> bytesByOwner = new HashMap<>();
-    private final Map<String, Long> bytesByAccount = new HashMap<>();
-    private long bytes;
+    private final MemoryLedger taken = new MemoryLedger();
     private long nextNumber;
     private @Nullable Destination destination;
 
@@ -92,13 +92,13 @@ public final class CallForwarder implements LeaderCalls, AutoCloseable {
 
     /** Returns the refusal, or null if the call was added. Pulls may wait for ever, so they leave room for the acks of their user. */
     private synchronized @Nullable LeaderReply tryAdd(PendingCall call) {
-        long owned = bytesByOwner.getOrDefault(call.owner(), 0L);
-        long ofAccount = bytesByAccount.getOrDefault(call.owner().account(), 0L);
-        long share = (bytesMax - bytes) / (call.isPull() ? 2 : 1);
-        if (isClosed || owned + call.bytes() > share || ofAccount + call.bytes() > 2 * share) {
+        long free = (bytesMax - taken.total()) / (call.isPull() ? 2 : 1);
+        if (isClosed
+                || !USER_SHARE.allows(taken.ofUser(call.owner()) + call.bytes(), free)
+                || !ACCOUNT_SHARE.allows(taken.ofAccount(call.owner()) + call.bytes(), free)) {
             return isClosed ? UNAVAILABLE : OVERLOADED;
         }
-        charge(call.owner(), call.bytes());
+        taken.add(call.owner(), call.bytes());
         unsent.add(call);
         if (!isPolling) {
             isPolling = true;
@@ -109,16 +109,8 @@ public final class CallForwarder implements LeaderCalls, AutoCloseable {
 
     /** Returns the task that reports the reply, to be run without the lock. */
     private Runnable finish(PendingCall call, LeaderReply reply) {
-        charge(call.owner(), -call.bytes());
+        taken.add(call.owner(), -call.bytes());
         return () -> call.complete(reply);
-    }
-
-    private void charge(ClientMemory.Owner owner, long more) {
-        bytes += more;
-        bytesByOwner.merge(owner, more, Long::sum);
-        bytesByOwner.remove(owner, 0L);
-        bytesByAccount.merge(owner.account(), more, Long::sum);
-        bytesByAccount.remove(owner.account(), 0L);
     }
 
     /** Sends what is waiting, without the delay of the next poll. Call this when a leader may have become ready. */
@@ -254,7 +246,7 @@ public final class CallForwarder implements LeaderCalls, AutoCloseable {
             expire(refused, call -> call.isOverdue(now, false), finished);
             expire(unsent, call -> call.isOverdue(now, false), finished);
             expire(sent.values(), call -> call.isOverdue(now, true), finished);
-            isPolling = bytes > 0;
+            isPolling = taken.total() > 0;
             if (isPolling) {
                 context.timers().schedule(POLL_MILLIS, this::poll);
             }

@@ -2,6 +2,7 @@ package io.stanchion.node.calls;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.fair.FairQueue;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.jetstream.LeaderRequest;
 import io.stanchion.proto.jetstream.NumberedReply;
@@ -27,7 +28,7 @@ final class ReplyOutbox {
     private static final int FRAME_BYTES_MAX = 256 << 10;
 
     /** More than the queries that wait for room can add. Parts do not count, because one message may be larger. */
-    static final long BACKLOG_BYTES_MAX = 8 << 20;
+    static final long BACKLOG_BYTES_MAX = MemoryPool.REPLY_OUTBOX.fixedBytes() / 2;
 
     private static final int SPARED_BYTES_MAX = 64 << 10;
     private static final int SHORT_REPLY_BYTES_MAX = 4 << 10;

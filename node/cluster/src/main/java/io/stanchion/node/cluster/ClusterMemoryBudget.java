@@ -1,7 +1,7 @@
 package io.stanchion.node.cluster;
 
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.peer.PeerVersion;
-import io.stanchion.raftsm.store.HeapCheck;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -45,7 +45,7 @@ public final class ClusterMemoryBudget {
             }
         }
         long common = heaps.values().stream()
-                .mapToLong(HeapCheck::budgetBytesMax)
+                .mapToLong(heapBytes -> new MemoryPlan(heapBytes).budgetBytesMax())
                 .min()
                 .orElse(Long.MAX_VALUE);
         if (common != maxBytes) {

@@ -87,11 +87,12 @@ public final class ClusterPeers
         this.peerAddresses = new PeerAddresses(
                 cluster.nodeId(), ConfiguredMembers.all(config), peers -> reached.setPeers(addresses(peers)));
         reached.setPeers(addresses(peerAddresses.addresses()));
-        LocalIdentity self =
-                new LocalIdentity(config.streaming().clusterId(), cluster.nodeId(), process, ClientAddresses.NONE);
+        LocalIdentity self = new LocalIdentity(
+                config.streaming().clusterId(), cluster.nodeId(), process, ClientAddresses.NONE, config.memory());
         this.calls = new PeerCalls(self, channels);
         // A standalone node announces no interest, so its mesh does not track subscriptions.
-        Accounts announcing = cluster.isStandalone() ? new Accounts() : accounts;
+        Accounts announcing =
+                cluster.isStandalone() ? new Accounts(config.accounts().system(), config.memory()) : accounts;
         this.mesh = new PeerMesh(
                 self,
                 channels,
@@ -261,7 +262,7 @@ public final class ClusterPeers
 
     /** The version of a peer; unknown while the peer is not connected. */
     public PeerVersion peerVersion(String nodeId) {
-        return nodeId.equals(config.cluster().nodeId()) ? PeerVersion.own() : mesh.peerVersion(nodeId);
+        return nodeId.equals(config.cluster().nodeId()) ? PeerVersion.own(config.memory()) : mesh.peerVersion(nodeId);
     }
 
     @Override

@@ -124,15 +124,12 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
         DeliveryTrace trace = new DeliveryTrace(context.clientOf());
         this.runner = new DeliveryRunner(
                 term,
-                context.clients(),
-                context.reader(),
+                context,
                 mailbox,
                 new Prefetcher(buffers, mayDeliver, clocks::monotonicNanos),
-                context.counters(),
                 inboxes,
                 trace,
-                mayDeliver,
-                clocks);
+                mayDeliver);
         this.groupPrefetcher =
                 new GroupPrefetcher(buffers, new DeliveryPage(context.reader()), runner, counters, trace);
         groupPrefetcher.setEnabled(settings.queueGroupPrefetch());

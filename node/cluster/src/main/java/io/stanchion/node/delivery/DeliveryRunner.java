@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.memory.ClientMemory.Owner;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.gateway.stan.StanSubjects;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.Recipient;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.store.MessageReader;
@@ -59,27 +60,24 @@ final class DeliveryRunner {
     /** @param mayDeliver asked before a page is sent, because another node may have been elected while it was read from disk */
     DeliveryRunner(
             Term term,
-            AccountBuses clients,
-            MessageReader reader,
+            LeaderContext context,
             Mailbox mailbox,
             Prefetcher prefetcher,
-            StanCounters counters,
             InboxMonitor inboxes,
             DeliveryTrace trace,
-            BooleanSupplier mayDeliver,
-            Clocks clocks) {
+            BooleanSupplier mayDeliver) {
         this.term = term;
-        this.clients = clients;
+        this.clients = context.clients();
         this.inboxes = inboxes;
         this.trace = trace;
         this.mayDeliver = mayDeliver;
-        this.counters = counters;
-        this.turns = new Turns<>(clocks, mayDeliver, this::takeTurn);
-        this.reader = reader;
+        this.counters = context.counters();
+        this.turns = new Turns<>(context.clocks(), mayDeliver, this::takeTurn);
+        this.reader = context.reader();
         this.loader = new PageLoader(reader, mailbox, this::resume);
         this.page = new DeliveryPage(reader);
-        this.large =
-                new LargeDeliveries(reader, new LargeMessageMemory(), loader.threads(), mailbox::post, this::resume);
+        LargeMessageMemory largeMemory = new LargeMessageMemory(context.memory(), MemoryPool.LARGE_FROM_DISK);
+        this.large = new LargeDeliveries(reader, largeMemory, loader.threads(), mailbox::post, this::resume);
         this.prefetcher = prefetcher;
         counters.onTermBegun(large.memory());
     }

@@ -72,7 +72,7 @@ final class LargeDeliveries {
     /** Starts a delivery to a subscription that is not busy. */
     void start(long subscription, Owner owner, LargeMessage message, Receiver receiver) {
         int bytes = message.record().dataBytes();
-        String problem = LargeMessageMemory.problem(bytes);
+        String problem = memory.problem(bytes);
         if (!problem.isEmpty()) {
             errors.write(
                     "STREAM: Message {} of channel \"{}\" stays pending: {}",

@@ -2,6 +2,7 @@ package io.stanchion.node.delivery;
 
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.stan.StanCounters;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.raftsm.store.MessageReader;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -24,4 +25,5 @@ public record LeaderContext(
         StanCounters counters,
         Clocks clocks,
         LongFunction<String> clientOf,
-        BiConsumer<String, Throwable> onFault) {}
+        BiConsumer<String, Throwable> onFault,
+        MemoryPlan memory) {}

@@ -1,5 +1,6 @@
 package io.stanchion.node.delivery;
 
+import io.stanchion.memory.MemoryPool;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,7 @@ final class OpenAckLimits {
     static final int ACKS_MAX = 200_000;
 
     /** Clients choose the names of the inboxes, so these are limited in bytes. */
-    static final int INBOX_BYTES_MAX = 8 << 20;
+    static final int INBOX_BYTES_MAX = MemoryPool.UNCOMMITTED_ACKS.fixedBytes() / 2;
 
     /** The heap that an inbox takes besides its name. */
     private static final int INBOX_BYTES = 160;

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.stan.StanSubjects;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Recipient;
 import io.stanchion.proto.peer.PrefetchFrame;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RemoteBuffers {
     /** The limit for all buffers of the cluster together, and so for each node. */
-    static final long BYTES_MAX = 32 << 20;
+    static final long BYTES_MAX = MemoryPool.PREFETCH.fixedBytes();
 
     static final int FRAME_BYTES_MAX = 64 << 10;
 

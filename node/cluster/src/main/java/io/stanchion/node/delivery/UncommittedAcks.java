@@ -2,6 +2,7 @@ package io.stanchion.node.delivery;
 
 import io.stanchion.gateway.core.EventLoopIteration;
 import io.stanchion.gateway.service.AckSink;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.peer.AcksFrame;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
      * While the kept frames take more heap, further acks are {@link OpenAckLimits limited}, and merged until the next poll. They are not held back
      * longer, because the kept frames may wait for the turns of one account only.
      */
-    static final int KEPT_BYTES_MAX = 8 << 20;
+    static final int KEPT_BYTES_MAX = MemoryPool.UNCOMMITTED_ACKS.fixedBytes() / 2;
 
     /** The heap that a kept frame takes besides its acks. */
     private static final int FRAME_BYTES = 256;

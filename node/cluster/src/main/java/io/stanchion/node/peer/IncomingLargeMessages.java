@@ -39,7 +39,7 @@ final class IncomingLargeMessages {
             return;
         }
         long number = offer.getNumber();
-        String problem = LargeMessageMemory.problem(offer.getBytes());
+        String problem = memory.problem(offer.getBytes());
         if (!problem.isEmpty()) {
             errors.write("a message for a client of this node was dropped: {}", problem);
             answers.accept(MeshReply.newBuilder().setDeclined(number).build());

@@ -1,6 +1,7 @@
 package io.stanchion.node.peer;
 
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.peer.ClientUrls;
 import io.stanchion.proto.peer.Hello;
 
@@ -10,13 +11,13 @@ import io.stanchion.proto.peer.Hello;
  * @param process a number that is different at each start of the process
  * @param clients where clients can connect; empty while they can't
  */
-public record LocalIdentity(String clusterId, String nodeId, long process, ClientAddresses clients) {
+public record LocalIdentity(String clusterId, String nodeId, long process, ClientAddresses clients, MemoryPlan memory) {
     LocalIdentity withClients(ClientAddresses addresses) {
-        return new LocalIdentity(clusterId, nodeId, process, addresses);
+        return new LocalIdentity(clusterId, nodeId, process, addresses, memory);
     }
 
     public Hello hello() {
-        PeerVersion program = PeerVersion.own();
+        PeerVersion program = PeerVersion.own(memory);
         return Hello.newBuilder()
                 .setUsesReceipts(true)
                 .setVersion(program.version())

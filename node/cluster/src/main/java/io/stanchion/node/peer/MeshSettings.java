@@ -1,5 +1,7 @@
 package io.stanchion.node.peer;
 
+import io.stanchion.memory.MemoryPool;
+
 /**
  * The settings of a {@link PeerMesh}.
  *
@@ -10,6 +12,6 @@ package io.stanchion.node.peer;
 public record MeshSettings(long queuedBytesMax, long stalledMillisMax, String homeAccount) {
     /** The defaults of {@code max_pending} and {@code write_deadline}, which nats-server applies to its routes. */
     public static MeshSettings defaults(String homeAccount) {
-        return new MeshSettings(64L << 20, 10_000, homeAccount);
+        return new MeshSettings(MemoryPool.MESH_QUEUE.fixedBytes(), 10_000, homeAccount);
     }
 }

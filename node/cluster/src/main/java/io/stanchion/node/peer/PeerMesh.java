@@ -10,6 +10,7 @@ import io.stanchion.gateway.core.router.Origin;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.link.NodeFacts;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.peer.FactsFrame;
@@ -59,7 +60,7 @@ public final class PeerMesh implements AutoCloseable {
     private final Set<String> stopped = ConcurrentHashMap.newKeySet();
 
     private final PeerClocks clocks = new PeerClocks(System::nanoTime);
-    private final LargeMessageMemory largeMessages = new LargeMessageMemory();
+    private final LargeMessageMemory largeMessages;
     private final Lock telling = new ReentrantLock();
     private final Lock announcing = new ReentrantLock();
 
@@ -110,6 +111,7 @@ public final class PeerMesh implements AutoCloseable {
         this.events = events;
         this.channels = channels;
         this.settings = settings;
+        this.largeMessages = new LargeMessageMemory(accounts.memoryPlan(), MemoryPool.LARGE_FROM_PEERS);
         facts.onOwnChange(this::announceFacts);
         listening.add(accounts.listen(account -> listening.add(account.router().listen(interest.in(account.name())))));
     }

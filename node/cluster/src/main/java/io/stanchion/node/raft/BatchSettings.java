@@ -12,6 +12,7 @@ package io.stanchion.node.raft;
  * @param parkedBytesMax bytes of waiting work at which clients that publish much are paused
  * @param parkedMillisMax how long work may wait for a leader before it is refused
  * @param isAnsweringSlow whether answering a client can block, as with an external NATS server that reads slowly
+ * @param overrunBytesMax bytes beyond {@code parkedBytesMax} at which work is refused. Each paused client adds the rest of its last read
  */
 public record BatchSettings(
         int batchBytesMax,
@@ -20,21 +21,19 @@ public record BatchSettings(
         int pipelinedBytesMin,
         long parkedBytesMax,
         long parkedMillisMax,
-        boolean isAnsweringSlow) {
+        boolean isAnsweringSlow,
+        long overrunBytesMax) {
     /** The machine remembers its answers to this many batches per gateway. With more in flight, a lost answer could not be repeated. */
     static final int BATCHES_IN_FLIGHT_LIMIT = 8;
 
     public static final BatchSettings DEFAULTS =
-            new BatchSettings(512 << 10, 1_000, 3, 16 << 10, 32L << 20, 25_000, false);
+            new BatchSettings(512 << 10, 1_000, 3, 16 << 10, 32L << 20, 25_000, false, 32L << 20);
 
     /** The heap that a queued item takes besides its bytes: its objects, and the subject of its reply. */
     static final int ITEM_BYTES = 512;
 
     /** This many items are normal, and take too little heap to count. */
     private static final int USUAL_ITEMS = 1_000;
-
-    /** Each paused client adds the rest of its last read. */
-    private static final long OVERRUN_BYTES_MAX = Runtime.getRuntime().maxMemory() / 32;
 
     public BatchSettings {
         if (batchesInFlightMax < 1 || batchesInFlightMax > BATCHES_IN_FLIGHT_LIMIT) {
@@ -54,12 +53,12 @@ public record BatchSettings(
      */
     boolean isOverrun(long memoryBytes, ProposalItem request) {
         int eighths = request instanceof ProposalItem.Command ? 8 : request.isLarge() ? 6 : 7;
-        return memoryBytes + request.bytes() - OVERRUN_BYTES_MAX / 8 * eighths > parkedBytesMax;
+        return memoryBytes + request.bytes() - overrunBytesMax / 8 * eighths > parkedBytesMax;
     }
 
     /** Up to this much memory, a saturated log pauses only the accounts that fill it. */
     long exemptingBytesMax() {
-        return parkedBytesMax + OVERRUN_BYTES_MAX / 2;
+        return parkedBytesMax + overrunBytesMax / 2;
     }
 
     /** The bytes in flight at which large messages wait. Only messages that are larger than a batch can reach this limit. */

@@ -1,5 +1,6 @@
 package io.stanchion.node.raft;
 
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.node.config.ElectionTimeouts;
 import io.stanchion.raftsm.ratis.LogBudget;
 import java.io.File;
@@ -26,7 +27,8 @@ final class RatisProperties {
     /** Zeros that are added to the open segment at a time. The fsync of the entry that causes this waits for them. */
     private static final long PREALLOCATED_BYTES_MAX = 1 << 20;
 
-    private static final long CACHED_BYTES = 8 << 20;
+    /** For complete segments. The open segment has the other half of the pool. */
+    private static final long CACHED_BYTES = MemoryPool.RAFT_LOG_CACHE.fixedBytes() / 2;
 
     private RatisProperties() {}
 

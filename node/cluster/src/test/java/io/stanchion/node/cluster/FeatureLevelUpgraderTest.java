@@ -2,6 +2,7 @@ package io.stanchion.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.peer.PeerVersion;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.TickProto;
@@ -67,7 +68,7 @@ class FeatureLevelUpgraderTest {
     void shouldLeaveOutAnAbsentMemberOfANewClusterUnlessItWasSeenWithAnEarlierVersion() {
         isNewCluster = true;
         isLeading = false;
-        programs.putAll(Map.of("a", PeerVersion.own(), "b", NEW));
+        programs.putAll(Map.of("a", PeerVersion.own(MemoryPlan.ofWholeHeap()), "b", NEW));
         present = 1;
         level.poll();
 
@@ -76,7 +77,7 @@ class FeatureLevelUpgraderTest {
         level.poll();
         assertThat(proposed).as("b could not come back").isEmpty();
 
-        programs.put("b", PeerVersion.own());
+        programs.put("b", PeerVersion.own(MemoryPlan.ofWholeHeap()));
         level.poll();
         assertThat(proposed).as("c was never seen").hasSize(1);
     }

@@ -8,6 +8,7 @@ import io.stanchion.gateway.jetstream.JetStreamContext;
 import io.stanchion.gateway.jetstream.JetStreamResources;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.service.ExposedChannels;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.Records;
 import io.stanchion.proto.StreamRecords;
 import io.stanchion.proto.command.Batch;
@@ -50,7 +51,7 @@ final class JetStreamMemoryCostTest {
     private static final String ACCOUNT = "$G";
 
     private final LeaderFixture leader = new LeaderFixture();
-    private final JetStreamResources resources = new JetStreamResources();
+    private final JetStreamResources resources = new JetStreamResources(MemoryPlan.ofWholeHeap());
     private final JetStreamService gateway = new JetStreamService(new JetStreamContext(
             ACCOUNT,
             leader.router,

@@ -15,6 +15,7 @@ import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.stan.StanCounters;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.command.CommandProto;
@@ -127,7 +128,8 @@ final class LeaderFixture implements ReplicatedLog, AckSources, MessageReader {
                 counters,
                 clocks,
                 id -> "",
-                (what, cause) -> faults.add(cause));
+                (what, cause) -> faults.add(cause),
+                MemoryPlan.ofWholeHeap());
     }
 
     long now() {

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.command.SettingsProto;
@@ -347,7 +348,8 @@ class LeaderTermTest {
                         context.counters(),
                         context.clocks(),
                         context.clientOf(),
-                        (what, cause) -> fault.set(cause)));
+                        (what, cause) -> fault.set(cause),
+                        MemoryPlan.ofWholeHeap()));
         term.submit(List.of(deliver()));
         Thread leader = new Thread(term, "leader-term-test");
         leader.start();
@@ -369,7 +371,8 @@ class LeaderTermTest {
                 context.counters(),
                 context.clocks(),
                 context.clientOf(),
-                context.onFault());
+                context.onFault(),
+                MemoryPlan.ofWholeHeap());
     }
 
     private static void awaitQuietly(CountDownLatch latch) {

@@ -24,6 +24,7 @@ import io.stanchion.gateway.stan.StanContext;
 import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.gateway.stan.StanService;
 import io.stanchion.gateway.stan.StanSubjects;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.command.AckProto;
@@ -119,7 +120,8 @@ class OneNodeTest {
                 inbox -> null,
                 channel -> List.of(),
                 ExposedChannels.NONE,
-                () -> true);
+                () -> true,
+                MemoryPlan.ofWholeHeap());
         new StanService(new StanSubjects("c", StanSubjects.DISCOVER_PREFIX), context, new StanCounters()).start();
         router.subscribe(Subject.of(REPLY), null, Scope.CLUSTER, message -> {
             order.add("reply");
@@ -324,7 +326,8 @@ class OneNodeTest {
                 id -> "",
                 (what, cause) -> {
                     throw new AssertionError(what, cause);
-                });
+                },
+                MemoryPlan.ofWholeHeap());
         term = new LeaderTerm(++termNumber, LeaderSettings.of(SETTINGS, 30_000, 10_000, 300), context);
         kept.values().forEach(frame -> term.acknowledge("a", frame));
         run();

@@ -12,6 +12,7 @@ import io.stanchion.gateway.core.router.Origin;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.stan.StanCounters;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.command.SettingsProto;
 import io.stanchion.proto.peer.AcksFrame;
@@ -306,7 +307,8 @@ final class SimulatedCluster implements AckSources {
                 id -> "",
                 (what, cause) -> {
                     throw new AssertionError(what, cause);
-                });
+                },
+                MemoryPlan.ofWholeHeap());
         SettingsProto settings =
                 SettingsProto.newBuilder().setHeartbeatFailCount(10).build();
         LeaderSettings leaderSettings =

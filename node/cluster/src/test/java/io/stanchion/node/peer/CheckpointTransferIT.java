@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.peer.CheckpointChunk;
 import io.stanchion.proto.peer.CheckpointEnd;
 import io.stanchion.proto.peer.CheckpointFile;
@@ -49,8 +50,8 @@ class CheckpointTransferIT {
     private final List<PeerAddress> peers = List.of(leader, broken);
     private final ScriptedPeerService service = new ScriptedPeerService();
     private final PeerChannels channels = new PeerChannels(PeerTls.OFF, peers);
-    private final PeerCalls calls =
-            new PeerCalls(new LocalIdentity(MeshNode.CLUSTER, "b", 1, ClientAddresses.NONE), channels);
+    private final PeerCalls calls = new PeerCalls(
+            new LocalIdentity(MeshNode.CLUSTER, "b", 1, ClientAddresses.NONE, MemoryPlan.ofWholeHeap()), channels);
     private final Map<String, byte[]> sent = new TreeMap<>();
     private final BrokenSender brokenSender = new BrokenSender();
     private volatile Path checkpointAtLeader;
@@ -135,7 +136,8 @@ class CheckpointTransferIT {
 
     @Test
     void shouldNotSendACheckpointToAnotherCluster() {
-        PeerCalls foreign = new PeerCalls(new LocalIdentity("another", "b", 1, ClientAddresses.NONE), channels);
+        PeerCalls foreign = new PeerCalls(
+                new LocalIdentity("another", "b", 1, ClientAddresses.NONE, MemoryPlan.ofWholeHeap()), channels);
 
         assertThatThrownBy(() -> foreign.pull("leader", 1, directory))
                 .hasMessageContaining("FAILED_PRECONDITION: this is a node of cluster mesh-test, not of another");

@@ -13,6 +13,7 @@ import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.flow.TimeShare;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.peer.ClientUrls;
 import io.stanchion.proto.peer.Hello;
 import io.stanchion.proto.peer.Interest;
@@ -36,7 +37,7 @@ class InboundMeshStreamIT {
     private final PeerChannels channels = new PeerChannels(PeerTls.OFF, peers);
     private final List<List<String>> urls = new ArrayList<>();
     private final PeerMesh mesh = new PeerMesh(
-            new LocalIdentity(MeshNode.CLUSTER, "a", 1, ClientAddresses.NONE),
+            new LocalIdentity(MeshNode.CLUSTER, "a", 1, ClientAddresses.NONE, MemoryPlan.ofWholeHeap()),
             channels,
             accounts,
             Meshes.hearing(addresses -> urls.add(addresses.nats())),

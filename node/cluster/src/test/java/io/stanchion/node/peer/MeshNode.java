@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.peer.MeshFrame;
 import io.stanchion.testkit.LoopbackPorts;
@@ -39,7 +40,8 @@ public final class MeshNode implements AutoCloseable {
         nodeId = self.nodeId();
         List<PeerAddress> others =
                 all.stream().filter(peer -> !peer.equals(self)).toList();
-        LocalIdentity identity = new LocalIdentity(CLUSTER, nodeId, process, addresses(nodeId, process));
+        LocalIdentity identity =
+                new LocalIdentity(CLUSTER, nodeId, process, addresses(nodeId, process), MemoryPlan.ofWholeHeap());
         channels = new PeerChannels(PeerTls.OFF, others);
         mesh = new PeerMesh(identity, channels, accounts, new Heard(), settings);
         mesh.setPeers(others);

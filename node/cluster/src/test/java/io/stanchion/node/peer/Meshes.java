@@ -3,6 +3,7 @@ package io.stanchion.node.peer;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.peer.MeshFrame;
 import java.util.List;
@@ -14,7 +15,7 @@ public final class Meshes {
 
     /** Refuses everyone. */
     public static PeerMesh withoutPeers(String clusterId) {
-        LocalIdentity self = new LocalIdentity(clusterId, "a", 1, ClientAddresses.NONE);
+        LocalIdentity self = new LocalIdentity(clusterId, "a", 1, ClientAddresses.NONE, MemoryPlan.ofWholeHeap());
         return new PeerMesh(
                 self,
                 new PeerChannels(PeerTls.OFF, List.of()),

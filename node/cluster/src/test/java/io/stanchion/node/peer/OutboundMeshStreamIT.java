@@ -12,6 +12,7 @@ import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.link.NodeFacts;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.peer.Hello;
 import io.stanchion.proto.peer.MeshFrame;
 import io.stanchion.proto.peer.MeshReply;
@@ -35,7 +36,7 @@ class OutboundMeshStreamIT {
     private final PeerChannels channels = new PeerChannels(PeerTls.OFF, List.of(address));
     private final List<RoutedMessage> received = new CopyOnWriteArrayList<>();
     private final OutboundMeshStream link = new OutboundMeshStream(
-            () -> new LocalIdentity(MeshNode.CLUSTER, "a", 1, ClientAddresses.NONE),
+            () -> new LocalIdentity(MeshNode.CLUSTER, "a", 1, ClientAddresses.NONE, MemoryPlan.ofWholeHeap()),
             "b",
             Objects.requireNonNull(channels.to("b")),
             Objects.requireNonNull(channels.loopTo("b")),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.peer.Member;
@@ -31,7 +32,8 @@ class PeerServerIT {
     private PeerServer server;
 
     private PeerCalls newCalls(String clusterId, String nodeId) {
-        return new PeerCalls(new LocalIdentity(clusterId, nodeId, 1, ClientAddresses.NONE), channels);
+        return new PeerCalls(
+                new LocalIdentity(clusterId, nodeId, 1, ClientAddresses.NONE, MemoryPlan.ofWholeHeap()), channels);
     }
 
     @BeforeEach

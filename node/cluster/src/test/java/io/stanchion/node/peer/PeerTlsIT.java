@@ -7,6 +7,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.security.tls.SharedSecret;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.peer.PeerGrpc;
 import java.io.IOException;
 import java.util.List;
@@ -55,8 +56,9 @@ class PeerTlsIT {
     @Test
     void shouldKeepConnectionsWhenTheSecretChanges() throws Exception {
         try (PeerChannels channels = new PeerChannels(secret("known to the nodes only"), List.of(address))) {
-            PeerCalls calls =
-                    new PeerCalls(new LocalIdentity(MeshNode.CLUSTER, "b", 1, ClientAddresses.NONE), channels);
+            PeerCalls calls = new PeerCalls(
+                    new LocalIdentity(MeshNode.CLUSTER, "b", 1, ClientAddresses.NONE, MemoryPlan.ofWholeHeap()),
+                    channels);
             calls.append("leader", ByteString.EMPTY);
 
             tls.renew(SharedSecret.identity("the next one of these nodes", MeshNode.CLUSTER));

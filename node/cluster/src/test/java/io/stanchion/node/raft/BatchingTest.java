@@ -50,7 +50,7 @@ class BatchingTest extends LogFixture {
 
     @Test
     void shouldNotSendASmallBatchWhileAnotherIsInFlight() {
-        log = newLog(new BatchSettings(1_000, 20, 3, 500, 10_000, 25_000, false));
+        log = newLog(new BatchSettings(1_000, 20, 3, 500, 10_000, 25_000, false, 32 << 20));
         publish("a");
         turn();
         publish("b");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** What becomes one command, and what must not. */
 class LogBatchTest {
-    private static final BatchSettings SETTINGS = new BatchSettings(1_000, 4, 3, 0, 1 << 20, 25_000, false);
+    private static final BatchSettings SETTINGS = new BatchSettings(1_000, 4, 3, 0, 1 << 20, 25_000, false, 32 << 20);
 
     private final LogBatch batch = new LogBatch();
 

@@ -11,7 +11,7 @@ abstract class LogFixture {
     final ManualBatchSubmitter leader = new ManualBatchSubmitter();
     final TestIncarnation incarnation = new TestIncarnation(4);
     long now = 77 * SECOND;
-    BatchingProposer log = newLog(new BatchSettings(1_000, 10, 3, 0, 10_000, 25_000, false));
+    BatchingProposer log = newLog(new BatchSettings(1_000, 10, 3, 0, 10_000, 25_000, false, 32 << 20));
 
     BatchingProposer newLog(BatchSettings settings) {
         return new BatchingProposer("a", incarnation, settings, leader, () -> now, (what, cause) -> {});

@@ -65,7 +65,8 @@ final class LogSimulation {
                 random.nextBoolean() ? 0 : random.nextInt(2_000),
                 random.nextInt(500, 5_000),
                 waitsForever ? Integer.MAX_VALUE : BatchSettings.DEFAULTS.parkedMillisMax(),
-                false);
+                false,
+                32 << 20);
         log = new BatchingProposer(
                 "a", new TestIncarnation(1), settings, cluster, cluster::now, (what, fault) -> faults.add(fault));
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ParkedMemoryTest extends LogFixture {
     @Test
     void shouldCountTheObjectsOfSmallItems() {
-        log = newLog(new BatchSettings(1_000, 10, 3, 0, 1 << 20, 25_000, false));
+        log = newLog(new BatchSettings(1_000, 10, 3, 0, 1 << 20, 25_000, false, 32 << 20));
         int count = 0;
         for (; !log.isSaturated(); count++) {
             publish("");
@@ -31,7 +31,7 @@ class ParkedMemoryTest extends LogFixture {
     void shouldRefuseClientsButNotTheLeaderWhenPausingWasNotEnough() {
         CommandProto large = Commands.closeSession("x".repeat(1 << 20)); // shared, so the test needs little heap
         List<ReplyProto> replies = new ArrayList<>();
-        long ceiling = Runtime.getRuntime().maxMemory() / 32;
+        long ceiling = 32 << 20;
         for (long bytes = 0; bytes < 2 * ceiling; bytes += large.getSerializedSize()) {
             log.append(ReplicatedLog.NO_CHANNEL, large, replies::add);
         }

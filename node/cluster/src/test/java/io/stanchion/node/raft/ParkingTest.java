@@ -241,7 +241,7 @@ class ParkingTest extends LogFixture {
 
     @Test
     void shouldAlsoRefuseTheOneThatDidNotFitIntoTheLastBatch() {
-        log = newLog(new BatchSettings(1_000, 10, 1, 0, 10_000, 25_000, false));
+        log = newLog(new BatchSettings(1_000, 10, 1, 0, 10_000, 25_000, false, 32 << 20));
         TestPublication first = publish("x".repeat(800));
         TestPublication held = publish("y".repeat(800));
         turn();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class SlowAccountTest extends LogFixture {
     @BeforeEach
     void useLargeBatches() {
-        log = newLog(new BatchSettings(512 << 10, 1_000, 3, 0, 4 << 20, 25_000, false));
+        log = newLog(new BatchSettings(512 << 10, 1_000, 3, 0, 4 << 20, 25_000, false, 32 << 20));
     }
 
     private void publishIn(String account, int count) {

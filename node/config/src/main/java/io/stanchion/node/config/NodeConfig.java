@@ -2,6 +2,7 @@ package io.stanchion.node.config;
 
 import io.stanchion.gateway.link.network.LinksConfig;
 import io.stanchion.gateway.net.GatewayConfig;
+import io.stanchion.memory.MemoryPlan;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param links the links to other NATS servers
  * @param natsClusterName the name by which those servers know this cluster; empty for a generated name
  * @param report the effective settings and the warnings, for display
+ * @param memory the whole heap, unless the node is embedded
  */
 public record NodeConfig(
         GatewayConfig gateway,
@@ -29,7 +31,29 @@ public record NodeConfig(
         FaultToleranceConfig faultTolerance,
         Store store,
         SqlConfig sql,
-        Report report) {
+        Report report,
+        MemoryPlan memory) {
+
+    public NodeConfig with(MemoryPlan plan) {
+        return new NodeConfig(
+                gateway,
+                links,
+                natsClusterName,
+                accounts,
+                admin,
+                monitor,
+                log,
+                files,
+                lameDuck,
+                streaming,
+                jetStream,
+                cluster,
+                faultTolerance,
+                store,
+                sql,
+                report,
+                plan);
+    }
 
     public List<String> effective() {
         return report.effective();

@@ -34,12 +34,16 @@ final class AccountPages {
         if (!name.isEmpty() && !accounts.contains(name)) {
             throw new BadQueryException("Account " + name + " does not exist");
         }
-        return JsonRecords.page(new Accountz(
-                nodeInfo.names().serverId(),
-                clock.instant(),
-                accounts.system().name(),
-                name.isEmpty() ? accounts.all().stream().map(Account::name).toList() : null,
-                name.isEmpty() ? null : detail(accounts.named(name))));
+        return JsonRecords.page(
+                nodeInfo.memory(),
+                new Accountz(
+                        nodeInfo.names().serverId(),
+                        clock.instant(),
+                        accounts.system().name(),
+                        name.isEmpty()
+                                ? accounts.all().stream().map(Account::name).toList()
+                                : null,
+                        name.isEmpty() ? null : detail(accounts.named(name))));
     }
 
     private Detail detail(Account account) {

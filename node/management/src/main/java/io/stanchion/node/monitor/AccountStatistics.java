@@ -29,7 +29,7 @@ public final class AccountStatistics {
                 .filter(account -> name.isEmpty() || account.name().equals(name))
                 .map(account -> AccountStats.of(account, network))
                 .toList();
-        return JsonRecords.page(new Accstatz(nodeInfo.names().serverId(), clock.instant(), found));
+        return JsonRecords.page(nodeInfo.memory(), new Accstatz(nodeInfo.names().serverId(), clock.instant(), found));
     }
 
     private record Accstatz(String serverId, Instant now, List<AccountStats> accountStatz) {}

@@ -83,6 +83,7 @@ final class ConnectionPages {
                 .map(status -> connection(status, now, withUser ? Login.of(status) : null, subscriptions))
                 .iterator();
         return JsonRecords.page(
+                nodeInfo.memory(),
                 new Connz(nodeInfo.names().serverId(), now, page.size(), all.size(), offset, limit, connections));
     }
 
@@ -221,6 +222,7 @@ final class ConnectionPages {
                 .iterator();
         SubscriptionCounters counters = SubscriptionCounters.of(count, gateway);
         return JsonRecords.page(
+                nodeInfo.memory(),
                 new Subsz(nodeInfo.names().serverId(), clock.instant(), counters, all.size(), offset, limit, page));
     }
 

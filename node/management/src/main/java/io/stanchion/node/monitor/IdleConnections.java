@@ -1,6 +1,7 @@
 package io.stanchion.node.monitor;
 
 import io.netty.channel.ChannelHandlerContext;
+import io.stanchion.memory.MemoryPool;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -13,7 +14,7 @@ import java.util.Set;
  */
 final class IdleConnections {
     /** Limit for all answers that clients have not read yet. A single answer may be larger. */
-    static final int ANSWER_BYTES_MAX = 32 << 20;
+    static final int ANSWER_BYTES_MAX = MemoryPool.HTTP_RESPONSES.fixedBytes();
 
     /** Answers up to this size are not counted, so that a probe never aborts a download. The limit of connections bounds their memory. */
     static final int SMALL_ANSWER_BYTES_MAX = 16 << 10;

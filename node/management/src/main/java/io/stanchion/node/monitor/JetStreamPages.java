@@ -86,19 +86,21 @@ public final class JetStreamPages {
         SortedSet<String> accounts = new TreeSet<>(view.accounts().keySet());
         streams.forEach(stream -> accounts.add(stream.account()));
         List<AccountDetail> details = details(selected(accounts, query, options), streams, options);
-        return JsonRecords.page(new Jsz(
-                stats(accounts),
-                nodeInfo.names().serverId(),
-                clock.instant(),
-                config(),
-                limits(),
-                streams.size(),
-                sum(streams, stream -> stream.state().getConsumerCount()),
-                sum(streams, stream -> stream.state().getMessages()),
-                sum(streams, stream -> stream.state().getBytes()),
-                meta(),
-                details.iterator(),
-                accounts.size()));
+        return JsonRecords.page(
+                nodeInfo.memory(),
+                new Jsz(
+                        stats(accounts),
+                        nodeInfo.names().serverId(),
+                        clock.instant(),
+                        config(),
+                        limits(),
+                        streams.size(),
+                        sum(streams, stream -> stream.state().getConsumerCount()),
+                        sum(streams, stream -> stream.state().getMessages()),
+                        sum(streams, stream -> stream.state().getBytes()),
+                        meta(),
+                        details.iterator(),
+                        accounts.size()));
     }
 
     private static List<String> selected(SortedSet<String> accounts, Query query, Options options)
@@ -120,8 +122,10 @@ public final class JetStreamPages {
             throw new BadQueryException("account \"" + account + "\" "
                     + (node.accounts().contains(account) ? "not jetstream enabled" : "not found"));
         }
-        return JsonRecords.page(details(List.of(account), inventory.streams(), Options.of(query))
-                .get(0));
+        return JsonRecords.page(
+                nodeInfo.memory(),
+                details(List.of(account), inventory.streams(), Options.of(query))
+                        .get(0));
     }
 
     /** The field {@code jetstream} of {@code /varz}, and of the statistics in the system account. */

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
+import io.stanchion.memory.MemoryPlan;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -31,14 +32,15 @@ public final class JsonPage {
     private JsonPage() {}
 
     /** A page that would be too large is refused with a text. */
-    static Page page(Fields fields) {
+    static Page page(MemoryPlan memory, Fields fields) {
+        PageText text = new PageText(memory);
         try {
-            return Page.json(Page.OK, object(new PageText(), true, fields));
+            return Page.json(Page.OK, object(text, true, fields));
         } catch (PageText.TooLargeException e) {
             return Page.text(
                     Page.BAD_REQUEST,
                     "text/plain",
-                    "this page would be larger than " + (PageText.BYTES_MAX >> 20)
+                    "this page would be larger than " + (text.bytesMax() >> 20)
                             + " MB; ask for a part with limit and offset, leave out subs, or raise STANCHION_HEAP\n");
         }
     }

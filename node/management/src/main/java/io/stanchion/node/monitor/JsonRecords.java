@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.fasterxml.jackson.databind.util.NameTransformer;
+import io.stanchion.memory.MemoryPlan;
 import java.time.Instant;
 
 /**
@@ -28,8 +29,8 @@ public final class JsonRecords {
     private JsonRecords() {}
 
     /** A page that would be too large is refused with a text. */
-    static Page page(Record content) {
-        return JsonPage.page(fields(content));
+    static Page page(MemoryPlan memory, Record content) {
+        return JsonPage.page(memory, fields(content));
     }
 
     /** A record as one line. */

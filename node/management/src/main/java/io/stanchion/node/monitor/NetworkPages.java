@@ -53,11 +53,13 @@ public final class NetworkPages {
         List<LinkStatus> links = node.network().links(LinkProtocol.LEAF).stream()
                 .filter(link -> account.test(link.identity().account()))
                 .toList();
-        return JsonRecords.page(new Leafz(
-                nodeInfo.names().serverId(),
-                clock.instant(),
-                links.size(),
-                links.stream().map(link -> leaf(link, listsSubjects)).iterator()));
+        return JsonRecords.page(
+                nodeInfo.memory(),
+                new Leafz(
+                        nodeInfo.names().serverId(),
+                        clock.instant(),
+                        links.size(),
+                        links.stream().map(link -> leaf(link, listsSubjects)).iterator()));
     }
 
     private Leaf leaf(LinkStatus link, boolean listsSubjects) {
@@ -89,6 +91,7 @@ public final class NetworkPages {
         }
         links.forEach(link -> routes.add(route(link, now, listsSubjects)));
         return JsonRecords.page(
+                nodeInfo.memory(),
                 new Routez(nodeInfo.names().serverId(), nodeInfo.names().serverName(), now, routes.size(), routes));
     }
 
@@ -154,14 +157,16 @@ public final class NetworkPages {
             }
         }
         Optional<LinkServiceStatus> own = network.service(LinkProtocol.SUPER_CLUSTER);
-        return JsonRecords.page(new Gatewayz(
-                nodeInfo.names().serverId(),
-                now,
-                own.map(LinkServiceStatus::name).orElse(null),
-                own.map(LinkServiceStatus::host).orElse(null),
-                own.map(LinkServiceStatus::port).orElse(null),
-                outbound,
-                inbound));
+        return JsonRecords.page(
+                nodeInfo.memory(),
+                new Gatewayz(
+                        nodeInfo.names().serverId(),
+                        now,
+                        own.map(LinkServiceStatus::name).orElse(null),
+                        own.map(LinkServiceStatus::host).orElse(null),
+                        own.map(LinkServiceStatus::port).orElse(null),
+                        outbound,
+                        inbound));
     }
 
     private Gateway gateway(LinkStatus link, Instant now, Predicate<String> account, boolean listsSubjects) {

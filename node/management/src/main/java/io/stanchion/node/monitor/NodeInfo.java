@@ -1,5 +1,6 @@
 package io.stanchion.node.monitor;
 
+import io.stanchion.memory.MemoryPlan;
 import java.time.Instant;
 
 /**
@@ -19,7 +20,8 @@ public record NodeInfo(
         String storeType,
         boolean isClustered,
         int metricsMax,
-        Instant start) {
+        Instant start,
+        MemoryPlan memory) {
     /** In the words of nats-streaming-server. */
     String streamingState(FaultToleranceStatus faultTolerance) {
         return switch (faultTolerance.state()) {

@@ -1,6 +1,7 @@
 package io.stanchion.node.monitor;
 
-import io.stanchion.raftsm.store.HeapCheck;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import java.io.Writer;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,8 +9,9 @@ import java.util.List;
 /** Collects the text of a page up to a limit. Clients choose the names on a page, and anybody may ask for it. */
 final class PageText extends Writer {
     /** A page is in memory several times until it is sent, and each kind of page has a thread of its own. */
-    static final long BYTES_MAX = HeapCheck.HEAP_BYTES / 64;
+    private static final int COPIES = 4;
 
+    private final long bytesMax;
     private final List<String> parts = new ArrayList<>();
     private long chars;
 
@@ -20,7 +22,15 @@ final class PageText extends Writer {
         private static final long serialVersionUID = 1;
     }
 
-    /** @throws TooLargeException if the text exceeds {@link #BYTES_MAX} */
+    PageText(MemoryPlan plan) {
+        this.bytesMax = plan.bytes(MemoryPool.MONITORING_PAGES) / COPIES;
+    }
+
+    long bytesMax() {
+        return bytesMax;
+    }
+
+    /** @throws TooLargeException if the text exceeds {@link #bytesMax} */
     @Override
     public void write(char[] buffer, int offset, int length) {
         for (int i = offset; i < offset + length; i++) {
@@ -29,7 +39,7 @@ final class PageText extends Writer {
             }
         }
         chars += length;
-        if (chars * bytesPerChar > BYTES_MAX) {
+        if (chars * bytesPerChar > bytesMax) {
             throw new TooLargeException();
         }
         parts.add(new String(buffer, offset, length));

@@ -1,12 +1,14 @@
 package io.stanchion.node.monitor;
 
+import io.stanchion.memory.MemoryPool;
+
 /**
  * The memory for requests at the monitoring port. Each connection has enough for an ordinary request, so probes and scrapes never depend on what other
  * clients send. Larger requests share one budget. Owned by the event loop of the monitoring port.
  */
 final class RequestMemory {
     static final long RESERVED_BYTES = 32 << 10;
-    static final long SHARED_BYTES = 16 << 20;
+    static final long SHARED_BYTES = MemoryPool.HTTP_REQUESTS.fixedBytes();
 
     private long takenBytes;
 

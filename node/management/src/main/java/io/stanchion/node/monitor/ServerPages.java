@@ -150,20 +150,22 @@ final class ServerPages {
         Instant now = clock.instant();
         GatewayMetrics gateway = node.gateway();
         NetworkStatus network = node.network();
-        return JsonRecords.page(new Varz(
-                identity(),
-                limits(),
-                features(network),
-                nodeInfo.start(),
-                now,
-                Uptime.print(Duration.between(nodeInfo.start(), now)),
-                Resources.ofThisProcess(),
-                Counters.of(gateway, node.connectedPeers(), network),
-                requests.get(),
-                node.configLoadTime(),
-                node.accounts().system().name(),
-                ByKind.slowConsumers(gateway, network),
-                ByKind.staleConnections(gateway, network)));
+        return JsonRecords.page(
+                nodeInfo.memory(),
+                new Varz(
+                        identity(),
+                        limits(),
+                        features(network),
+                        nodeInfo.start(),
+                        now,
+                        Uptime.print(Duration.between(nodeInfo.start(), now)),
+                        Resources.ofThisProcess(),
+                        Counters.of(gateway, node.connectedPeers(), network),
+                        requests.get(),
+                        node.configLoadTime(),
+                        node.accounts().system().name(),
+                        ByKind.slowConsumers(gateway, network),
+                        ByKind.staleConnections(gateway, network)));
     }
 
     private Identity identity() {
@@ -251,7 +253,7 @@ final class ServerPages {
         } else if (query.flag("leader-only")) {
             throw new BadQueryException(JetStreamPages.NOT_LEADER);
         }
-        return JsonRecords.page(Jsz.disabled(nodeInfo.names().serverId(), clock.instant()));
+        return JsonRecords.page(nodeInfo.memory(), Jsz.disabled(nodeInfo.names().serverId(), clock.instant()));
     }
 
     /** What {@code /jsz} reports about the account {@code acc}. */

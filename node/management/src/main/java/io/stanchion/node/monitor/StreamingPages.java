@@ -72,7 +72,7 @@ final class StreamingPages {
 
     /** The readiness probes of existing deployments request this page, so it does not wait for {@link JsonRecords} to load. */
     Page server() {
-        return JsonPage.page(json -> {
+        return JsonPage.page(nodeInfo.memory(), json -> {
             json.writeStringField("cluster_id", nodeInfo.names().clusterId());
             json.writeStringField("server_id", nodeInfo.names().streamingId());
             json.writeStringField("version", nodeInfo.version());
@@ -122,7 +122,8 @@ final class StreamingPages {
     Page store() {
         MachineTotals totals = node.replica().totals();
         StoreLimits limits = StoreLimits.of(node.replica().settings());
-        return JsonRecords.page(new Storez(head(), nodeInfo.storeType(), limits, totals.messages(), totals.bytes()));
+        return JsonRecords.page(
+                nodeInfo.memory(), new Storez(head(), nodeInfo.storeType(), limits, totals.messages(), totals.bytes()));
     }
 
     /** Shows what uses the memory budget. nats-streaming-server has no such page. */
@@ -130,6 +131,7 @@ final class StreamingPages {
         MemoryStatus memory = node.replica().memory(query.lenientLimit());
         long maxBytes = node.replica().settings().maxMemoryBytes();
         return JsonRecords.page(
+                nodeInfo.memory(),
                 new Memoryz(head(), maxBytes, MemoryPart.of(memory.objects()), MemoryPart.of(memory.pending())));
     }
 
@@ -141,13 +143,13 @@ final class StreamingPages {
             SessionStatus session = replica.session(wanted);
             return session == null
                     ? notFound("Client " + wanted)
-                    : JsonRecords.page(client(session, withSubscriptions));
+                    : JsonRecords.page(nodeInfo.memory(), client(session, withSubscriptions));
         }
         Listing<SessionStatus> sessions = replica.sessions(query.lenientOffset(), query.lenientLimit());
         Iterator<Client> clients = sessions.items().stream()
                 .map(session -> client(session, withSubscriptions))
                 .iterator();
-        return JsonRecords.page(new Clientsz(head(), range(query, sessions), clients));
+        return JsonRecords.page(nodeInfo.memory(), new Clientsz(head(), range(query, sessions), clients));
     }
 
     private Client client(SessionStatus session, boolean withSubscriptions) {
@@ -170,17 +172,17 @@ final class StreamingPages {
             ChannelStatus channel = replica.channel(wanted);
             return channel == null
                     ? notFound("Channel " + wanted)
-                    : JsonRecords.page(channel(channel, withSubscriptions));
+                    : JsonRecords.page(nodeInfo.memory(), channel(channel, withSubscriptions));
         }
         Listing<ChannelStatus> listing = replica.channels(query.lenientOffset(), query.lenientLimit());
         if (!withSubscriptions) {
             List<String> names =
                     listing.items().stream().map(ChannelStatus::name).toList();
-            return JsonRecords.page(new ChannelNames(head(), range(query, listing), names));
+            return JsonRecords.page(nodeInfo.memory(), new ChannelNames(head(), range(query, listing), names));
         }
         Iterator<Channel> channels =
                 listing.items().stream().map(channel -> channel(channel, true)).iterator();
-        return JsonRecords.page(new Channelsz(head(), range(query, listing), channels));
+        return JsonRecords.page(nodeInfo.memory(), new Channelsz(head(), range(query, listing), channels));
     }
 
     private Channel channel(ChannelStatus channel, boolean withSubscriptions) {

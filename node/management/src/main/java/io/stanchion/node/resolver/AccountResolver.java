@@ -3,6 +3,7 @@ package io.stanchion.node.resolver;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.security.JwtVerifier;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.config.AccountsConfig;
 import io.stanchion.node.config.ResolverConfig;
 import io.stanchion.node.storage.DataDirectory;
@@ -21,12 +22,20 @@ public interface AccountResolver extends AutoCloseable {
      * @throws IOException naming the setting, if its directory or its TLS files cannot be used
      */
     static AccountResolver open(
-            AccountsConfig config, Path dataDirectory, JwtAuthenticator tokens, Router system, ClaimReplies replies)
+            AccountsConfig config,
+            Path dataDirectory,
+            JwtAuthenticator tokens,
+            Router system,
+            ClaimReplies replies,
+            MemoryPlan memory)
             throws IOException {
         ResolverConfig resolver = config.resolver();
         if (resolver.server() != null) {
             return new UrlResolver(
-                    config, FetchedJwts.open(dataDirectory.resolve(DataDirectory.ACCOUNTS), tokens), system, replies);
+                    config,
+                    FetchedJwts.open(dataDirectory.resolve(DataDirectory.ACCOUNTS), tokens, memory),
+                    system,
+                    replies);
         }
         return resolver.hasDirectory()
                 ? new ClaimRequests(JwtDirectory.open(resolver, tokens), system, replies)

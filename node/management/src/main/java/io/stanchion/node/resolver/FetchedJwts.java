@@ -3,6 +3,8 @@ package io.stanchion.node.resolver;
 import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.node.config.io.IoErrors;
 import io.stanchion.node.storage.DurableFile;
 import io.stanchion.node.storage.PrivateDirectory;
@@ -28,9 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 final class FetchedJwts implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(FetchedJwts.class);
-
-    /** Parsed claims can take twenty times as much heap as their text. */
-    private static final int HEAP_BYTES_PER_TOKEN_BYTE = 128;
 
     /** The subdirectory for the last JWTs of accounts that the server no longer has. They keep earlier JWTs from coming back. */
     private static final String REMOVED = "removed";
@@ -61,9 +60,8 @@ final class FetchedJwts implements AutoCloseable {
     }
 
     /** Reads the directory, creating it if necessary. */
-    static FetchedJwts open(Path directory, JwtAuthenticator jwtAuthenticator) throws IOException {
-        FetchedJwts opened = new FetchedJwts(
-                directory, jwtAuthenticator, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_TOKEN_BYTE);
+    static FetchedJwts open(Path directory, JwtAuthenticator jwtAuthenticator, MemoryPlan memory) throws IOException {
+        FetchedJwts opened = new FetchedJwts(directory, jwtAuthenticator, memory.bytes(MemoryPool.JWT_TEXT));
         try {
             PrivateDirectory.createChild(directory);
             JwtFile.allIn(directory.resolve(REMOVED)).forEach(opened::loadRemoved);

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.admin.StoredStreams;
 import java.io.IOException;
 import java.time.Instant;
@@ -54,7 +55,8 @@ class JetStreamPagesTest {
                 "RAFT_FILE",
                 true,
                 0,
-                Instant.EPOCH);
+                Instant.EPOCH,
+                MemoryPlan.ofWholeHeap());
         pages = new Pages(nodeInfo, new NodeInfo.Monitor(address, false, ""), node, InstantSource.system());
     }
 

@@ -2,6 +2,7 @@ package io.stanchion.node.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.memory.MemoryPlan;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,8 @@ final class JsonPageTest {
 
     @Test
     void shouldRefuseAPageThatIsLargerThanAnyHeap() {
-        Page page = JsonRecords.page(new Names(Collections.nCopies(Integer.MAX_VALUE, "é".repeat(1_000))));
+        Page page = JsonRecords.page(
+                MemoryPlan.ofWholeHeap(), new Names(Collections.nCopies(Integer.MAX_VALUE, "é".repeat(1_000))));
 
         assertThat(page.status()).isEqualTo(Page.BAD_REQUEST);
         assertThat(page.body()).contains("limit and offset");

@@ -2,6 +2,7 @@ package io.stanchion.node.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.memory.MemoryPlan;
 import java.util.Iterator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,8 @@ class JsonRecordsTest {
     void shouldStopReadingAndRefuseThePageAtTheSizeLimit() {
         String name = "x".repeat(10_000);
 
-        Page page = JsonRecords.page(new Names(Stream.generate(() -> name).iterator()));
+        Page page = JsonRecords.page(
+                MemoryPlan.ofWholeHeap(), new Names(Stream.generate(() -> name).iterator()));
 
         assertThat(page.status()).isEqualTo(Page.BAD_REQUEST);
         assertThat(page.body()).startsWith("this page would be larger than");

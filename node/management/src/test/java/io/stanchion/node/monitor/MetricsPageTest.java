@@ -8,6 +8,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.monitor.MetricFamilies.Labelled;
 import io.stanchion.proto.admin.ConsumerInfo;
 import io.stanchion.proto.admin.MemberInfo;
@@ -46,7 +47,8 @@ class MetricsPageTest {
                 "RAFT_FILE",
                 true,
                 metricsMax,
-                Instant.parse("2024-05-01T10:00:00Z"));
+                Instant.parse("2024-05-01T10:00:00Z"),
+                MemoryPlan.ofWholeHeap());
     }
 
     private List<String> scrape(int metricsMax) {

@@ -16,6 +16,7 @@ import io.stanchion.gateway.security.tls.CertificateAuthority.Names;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.config.AdminConfig;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.raftsm.model.view.ReplicaView;
@@ -377,7 +378,8 @@ class MonitorServerTest {
                 "FILE",
                 false,
                 1_000,
-                Instant.EPOCH);
+                Instant.EPOCH,
+                MemoryPlan.ofWholeHeap());
         MonitorServer server = MonitorServer.start(
                 new NodeInfo.Monitor(new NodeInfo.Address(host, port), isSecure, basePath),
                 nodeInfo,

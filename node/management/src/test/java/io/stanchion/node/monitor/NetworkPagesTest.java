@@ -19,6 +19,7 @@ import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
+import io.stanchion.memory.MemoryPlan;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -63,7 +64,8 @@ class NetworkPagesTest {
                 "RAFT_FILE",
                 true,
                 0,
-                START);
+                START,
+                MemoryPlan.ofWholeHeap());
         pages = new Pages(
                 nodeInfo, new NodeInfo.Monitor(address, false, ""), node, InstantSource.fixed(START.plusSeconds(7)));
     }

@@ -14,6 +14,7 @@ import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.admin.AdminReply;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -69,7 +70,8 @@ class PagesTest {
                 "RAFT_FILE",
                 true,
                 1_000,
-                START);
+                START,
+                MemoryPlan.ofWholeHeap());
         InstantSource clock = InstantSource.fixed(NOW);
         node = new PopulatedNode(gateway);
         monitor = MonitorServer.start(

@@ -16,6 +16,7 @@ import io.stanchion.gateway.security.jwt.Jwt;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import io.stanchion.gateway.security.jwt.OperatorJwt;
 import io.stanchion.gateway.security.jwt.TrustedOperators;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.config.AccountServerConfig;
 import io.stanchion.node.config.AccountsConfig;
 import io.stanchion.node.config.ResolverConfig;
@@ -83,7 +84,8 @@ class UrlResolverTest {
                 directory.resolve(name),
                 node,
                 system,
-                new ClaimReplies(name, "N")));
+                new ClaimReplies(name, "N"),
+                MemoryPlan.ofWholeHeap()));
         started.get(started.size() - 1).start(timers);
         return node;
     }
@@ -227,13 +229,13 @@ class UrlResolverTest {
 
     @Test
     void shouldNotGoBackToAnEarlierJwtOfAnAccountThatTheServerHadLost() throws Exception {
-        FetchedJwts jwts = FetchedJwts.open(directory, newAuthenticator());
+        FetchedJwts jwts = FetchedJwts.open(directory, newAuthenticator(), MemoryPlan.ofWholeHeap());
         AccountJwt earlier = jwts.read(operator.accountJwt(100, ""));
         AccountJwt later = jwts.read(operator.accountJwt(200, ""));
         jwts.save(later);
-        FetchedJwts restarted = FetchedJwts.open(directory, newAuthenticator());
+        FetchedJwts restarted = FetchedJwts.open(directory, newAuthenticator(), MemoryPlan.ofWholeHeap());
         restarted.onUnknown(key);
-        FetchedJwts restartedAgain = FetchedJwts.open(directory, newAuthenticator());
+        FetchedJwts restartedAgain = FetchedJwts.open(directory, newAuthenticator(), MemoryPlan.ofWholeHeap());
 
         assertThatThrownBy(() -> restarted.save(earlier)).hasMessageContaining("was issued before");
         assertThatThrownBy(() -> restartedAgain.save(earlier)).hasMessageContaining("was issued before");
@@ -244,13 +246,13 @@ class UrlResolverTest {
 
     @Test
     void shouldNotGoBackToThePreloadedJwtOfAnAccountThatTheServerHasLost() throws Exception {
-        FetchedJwts jwts = FetchedJwts.open(directory, newAuthenticator());
+        FetchedJwts jwts = FetchedJwts.open(directory, newAuthenticator(), MemoryPlan.ofWholeHeap());
         jwts.save(jwts.read(operator.accountJwt(200, "")));
         jwts.onUnknown(key);
         JwtAuthenticator restarted = newAuthenticator();
         restarted.accounts().put(AccountJwt.decode(operator.accountJwt(100, "")));
 
-        FetchedJwts.open(directory, restarted).onUnknown(key);
+        FetchedJwts.open(directory, restarted, MemoryPlan.ofWholeHeap()).onUnknown(key);
 
         assertThat(issuedAt(restarted)).isEqualTo(200);
     }
@@ -282,7 +284,7 @@ class UrlResolverTest {
 
     @Test
     void shouldNotLetASlowResponseUndoANotificationOfTheSameSecond() throws Exception {
-        FetchedJwts jwts = FetchedJwts.open(directory, newAuthenticator());
+        FetchedJwts jwts = FetchedJwts.open(directory, newAuthenticator(), MemoryPlan.ofWholeHeap());
         AccountJwt notified = jwts.read(operator.accountJwt(100, ",\"revocations\":{\"*\":100}"));
         jwts.save(notified);
 

@@ -2,6 +2,7 @@ package io.stanchion.node.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.monitor.NodeInfo;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -19,7 +20,8 @@ class EnvelopeTest {
                     "FILE",
                     true,
                     0,
-                    Instant.EPOCH),
+                    Instant.EPOCH,
+                    MemoryPlan.ofWholeHeap()),
             InstantSource.fixed(Instant.EPOCH));
 
     @ParameterizedTest

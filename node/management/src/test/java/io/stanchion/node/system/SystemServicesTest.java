@@ -22,6 +22,7 @@ import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.monitor.NodeInfo;
 import io.stanchion.node.monitor.Pages;
 import io.stanchion.node.monitor.PopulatedNode;
@@ -97,7 +98,8 @@ class SystemServicesTest {
                 "RAFT_FILE",
                 true,
                 1_000,
-                Instant.now());
+                Instant.now(),
+                MemoryPlan.ofWholeHeap());
         PopulatedNode node = new PopulatedNode(gateway);
         NodeInfo.Monitor monitor = new NodeInfo.Monitor(new NodeInfo.Address("127.0.0.1", 0), false, "");
         services = open(new SystemServices(

@@ -41,7 +41,8 @@ final class ClientAccounts {
         ClaimReplies replies = new ClaimReplies(gateway.serverName(), gateway.serverId());
         this.resolver = !config.streaming().external().isOn()
                         && gateway.authenticator().jwtVerifier() instanceof JwtAuthenticator jwtAuthenticator
-                ? AccountResolver.open(config.accounts(), dataDirectory, jwtAuthenticator, system, replies)
+                ? AccountResolver.open(
+                        config.accounts(), dataDirectory, jwtAuthenticator, system, replies, config.memory())
                 : null;
         this.imports = new AccountImports(gateway::change);
         followOperators();

@@ -4,6 +4,7 @@ import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.net.WebSocketConfig;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.node.cluster.ConfiguredMembers;
 import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.NodeConfig;
@@ -16,7 +17,6 @@ import io.stanchion.node.raft.BatchSettings;
 import io.stanchion.node.raft.RaftSettings;
 import io.stanchion.proto.command.ChannelLimitsProto;
 import io.stanchion.proto.command.SettingsProto;
-import io.stanchion.raftsm.store.HeapCheck;
 import java.io.IOException;
 import java.time.Instant;
 
@@ -36,7 +36,8 @@ final class ComponentConfigs {
                 BatchSettings.DEFAULTS.pipelinedBytesMin(),
                 log.parkedBytesMax(),
                 BatchSettings.DEFAULTS.parkedMillisMax(),
-                config.streaming().external().isOn());
+                config.streaming().external().isOn(),
+                config.memory().bytes(MemoryPool.PARKED_OVERRUN));
     }
 
     static RaftSettings raft(NodeConfig config) {
@@ -66,7 +67,8 @@ final class ComponentConfigs {
                 storeType(config),
                 config.cluster().isConfigured(),
                 config.monitor().metricsMax(),
-                Instant.now());
+                Instant.now(),
+                config.memory());
     }
 
     /** The running configuration, updated with the client settings that a reload can change. */
@@ -116,7 +118,8 @@ final class ComponentConfigs {
                 .setPartitioning(streaming.partitioning())
                 .setReplaceDurable(streaming.replaceDurable())
                 .setAckWaitMillis(streaming.ackWaitMillis())
-                .setMaxMemoryBytes(HeapRequirement.budgetBytes(config, HeapCheck.HEAP_BYTES));
+                .setMaxMemoryBytes(
+                        HeapRequirement.budgetBytes(config, config.memory().totalBytes()));
         limits.special().forEach(special -> machine.addChannelLimits(limits(special)));
         return LeaderSettings.of(
                         machine.build(),

@@ -52,7 +52,8 @@ final class DeliveryServices {
                 counters,
                 new Clocks(replica.machine()::logClockNanos, System::nanoTime, System::currentTimeMillis),
                 names::clientOf,
-                node.member().reports()::onLeaderFault);
+                node.member().reports()::onLeaderFault,
+                node.config().memory());
         this.leadership = node.closeStack().add("leadership", new Leadership(settings, context));
         node.peers().onAcks(acks::onFrame);
     }

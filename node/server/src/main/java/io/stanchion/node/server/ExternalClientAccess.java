@@ -106,7 +106,8 @@ final class ExternalClientAccess implements ClientAccess {
                 config.streaming().external(),
                 name,
                 reason -> onFault.accept(
-                        "the NATS server no longer accepts this node's login", new ExternalFailure(reason)));
+                        "the NATS server no longer accepts this node's login", new ExternalFailure(reason)),
+                config.memory());
         try {
             if (config.cluster().isStandalone() && !probesLate(config) && probe(config, nats, PROBE_MILLIS)) {
                 throw new IOException(rivalFound(config));

@@ -64,7 +64,7 @@ final class FaultTolerance {
         NatsServer gateway = standbyMonitor.add(
                 "gateway of the standby",
                 NatsServer.withoutClients(
-                        config.gateway(), new Accounts(config.accounts().system())));
+                        config.gateway(), new Accounts(config.accounts().system(), config.memory())));
         NodeInfo nodeInfo = ComponentConfigs.nodeInfo(config, gateway, serverId);
         NodeInfo.Monitor monitor = new NodeInfo.Monitor(
                 new NodeInfo.Address(config.monitor().host(), config.monitor().port()),

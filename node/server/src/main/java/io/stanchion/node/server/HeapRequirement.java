@@ -1,30 +1,17 @@
 package io.stanchion.node.server;
 
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
-import io.stanchion.gateway.core.memory.LargeMessageMemory;
-import io.stanchion.gateway.link.LinkContext;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.server.jetstream.JetStreamNode;
-import io.stanchion.raftsm.store.HeapCheck;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
-/** Compares the heap with the sum of the limits on what clients can make a node keep. {@code deploy/docs/reference/memory.md} lists them. */
+/** Adds up the {@linkplain MemoryPool pools} of a configuration, and compares the sum with the node's memory. */
 public final class HeapRequirement {
     private static final long MIB = 1 << 20;
-
-    /** The limits that do not depend on the heap, without {@code parked_bytes}. */
-    private static final long FIXED_BYTES = 144 * MIB;
-
-    /** The limits that are parts of the heap, without {@code max_memory}. */
-    private static final double PROPORTIONAL_PART = 23.0 / 64;
-
-    /** Large messages from clients, from the disk, and from other nodes. */
-    private static final double LARGE_MESSAGES_PART = 3.0 / LargeMessageMemory.HEAP_PART;
-
-    /** Links to other servers before their login. Afterwards their memory comes out of that for subscriptions. */
-    private static final double LINK_LOGINS_PART = 1.0 / LinkContext.LOGIN_PART;
 
     /** The rest is for the program and the garbage collector. */
     private static final double USABLE_PART = 0.9;
@@ -34,19 +21,19 @@ public final class HeapRequirement {
 
     private HeapRequirement() {}
 
-    /** Returns a warning with the size that is needed; empty if a heap of {@code heapBytes}, as the JVM reports it, holds all limits at once. */
+    /** Returns a warning with the size that is needed; empty if a heap of {@code heapBytes}, as the JVM reports it, holds all base pools at once. */
     public static Optional<String> warning(NodeConfig config, long heapBytes) {
         if (isEnough(config, heapBytes)) {
             return Optional.empty();
         }
         return Optional.of(
                 "the heap of " + heapBytes / MIB + " MB is too small for clients that reach all memory limits at once;"
-                        + remedy(bytes -> isEnough(config, bytes)));
+                        + remedy(config, bytes -> isEnough(config, bytes)));
     }
 
-    /** Checks {@code max_payload} against the heap of this JVM, see {@link #check(NodeConfig, long)}. */
+    /** Checks {@code max_payload} against the memory of the node, see {@link #check(NodeConfig, long)}. */
     public static void check(NodeConfig config) throws IOException {
-        check(config, HeapCheck.HEAP_BYTES);
+        check(config, config.memory().totalBytes());
     }
 
     /**
@@ -56,18 +43,21 @@ public final class HeapRequirement {
      */
     static void check(NodeConfig config, long heapBytes) throws IOException {
         int payloadBytes = config.gateway().limits().payloadMaxBytes();
-        LongPredicate isEnough =
-                bytes -> payloadBytes <= bytes / LargeMessageMemory.HEAP_PART && isEnough(config, bytes);
+        LongPredicate isEnough = bytes ->
+                payloadBytes <= new MemoryPlan(bytes).bytes(MemoryPool.LARGE_FROM_CLIENTS) && isEnough(config, bytes);
         if (hasLargeMessages(config) && !isEnough.test(heapBytes)) {
             throw new IOException("the heap of " + heapBytes / MIB + " MB is too small for a max_payload of "
-                    + payloadBytes + " bytes; lower max_payload, or" + remedy(isEnough));
+                    + payloadBytes + " bytes; lower max_payload, or" + remedy(config, isEnough));
         }
     }
 
-    private static String remedy(LongPredicate isEnough) {
+    private static String remedy(NodeConfig config, LongPredicate isEnough) {
         long optionBytes = STEP_BYTES;
-        while (optionBytes < OPTION_BYTES_MAX && !isEnough.test((long) (optionBytes / HeapCheck.XMX_FACTOR))) {
+        while (optionBytes < OPTION_BYTES_MAX && !isEnough.test((long) (optionBytes / MemoryPlan.XMX_FACTOR))) {
             optionBytes += STEP_BYTES;
+        }
+        if (config.memory().totalBytes() < MemoryPlan.ofWholeHeap().totalBytes()) {
+            return " give the embedded node at least " + optionBytes / MIB + " MB with StanchionBuilder.memory";
         }
         return " set STANCHION_HEAP to at least " + optionBytes / MIB
                 + "m, and give the node 1 GB of memory beyond that";
@@ -79,8 +69,12 @@ public final class HeapRequirement {
      */
     static long budgetBytes(NodeConfig config, long heapBytes) {
         long configured = config.streaming().memoryBytesMax();
-        long usual = HeapCheck.budgetBytes(configured, heapBytes);
-        long least = configured == 0 ? usual - jetStreamBytes(config, heapBytes) : usual;
+        MemoryPlan plan = new MemoryPlan(heapBytes);
+        if (configured != 0) {
+            return Math.min(configured, plan.budgetBytesMax());
+        }
+        long usual = plan.bytes(MemoryPool.REPLICATED_STATE);
+        long least = usual - sum(config, plan, pool -> pool.isBase() && pool.scope() == MemoryPool.Scope.JETSTREAM);
         return Math.max(least, Math.min(usual, bytesLeftForBudget(config, heapBytes)));
     }
 
@@ -88,18 +82,61 @@ public final class HeapRequirement {
         return budgetBytes(config, heapBytes) <= bytesLeftForBudget(config, heapBytes);
     }
 
-    /** The usable heap, less all limits but {@code max_memory}. May be negative. */
+    /** The usable heap, less all base pools but {@code max_memory}. May be negative. */
     private static long bytesLeftForBudget(NodeConfig config, long heapBytes) {
-        double linksPart = config.links().isOn() ? LINK_LOGINS_PART : 0;
-        double largePart = hasLargeMessages(config) ? LARGE_MESSAGES_PART : 0;
-        return (long) ((USABLE_PART - PROPORTIONAL_PART - linksPart - largePart) * heapBytes)
-                - jetStreamBytes(config, heapBytes)
-                - config.streaming().log().parkedBytesMax()
-                - FIXED_BYTES;
+        return (long) (USABLE_PART * heapBytes)
+                - sum(config, new MemoryPlan(heapBytes), pool -> pool.isBase() && pool != MemoryPool.REPLICATED_STATE);
     }
 
-    private static long jetStreamBytes(NodeConfig config, long heapBytes) {
-        return config.jetStream().isOn() ? (long) (JetStreamNode.HEAP_FRACTION * heapBytes) : 0;
+    /** The heap that the node takes if all its pools are full at once, and not only the base pools. */
+    public static long peakBytes(NodeConfig config) {
+        return (long) (sum(config, config.memory(), pool -> true) / USABLE_PART);
+    }
+
+    static long sum(NodeConfig config, MemoryPlan plan, Predicate<MemoryPool> isIncluded) {
+        long sum = 0;
+        for (MemoryPool pool : MemoryPool.values()) {
+            if (isIncluded.test(pool)) {
+                sum += count(config, pool.scope()) * bytes(config, plan, pool);
+            }
+        }
+        return sum;
+    }
+
+    static long bytes(NodeConfig config, MemoryPlan plan, MemoryPool pool) {
+        return switch (pool) {
+            case REPLICATED_STATE -> budgetBytes(config, plan.totalBytes());
+            case PARKED_REQUESTS -> config.streaming().log().parkedBytesMax();
+            default -> plan.bytes(pool);
+        };
+    }
+
+    /** How many times a node has each pool of this scope. Only the accounts and peers in the configuration are known at the start. */
+    private static int count(NodeConfig config, MemoryPool.Scope scope) {
+        int jetStream = oneIf(config.jetStream().isOn());
+        int peers = Math.max(0, config.cluster().members().size() - 1);
+        int accounts = Math.max(1, config.accounts().rules().size());
+        int services = 1 + config.accounts().moreStreaming().size() + jetStream * accounts;
+        return switch (scope) {
+            case NODE -> 1;
+            case CLUSTER -> oneIf(!config.cluster().isStandalone());
+            case LINKS -> oneIf(config.links().isOn());
+            case JETSTREAM -> jetStream;
+            case LARGE_MESSAGES -> oneIf(hasLargeMessages(config));
+            case MONITORING -> oneIf(config.monitor().isOn());
+            case PARTITIONING -> oneIf(config.streaming().partitioning());
+            case EXTERNAL_NATS -> oneIf(config.streaming().external().isOn());
+            case ACCOUNT_SERVER -> oneIf(config.accounts().resolver().server() != null);
+            case EACH_ACCOUNT -> accounts;
+            case EACH_FURTHER_SERVICE -> services - 1;
+            case EACH_SERVICE_WITH_LINKS -> services * oneIf(config.links().isOn());
+            case EACH_PEER -> peers;
+            case EACH_PEER_WITH_JETSTREAM -> peers * jetStream;
+        };
+    }
+
+    private static int oneIf(boolean condition) {
+        return condition ? 1 : 0;
     }
 
     private static boolean hasLargeMessages(NodeConfig config) {

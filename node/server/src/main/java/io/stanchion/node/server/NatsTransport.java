@@ -28,7 +28,8 @@ final class NatsTransport implements ProbeTransport {
             throws IOException, InterruptedException {
         String clusterId = config.streaming().clusterId();
         NatsTransport transport = new NatsTransport(
-                ExternalNats.connect(config.streaming().external(), "_NSS-" + clusterId + "-ft", onClosed),
+                ExternalNats.connect(
+                        config.streaming().external(), "_NSS-" + clusterId + "-ft", onClosed, config.memory()),
                 Subject.of(
                         "_STAN.ft." + clusterId + "." + config.faultTolerance().group()));
         transport.subscribe(receiver);

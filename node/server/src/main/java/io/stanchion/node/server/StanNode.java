@@ -79,7 +79,8 @@ final class StanNode {
                 jetStream == null
                         ? ExposedChannels.NONE
                         : jetStream.exposedIn(account.isEmpty() ? homeAccount() : account),
-                allNodesInTouch);
+                allNodesInTouch,
+                node.config().memory());
         return factory.create(
                 new StanSubjects(config.clusterId(), config.discoverPrefix(), account), context, counters);
     }

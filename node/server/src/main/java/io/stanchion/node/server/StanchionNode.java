@@ -99,7 +99,7 @@ public final class StanchionNode implements AutoCloseable {
         this.storage = NodeStorage.open(config, database, closeStack);
         this.timers = newTimers(closeStack);
         this.certificates = closeStack.add("certificates", new CertificateReloader(config));
-        Accounts accounts = new Accounts(config.accounts().system());
+        Accounts accounts = new Accounts(config.accounts().system(), config.memory());
         ReplicaEvents reports =
                 new ReplicaEvents(group::guardWrite, storage.data().marks());
         storage.data().marks().onSyncFailure(reports::onFault);

@@ -61,6 +61,10 @@ class HeapRequirementTest {
         assertThat(HeapRequirement.budgetBytes(load("jetstream: enabled\nstreaming { store: memory }"), 1024 * MIB))
                 .isEqualTo(256 * MIB);
         assertThat(HeapRequirement.budgetBytes(config(""), 256 * MIB)).isEqualTo(64 * MIB);
+        assertThat(HeapRequirement.budgetBytes(config("max_memory: 32MB"), 256 * MIB))
+                .isEqualTo(32 * MIB);
+        assertThat(HeapRequirement.budgetBytes(config("max_memory: 1GB"), 300 * MIB))
+                .isEqualTo(100 * MIB);
         assertThatThrownBy(() -> HeapRequirement.check(both, 512 * MIB))
                 .hasMessageContaining("set STANCHION_HEAP to at least 1024m");
     }

@@ -1,8 +1,8 @@
 package io.stanchion.node.sql;
 
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.oldstore.PayloadCipher;
 import io.stanchion.node.oldstore.StoredMessage;
-import io.stanchion.raftsm.store.HeapCheck;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.sql.PreparedStatement;
@@ -95,11 +95,13 @@ public final class MessageCursor {
         }
     }
 
+    /** Rows are read by tools, and before a node serves clients, so they may take the whole heap. */
     private void checkHeap(long sequence, long bytes) throws SQLException {
-        if (bytes > HeapCheck.HEAP_BYTES / HEAP_BYTES_PER_BYTE) {
-            long neededMegabytes = (long) (HeapCheck.XMX_FACTOR * HEAP_BYTES_PER_BYTE * ((bytes >> 20) + 1));
+        long heapBytes = MemoryPlan.ofWholeHeap().totalBytes();
+        if (bytes > heapBytes / HEAP_BYTES_PER_BYTE) {
+            long neededMegabytes = (long) (MemoryPlan.XMX_FACTOR * HEAP_BYTES_PER_BYTE * ((bytes >> 20) + 1));
             throw new SQLException(describe(sequence) + " has " + bytes + " bytes, too many for a heap of "
-                    + (HeapCheck.HEAP_BYTES >> 20) + " MB; set STANCHION_HEAP to at least " + neededMegabytes + "m");
+                    + (heapBytes >> 20) + " MB; set STANCHION_HEAP to at least " + neededMegabytes + "m");
         }
     }
 

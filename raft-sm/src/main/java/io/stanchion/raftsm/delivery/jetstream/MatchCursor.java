@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.raftsm.delivery.OnDemandMember;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
@@ -27,8 +28,8 @@ final class MatchCursor {
     /** A range of matches has no indexes and no row, so this many cost as much as one pending range. */
     private static final int RANGES_PER_CHARGE = 6;
 
-    /** A scan during which the stream changes more than this is repeated. Only a few scans run at a time. */
-    private static final int CHANGES_BYTES_MAX = 16 << 20;
+    /** A scan during which the stream changes more than this is repeated. At most ten scans run at a time. */
+    private static final int CHANGES_BYTES_MAX = MemoryPool.CHANGES_DURING_SCANS.fixedBytes() / 10;
 
     /** A literal pattern takes one. */
     private static final int WILDCARD_NANOS_PER_BYTE = 4;

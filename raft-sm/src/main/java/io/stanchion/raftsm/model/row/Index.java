@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.model.row;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.raftsm.model.row.IndexRow.Decoder;
 import io.stanchion.raftsm.model.row.IndexStore.Entry;
 import io.stanchion.raftsm.model.row.IndexStore.Order;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the apply thread, or by a reader that blocks apply. A {@link #readView} is owned by its reader.
  */
 public final class Index {
-    private static final long CACHE_BYTES_MAX = 8 << 20;
+    private static final long CACHE_BYTES_MAX = MemoryPool.INDEX_CACHE.fixedBytes();
 
     /** An entry of the cache, the row, and the object and array of its key. */
     private static final int ROW_OVERHEAD_BYTES = 160;

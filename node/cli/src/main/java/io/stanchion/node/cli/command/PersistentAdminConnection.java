@@ -1,6 +1,7 @@
 package io.stanchion.node.cli.command;
 
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.cli.importer.TargetReader;
 import io.stanchion.node.peer.LocalIdentity;
 import io.stanchion.node.peer.PeerAddress;
@@ -20,8 +21,8 @@ final class PersistentAdminConnection implements TargetReader.Queries, AutoClose
     private final PeerCalls calls;
 
     PersistentAdminConnection(AdminConnection connection) throws IOException {
-        LocalIdentity self =
-                new LocalIdentity(connection.firstAnswer().getClusterId(), "admin", 0, ClientAddresses.NONE);
+        LocalIdentity self = new LocalIdentity(
+                connection.firstAnswer().getClusterId(), "admin", 0, ClientAddresses.NONE, MemoryPlan.ofWholeHeap());
         PeerAddress alive = connection.findAlive();
         this.adminConnection = connection;
         this.channels = new PeerChannels(connection.tls(), List.of(new PeerAddress(NODE, alive.host(), alive.port())));

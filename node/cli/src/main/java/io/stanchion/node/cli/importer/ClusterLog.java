@@ -2,6 +2,7 @@ package io.stanchion.node.cli.importer;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.oldstore.ImportBatcher;
 import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.node.peer.LocalIdentity;
@@ -60,7 +61,9 @@ public final class ClusterLog implements ImportBatcher.Log, AutoCloseable {
             contacts.add(new PeerAddress(seen.getNodeId(), contact.host(), contact.port()));
         }
         this.channels = new PeerChannels(tls, contacts);
-        this.calls = new PeerCalls(new LocalIdentity(clusterId, GATEWAY, incarnation, ClientAddresses.NONE), channels);
+        this.calls = new PeerCalls(
+                new LocalIdentity(clusterId, GATEWAY, incarnation, ClientAddresses.NONE, MemoryPlan.ofWholeHeap()),
+                channels);
     }
 
     public String clusterId() {

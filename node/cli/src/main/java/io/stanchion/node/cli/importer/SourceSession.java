@@ -11,6 +11,7 @@ import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.external.ExternalNats;
 import io.stanchion.gateway.external.ExternalNatsConfig;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.oldstore.StoredMessage;
 import io.stanchion.proto.stan.CloseRequest;
 import io.stanchion.proto.stan.ConnectRequest;
@@ -58,7 +59,8 @@ final class SourceSession implements AutoCloseable {
             throws SourceException, InterruptedException {
         SourceSession session;
         try {
-            session = new SourceSession(ExternalNats.connect(config, clientId, reason -> {}), clientId);
+            session = new SourceSession(
+                    ExternalNats.connect(config, clientId, reason -> {}, MemoryPlan.ofWholeHeap()), clientId);
         } catch (IOException e) {
             throw new SourceException(String.valueOf(e.getMessage()), e);
         }

@@ -2,6 +2,7 @@ package io.stanchion.node.config.settings;
 
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.net.GatewayConfig;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.ClusterConfig.Member;
 import io.stanchion.node.config.DiscoveryConfig;
@@ -79,7 +80,8 @@ final class NodeConfigBuilder {
                 FaultToleranceSettings.build(values),
                 store(),
                 SqlSettings.build(values),
-                report(configFiles));
+                report(configFiles),
+                MemoryPlan.ofWholeHeap());
     }
 
     private GatewayConfig gateway() {

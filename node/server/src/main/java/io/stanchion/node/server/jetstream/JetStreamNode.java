@@ -7,6 +7,7 @@ import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.gateway.service.LeaderCalls;
 import io.stanchion.gateway.service.MessageCounters;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.node.calls.CallForwarder;
 import io.stanchion.node.calls.CallServer;
 import io.stanchion.node.config.JetStreamConfig;
@@ -39,13 +40,6 @@ public final class JetStreamNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(JetStreamNode.class);
     private static final long POLL_MILLIS = 50;
 
-    /** The divisor of the heap size for the requests that wait for the leader. */
-    private static final int CALLS_PART = 32;
-
-    /** The part of the heap for open requests, for those that wait for the leader, and for messages that wait to be republished. */
-    public static final double HEAP_FRACTION =
-            1.0 / JetStreamResources.HEAP_PART + 1.0 / CALLS_PART + 1.0 / Republisher.HEAP_PART;
-
     /** A process makes fewer calls than this per millisecond, so no number is used twice. */
     private static final int CALL_NUMBER_BITS = 20;
 
@@ -58,7 +52,7 @@ public final class JetStreamNode implements AutoCloseable {
     private final CallForwarder calls;
     private final StreamCopier copier;
     private final Republisher republisher;
-    private final JetStreamResources resources = new JetStreamResources();
+    private final JetStreamResources resources;
     private final AtomicBoolean isProposalOutdated = new AtomicBoolean(true);
 
     /** The replicated settings, with this node's domain. */
@@ -72,18 +66,19 @@ public final class JetStreamNode implements AutoCloseable {
     /** Builds all components without starting them. */
     public JetStreamNode(NodeConfig config, JetStreamParts parts) {
         this.parts = parts;
+        this.resources = new JetStreamResources(config.memory());
         this.configured = new ConfiguredJetStream(config.jetStream(), this::onJwtChanged);
         this.catalog = new StreamCatalog(configured::isEnabledIn, this::newService);
         this.group = new RaftGroupInfo(
                 config.cluster().isStandalone() ? "" : config.gateway().clusterName(), parts);
         this.copier = new StreamCopier(parts);
-        this.republisher = new Republisher(parts, catalog);
+        this.republisher = new Republisher(parts, catalog, config.memory());
         this.queries = new LeaderQueries(parts, catalog, group, configured);
         this.server = new CallServer(parts.calls(), queries, reply -> onReplies(List.of(reply)));
         this.calls = new CallForwarder(
                 parts.calls(),
                 frame -> server.onFrame(parts.calls().nodeId(), frame),
-                Runtime.getRuntime().maxMemory() / CALLS_PART,
+                config.memory().bytes(MemoryPool.LEADER_CALLS),
                 parts.links().process() << CALL_NUMBER_BITS);
         configured.follow(parts.gateway().authenticator().jwtVerifier());
         parts.links().onLeaderFrames(this::onFrame);

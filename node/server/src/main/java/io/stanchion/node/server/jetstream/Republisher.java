@@ -9,6 +9,8 @@ import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.jetstream.Republication;
 import io.stanchion.gateway.service.RateLimitedLog;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.Records;
@@ -31,16 +33,12 @@ import org.slf4j.LoggerFactory;
 final class Republisher implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Republisher.class);
 
-    /** The divisor of the heap size for the messages that wait. */
-    static final int HEAP_PART = 64;
-
     /** The heap that a waiting message takes besides its record. */
     private static final int OVERHEAD_BYTES = 128;
 
     private final JetStreamParts parts;
     private final StreamCatalog catalog;
-    private final ClientMemory memory =
-            ClientMemory.forQueuedItems(Runtime.getRuntime().maxMemory() / HEAP_PART);
+    private final ClientMemory memory;
     private final FairExecutor threads =
             new FairExecutor(Threads.numberedDaemons("jetstream-republish"), new Slots(2, 1, 1));
 
@@ -49,9 +47,10 @@ final class Republisher implements AutoCloseable {
 
     private volatile boolean isLeading;
 
-    Republisher(JetStreamParts parts, StreamCatalog catalog) {
+    Republisher(JetStreamParts parts, StreamCatalog catalog, MemoryPlan plan) {
         this.parts = parts;
         this.catalog = catalog;
+        this.memory = ClientMemory.forQueuedItems(plan.bytes(MemoryPool.REPUBLISHING));
     }
 
     void setLeading(boolean leads) {
