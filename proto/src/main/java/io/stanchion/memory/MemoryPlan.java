@@ -11,7 +11,7 @@ public record MemoryPlan(long totalBytes) {
     /** Read once, because some collectors report another size after each collection. */
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
-    /** No pool leaves less than this part of the memory unused. */
+    /** A message that is larger than its pool is admitted alone, up to this part of the memory. */
     private static final int SPARE_PART = 8;
 
     /** The plan of a node or a tool that has the JVM to itself. */

@@ -13,7 +13,6 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** What the JetStream services of all accounts on a node share: threads for JSON, memory for open requests, and slots in the log. Thread-safe. */
 public final class JetStreamResources implements AutoCloseable {
-
     /** An account has one thread at a time. So its tasks need no locks, and a long one leaves the other thread to the other accounts. */
     static final Slots THREADS = new Slots(2, 1, 1);
 

@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What all links of one node share. They use the event loops and the limits of its clients. Thread-safe. */
 public final class LinkContext {
-
     private static final int LOOKUP_THREADS_MAX = 4;
 
     private final NatsServer server;

@@ -6,7 +6,6 @@ import java.io.IOException;
 
 /** Checks that the JVM can load the stored state at all, whatever part of the heap the node was given. */
 final class HeapCheck {
-
     /** Leaves a margin above any budget that this node has set itself. */
     private static final int NEEDED_FACTOR = 2;
 

@@ -14,7 +14,6 @@ import java.util.function.LongSupplier;
  * user and account. The subscriptions of other nodes do not reduce the reserve, because this node does not know their owners.
  */
 public final class ClientMemory {
-
     private static final FairShare CONNECTION_SHARE = new FairShare(1);
     private static final FairShare USER_SHARE = new FairShare(2);
     private static final FairShare ACCOUNT_SHARE = new FairShare(4);
@@ -91,7 +90,7 @@ public final class ClientMemory {
         return new ClientMemory(plan.bytes(MemoryPool.CONNECTIONS), () -> 0);
     }
 
-    /** Half of the pool, for routes, gateways and links to hubs. A node that has such links takes it from its clients with {@link #setAside}. */
+    /** For routes, gateways and links to hubs. A node that has such links takes this memory from its clients with {@link #setAside}. */
     public static ClientMemory forLinks(MemoryPlan plan) {
         return new ClientMemory(
                 plan.bytes(MemoryPool.SUBSCRIPTIONS) / 2, () -> 0, LINK_FACTOR, AccountLimit.LARGE_HOLDERS);

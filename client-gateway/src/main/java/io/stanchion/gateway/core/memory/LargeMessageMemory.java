@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * node, so a shared instance could deadlock.
  */
 public final class LargeMessageMemory {
-
     private final MemoryPlan plan;
     private final long maxBytes;
     private final Object lock = new Object();
