@@ -3,6 +3,7 @@ package io.stanchion.raftsm.transport;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.stanchion.raftsm.correction.CorrectedLogAppender;
 import io.stanchion.raftsm.correction.LogReader;
+import io.stanchion.raftsm.transport.FollowerProgress.Sent;
 import io.stanchion.raftsm.transport.RaftConnection.Listener;
 import java.io.IOException;
 import java.util.Comparator;
@@ -30,25 +31,11 @@ import org.slf4j.LoggerFactory;
  * Sends the leader's log to one follower. Ratis' own appender has a thread that sleeps and is woken for each entry;
  * this one runs on the event loop that also writes to the follower, so sending an entry takes one thread handoff.
  *
- * <p>Fields without a comment are owned by that event loop.
+ * <p>{@link FollowerProgress} decides whether entries may be sent, and {@link CommitNotices} when the commit index is. This class reads the
+ * log, sends, and passes the replies to Ratis. Owned by that event loop, except where a comment says "any thread".
  */
 final class NettyLogAppender extends CorrectedLogAppender {
     private static final Logger log = LoggerFactory.getLogger(NettyLogAppender.class);
-
-    /** Requests with entries that are in flight at the same time. */
-    private static final int IN_FLIGHT_MAX = 8;
-
-    /** No further entries are sent beyond this: what a slow follower has not read takes memory of this node. */
-    private static final long IN_FLIGHT_BYTES_MAX = 8 << 20;
-
-    /**
-     * How often the commit index is sent to a follower. It needs this only for its copy of the state, and it applies a
-     * group of entries with less work than one after the other. Requests with entries carry it, or else a heartbeat.
-     */
-    private static final long COMMIT_NOTICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-
-    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long NEVER = Long.MAX_VALUE;
 
     private final RaftLink link;
     private final LogReader reader;
@@ -59,49 +46,17 @@ final class NettyLogAppender extends CorrectedLogAppender {
     /** Any thread. Whether an iteration that will see the latest entry is already scheduled. */
     private final AtomicBoolean woken = new AtomicBoolean();
 
-    /** Grows when entries must be sent again. After that, failures of earlier requests mean nothing. */
-    private long round;
+    private final FollowerProgress progress = new FollowerProgress(System.nanoTime());
+    private final CommitNotices notices = new CommitNotices(System.nanoTime());
 
-    private int inFlight;
-    private long inFlightBytes;
-
-    /** Whether the follower has answered since the last failure. Until then it gets only heartbeats. */
-    private boolean isAnswering = true;
-
-    /** Where the follower wanted to continue when it last refused entries. */
-    private long refusedNext = Long.MAX_VALUE;
-
-    private boolean isInstalling;
+    /** Whether another thread is reading {@link #oldEntries}. No entries are sent meanwhile, whatever the state of the follower. */
     private boolean isReading;
 
     /** Read from the disk, and not sent yet. */
     private List<LogEntryProto> oldEntries = List.of();
 
-    private long pausedUntil = System.nanoTime();
-
-    /** When a request with entries last carried the commit index. */
-    private long commitSentAt = System.nanoTime();
-
-    /** When a heartbeat carries the commit index, unless the follower confirms more entries first. */
-    private long noticeAt = NEVER;
-
-    /** The follower has confirmed entries, and {@link LeaderState} was not notified yet. */
-    private boolean isUnreported;
-
     private @Nullable ScheduledFuture<?> timer;
-    private long timerAt = NEVER;
-
-    /**
-     * A request in flight.
-     *
-     * @param first index of the first entry; invalid in a heartbeat
-     * @param time when it was sent
-     */
-    private record Sent(long round, long first, int bytes, Timestamp time) {
-        boolean hasEntries() {
-            return first != RaftLog.INVALID_LOG_INDEX;
-        }
-    }
+    private long timerAt;
 
     NettyLogAppender(
             RaftServer.Division server, LeaderState leader, FollowerInfo follower, RaftLink link, LogReader reader) {
@@ -154,20 +109,22 @@ final class NettyLogAppender extends CorrectedLogAppender {
 
     @Override
     public boolean hasPendingDataRequests() {
-        return inFlight > 0;
+        return progress.hasEntriesInFlight();
     }
 
     private void runIteration() {
+        assert link.loop().inEventLoop();
         woken.set(false);
         if (!isRunning()) {
             return;
         }
         try {
-            if (isUnreported && isNoticeTime()) {
+            long now = System.nanoTime();
+            if (notices.isReportDue(now)) {
                 report();
             }
             boolean isHeartbeatDue = getHeartbeatWaitTimeMs() <= 0;
-            if (isHeartbeatDue || isCommitNoticeDue()) {
+            if (isHeartbeatDue || isCommitNoticeDue(now)) {
                 resetHeartbeatTrigger();
                 send(newAppendEntriesRequest(nextCallId.getAndIncrement(), true), isHeartbeatDue);
             }
@@ -185,25 +142,25 @@ final class NettyLogAppender extends CorrectedLogAppender {
     private void onUnreadable(@Nullable Throwable failure) {
         if (isRunning()) { // otherwise the leader has stepped down meanwhile
             log.warn("{} could not read the log, and tries again", this, failure);
-            pause();
+            progress.pause(System.nanoTime());
         }
     }
 
     /** Returns whether there may be more to send. */
     private boolean sendEntries() throws IOException {
-        if (isInstalling || isReading || !isAnswering || isPaused() || !hasAppendEntries()) {
+        if (isReading || !progress.maySend(System.nanoTime()) || !hasAppendEntries()) {
             return false;
         }
         TermIndex firstAvailable = shouldNotifyToInstallSnapshot();
         if (firstAvailable != null) {
-            isInstalling = true;
+            progress.onSnapshotRequested();
             link.send(
                     RaftCall.INSTALL_SNAPSHOT,
                     newInstallSnapshotNotificationRequest(firstAvailable),
                     this::onInstallReply);
             return false;
         }
-        if (inFlight >= IN_FLIGHT_MAX || inFlightBytes >= IN_FLIGHT_BYTES_MAX) {
+        if (progress.isWindowFull()) {
             return false;
         }
         long next = getFollower().getNextIndex();
@@ -225,21 +182,12 @@ final class NettyLogAppender extends CorrectedLogAppender {
         }
         AppendEntriesRequestProto request = getLeaderState()
                 .newAppendEntriesRequestProto(getFollower(), entries, previous, nextCallId.getAndIncrement());
-        send(isCommitUpdateDue() ? request : withoutCommit(request), false);
+        send(notices.tryPiggyback(System.nanoTime()) ? request : withoutCommit(request), false);
         return true;
     }
 
     private static AppendEntriesRequestProto withoutCommit(AppendEntriesRequestProto request) {
         return request.toBuilder().setLeaderCommit(RaftLog.INVALID_LOG_INDEX).build();
-    }
-
-    private boolean isCommitUpdateDue() {
-        long now = System.nanoTime();
-        if (now - commitSentAt < COMMIT_NOTICE_NANOS) {
-            return false;
-        }
-        commitSentAt = now;
-        return true;
     }
 
     private void readOldEntries(long first) {
@@ -248,11 +196,12 @@ final class NettyLogAppender extends CorrectedLogAppender {
     }
 
     private void onOldEntries(@Nullable List<LogEntryProto> entries, @Nullable Throwable failure) {
+        assert link.loop().inEventLoop();
         isReading = false;
         if (entries == null) {
             onUnreadable(failure);
         } else if (entries.isEmpty()) {
-            pause(); // the log was purged meanwhile
+            progress.pause(System.nanoTime()); // the log was purged meanwhile
         } else {
             oldEntries = entries;
         }
@@ -262,7 +211,7 @@ final class NettyLogAppender extends CorrectedLogAppender {
     private void send(AppendEntriesRequestProto request, boolean isUrgent) {
         int count = request.getEntriesCount();
         Sent sent = new Sent(
-                round,
+                progress.round(),
                 count == 0 ? RaftLog.INVALID_LOG_INDEX : request.getEntries(0).getIndex(),
                 request.getSerializedSize(),
                 Timestamp.currentTime());
@@ -273,31 +222,28 @@ final class NettyLogAppender extends CorrectedLogAppender {
         } else {
             link.send(RaftCall.APPEND_ENTRIES, request, listener);
         }
+        progress.onSent(sent);
         if (count > 0) {
-            inFlight++;
-            inFlightBytes += sent.bytes;
             getFollower().increaseNextIndex(request.getEntries(count - 1).getIndex() + 1);
         }
     }
 
     private void onAppendReply(Sent sent, @Nullable AppendEntriesReplyProto reply, @Nullable IOException failure) {
-        if (sent.hasEntries()) {
-            inFlight--;
-            inFlightBytes -= sent.bytes;
-        }
+        assert link.loop().inEventLoop();
+        progress.release(sent);
         if (!isRunning()) {
             return;
         }
         if (reply == null) {
             log.debug("{} got no answer", this, failure);
-            if (sent.round == round) {
-                onLost(sent);
+            if (progress.onLost(sent, System.nanoTime())) {
+                rewindTo(sent.first());
             }
             scheduleNextIteration();
             return;
         }
-        isAnswering = true;
-        getFollower().updateLastRespondedAppendEntriesSendTime(sent.time);
+        progress.onAnswered();
+        getFollower().updateLastRespondedAppendEntriesSendTime(sent.time());
         getFollower().updateLastRpcResponseTime();
         if (takeReply(sent, reply)) {
             getLeaderState().onAppendEntriesReply(this, reply);
@@ -312,10 +258,9 @@ final class NettyLogAppender extends CorrectedLogAppender {
             case SUCCESS -> {
                 getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
                 if (follower.updateMatchIndex(reply.getMatchIndex())) {
-                    refusedNext = Long.MAX_VALUE;
-                    noticeAt = System.nanoTime() + COMMIT_NOTICE_NANOS;
+                    progress.onMatched();
+                    notices.onMatched(System.nanoTime());
                     follower.updateNextIndex(reply.getMatchIndex() + 1);
-                    isUnreported = true;
                     if (mayCommit() || getLeaderState().isFollowerBootstrapping(follower)) {
                         report();
                     }
@@ -325,8 +270,8 @@ final class NettyLogAppender extends CorrectedLogAppender {
                 return !onFollowerTerm(reply.getTerm());
             }
             case INCONSISTENCY -> {
-                if (sent.round == round) {
-                    onRefused(sent, reply.getNextIndex());
+                if (progress.onRefused(sent, reply.getNextIndex(), System.nanoTime())) {
+                    follower.setNextIndex(getNextIndexForInconsistency(sent.first(), reply.getNextIndex()));
                 }
             }
             default -> throw new IllegalStateException("unexpected reply " + reply.getResult());
@@ -345,44 +290,27 @@ final class NettyLogAppender extends CorrectedLogAppender {
 
     /** Ratis checks on another thread for new commits, caught-up members, and a leadership transfer. */
     private void report() {
-        isUnreported = false;
+        notices.onReported();
         getLeaderState().onFollowerSuccessAppendEntries(getFollower());
     }
 
-    /** The follower's log ends earlier, or has other entries there. Or the follower is busy with a snapshot, and refuses everything. */
-    private void onRefused(Sent sent, long next) {
-        round++;
-        getFollower().setNextIndex(getNextIndexForInconsistency(sent.first, next));
-        if (next >= refusedNext) {
-            pause();
-        }
-        refusedNext = next;
-    }
-
     /** The follower may have stored the entries or not: they are sent again, from the first one that it has not confirmed. */
-    private void onLost(Sent sent) {
-        isAnswering = false;
-        pause();
-        if (sent.hasEntries()) {
-            round++;
-            getFollower()
-                    .computeNextIndex(next -> Math.max(getFollower().getMatchIndex() + 1, Math.min(next, sent.first)));
-        }
+    private void rewindTo(long first) {
+        getFollower().computeNextIndex(next -> Math.max(getFollower().getMatchIndex() + 1, Math.min(next, first)));
     }
 
     // Snapshots
 
     private void onInstallReply(@Nullable InstallSnapshotReplyProto reply, @Nullable IOException failure) {
-        isInstalling = false;
+        assert link.loop().inEventLoop();
+        progress.onSnapshotRequestEnded(System.nanoTime());
         if (!isRunning()) {
             return;
         }
-        pause(); // the installation takes time
         if (reply == null) {
             log.debug("{} got no answer", this, failure);
-            isAnswering = false;
         } else {
-            isAnswering = true;
+            progress.onAnswered();
             getFollower().updateLastRpcResponseTime();
             takeInstallReply(reply);
         }
@@ -396,7 +324,7 @@ final class NettyLogAppender extends CorrectedLogAppender {
             case ALREADY_INSTALLED, SNAPSHOT_INSTALLED -> {
                 long index = reply.getSnapshotIndex();
                 log.debug("{}: the follower has a snapshot up to index {}", this, index);
-                round++;
+                progress.onSnapshotInstalled();
                 follower.setSnapshotIndex(index);
                 follower.setAttemptedToInstallSnapshot();
                 getLeaderState().onFollowerCommitIndex(follower, index);
@@ -423,41 +351,16 @@ final class NettyLogAppender extends CorrectedLogAppender {
 
     // Time
 
-    private boolean isPaused() {
-        return System.nanoTime() - pausedUntil < 0;
-    }
-
-    /** Heartbeats continue. */
-    private void pause() {
-        pausedUntil = System.nanoTime() + RETRY_NANOS;
-    }
-
-    private boolean isNoticeTime() {
-        return noticeAt != NEVER && System.nanoTime() - noticeAt >= 0;
-    }
-
     /** Whether the follower lacks the latest commit index, and no request in flight can carry it. */
-    private boolean isCommitNoticeDue() {
-        if (!isNoticeTime()) {
-            return false;
-        }
-        if (inFlight > 0) {
-            noticeAt = System.nanoTime() + COMMIT_NOTICE_NANOS;
-            return false;
-        }
-        noticeAt = NEVER;
-        return getRaftLog().getLastCommittedIndex() > getFollower().getCommitIndex();
+    private boolean isCommitNoticeDue(long now) {
+        return notices.tryHeartbeat(progress, now)
+                && getRaftLog().getLastCommittedIndex() > getFollower().getCommitIndex();
     }
 
     private void scheduleNextIteration() {
         long now = System.nanoTime();
         long wait = TimeUnit.MILLISECONDS.toNanos(Math.max(1, getHeartbeatWaitTimeMs()));
-        if (noticeAt != NEVER) {
-            wait = Math.min(wait, noticeAt - now);
-        }
-        if (isPaused()) {
-            wait = Math.min(wait, pausedUntil - now);
-        }
+        wait = Math.min(wait, Math.min(notices.nanosUntilDue(now), progress.nanosUntilResumed(now)));
         long next = now + Math.max(0, wait);
         if (timer != null && timerAt - next <= 0) {
             return; // that timer schedules the next one
@@ -470,6 +373,7 @@ final class NettyLogAppender extends CorrectedLogAppender {
     }
 
     private void onTime() {
+        assert link.loop().inEventLoop();
         timer = null;
         if (isRunning()) {
             getLeaderState().checkHealth(getFollower());
