@@ -2,14 +2,13 @@ package io.stanchion.node.raft;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
-import io.stanchion.gateway.service.LoggedMessage;
+import com.google.protobuf.WireFormat;
 import io.stanchion.proto.Varints;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.List;
 
 /** A part of a batch that becomes one command, and receives the reply to it. */
 interface BatchPart {
@@ -30,16 +29,15 @@ interface BatchPart {
         return offset + out.getTotalBytesWritten();
     }
 
-    /** Writes the records of a run, each behind its length, and returns the index after them. */
-    static int writeRecords(List<? extends LoggedMessage> messages, byte[] target, int offset) {
-        int position = offset;
-        for (LoggedMessage message : messages) {
-            int bytes = message.recordBytes();
-            position = Varints.write(bytes, target, position);
-            message.writeRecord(target, position);
-            position += bytes;
-        }
-        return position;
+    /** The size of a length-delimited protobuf field, with its tag and length. */
+    static int fieldBytes(int field, int length) {
+        return Varints.size(field << 3) + Varints.size(length) + length;
+    }
+
+    /** Writes the tag and the length of such a field, and returns the index of its content. */
+    static int writeFieldHeader(int field, int length, byte[] target, int offset) {
+        int position = Varints.write(field << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED, target, offset);
+        return Varints.write(length, target, position);
     }
 
     void onReply(ReplyProto reply);

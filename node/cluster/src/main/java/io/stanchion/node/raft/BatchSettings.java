@@ -61,6 +61,10 @@ public record BatchSettings(
         return parkedBytesMax + overrunBytesMax / 2;
     }
 
+    long timeoutNanos() {
+        return parkedMillisMax * 1_000_000L;
+    }
+
     /** The bytes in flight at which large messages wait. Only messages that are larger than a batch can reach this limit. */
     long inFlightBytesMax() {
         return (long) batchBytesMax * batchesInFlightMax;

@@ -1,9 +1,7 @@
 package io.stanchion.node.raft;
 
-import com.google.protobuf.WireFormat;
 import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.proto.Upload;
-import io.stanchion.proto.Varints;
 import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.AppendReply;
 import io.stanchion.proto.command.CommandProto;
@@ -11,18 +9,10 @@ import io.stanchion.proto.command.PublisherProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.RefusedRecord;
 import io.stanchion.proto.command.ReplyProto;
-import java.util.ArrayList;
-import java.util.List;
 
-/** Messages of one channel that are stored as one run, in order of arrival. Owned by the thread that works for {@link BatchingProposer}. */
-final class ChannelRun implements BatchPart {
-    private static final byte APPEND_TAG = CommandProto.APPEND_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
-    private static final byte RECORDS_TAG =
-            AppendProto.RECORDS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
-
+/** Messages of one channel, which become the command {@code ChannelAppend}. */
+final class ChannelRun extends MessageRun<ChannelPublication> {
     private final String channel;
-    private final List<ChannelPublication> publications = new ArrayList<>();
-    private int recordsBytes;
 
     /** The command without its records, and its length with them. Set when the run is sealed. */
     private AppendProto head = AppendProto.getDefaultInstance();
@@ -44,30 +34,21 @@ final class ChannelRun implements BatchPart {
         add(publication);
     }
 
-    void add(ChannelPublication publication) {
-        publications.add(publication);
-        int bytes = publication.recordBytes();
-        recordsBytes += Varints.size(bytes) + bytes;
-    }
-
     @Override
     public int seal() {
         AppendProto.Builder append = AppendProto.newBuilder().setChannel(channel);
         addPublishers(append);
         head = append.build();
-        appendBytes = head.getSerializedSize() + 1 + Varints.size(recordsBytes) + recordsBytes;
-        return 1 + Varints.size(appendBytes) + appendBytes + others.getSerializedSize();
+        appendBytes = head.getSerializedSize() + recordsFieldBytes(AppendProto.RECORDS_FIELD_NUMBER);
+        return BatchPart.fieldBytes(CommandProto.APPEND_FIELD_NUMBER, appendBytes) + others.getSerializedSize();
     }
 
     /** A long payload is copied twice on its way into the batch: out of the network buffer when it arrives, and here. */
     @Override
     public int writeTo(byte[] target, int offset) {
-        target[offset] = APPEND_TAG;
-        int position = Varints.write(appendBytes, target, offset + 1);
+        int position = BatchPart.writeFieldHeader(CommandProto.APPEND_FIELD_NUMBER, appendBytes, target, offset);
         position = BatchPart.write(head, target, position);
-        target[position] = RECORDS_TAG;
-        position = Varints.write(recordsBytes, target, position + 1);
-        position = BatchPart.writeRecords(publications, target, position);
+        position = writeRecordsField(AppendProto.RECORDS_FIELD_NUMBER, target, position);
         return others.hasUpload() ? BatchPart.write(others, target, position) : position;
     }
 
@@ -97,11 +78,6 @@ final class ChannelRun implements BatchPart {
             count++;
         }
         append.addPublishers(current.setCount(count));
-    }
-
-    @Override
-    public void refuse(Refusal reason) {
-        publications.forEach(publication -> publication.onRefused(reason));
     }
 
     /** Answers the publishers of a sealed run now. The reply of the machine is then ignored. */

@@ -55,7 +55,13 @@ final class CombiningExecutor implements AutoCloseable {
         }
     }
 
-    private boolean runOnce() {
+    /** Whether the calling thread is the one that works now. */
+    boolean isHeldByCurrentThread() {
+        return lock.isHeldByCurrentThread();
+    }
+
+    /** Waits for the lock, and runs {@link Work#runOnce} on the calling thread. */
+    boolean runOnce() {
         lock.lock();
         try {
             return work.runOnce();

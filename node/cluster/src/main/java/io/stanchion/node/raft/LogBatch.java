@@ -2,12 +2,10 @@ package io.stanchion.node.raft;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import com.google.protobuf.WireFormat;
 import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.Upload;
-import io.stanchion.proto.Varints;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.Refusal;
@@ -28,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * the new connection, in any channel.
  */
 final class LogBatch {
-    private static final byte COMMANDS_TAG = Batch.COMMANDS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
     private static final Refusal COMMIT_UNKNOWN = Refusals.of(Refusal.Code.DATABASE_COMMIT_UNKNOWN);
 
     private final List<BatchPart> parts = new ArrayList<>();
@@ -46,7 +43,7 @@ final class LogBatch {
 
     private long number;
     private long sealedNanos;
-    private boolean isVoid;
+    private boolean isNoOp;
     private boolean isLate;
     private ByteString sealed = ByteString.EMPTY;
     private @Nullable BatchReply reply;
@@ -197,13 +194,12 @@ final class LogBatch {
         int total = head.getSerializedSize();
         for (int i = 0; i < lengths.length; i++) {
             lengths[i] = parts.get(i).seal();
-            total += 1 + Varints.size(lengths[i]) + lengths[i];
+            total += BatchPart.fieldBytes(Batch.COMMANDS_FIELD_NUMBER, lengths[i]);
         }
         byte[] target = new byte[total];
         int position = BatchPart.write(head, target, 0);
         for (int i = 0; i < lengths.length; i++) {
-            target[position] = COMMANDS_TAG;
-            position = Varints.write(lengths[i], target, position + 1);
+            position = BatchPart.writeFieldHeader(Batch.COMMANDS_FIELD_NUMBER, lengths[i], target, position);
             position = parts.get(i).writeTo(target, position);
         }
         return UnsafeByteOperations.unsafeWrap(target);
@@ -223,11 +219,11 @@ final class LogBatch {
 
     /**
      * Removes the content and keeps the number. The machine applies each number once. If it has already applied the full batch, it answers
-     * with the replies to that; otherwise it applies the empty batch, and the full one can never be applied later.
+     * with the replies to that; otherwise it applies the no-op, and the full batch can never be applied later.
      */
-    void makeVoid(String gateway, long incarnation) {
-        if (!isVoid && reply == null) {
-            isVoid = true;
+    void makeNoOp(String gateway, long incarnation) {
+        if (!isNoOp && reply == null) {
+            isNoOp = true;
             sealed = empty(gateway, incarnation).build().toByteString();
         }
     }
@@ -284,8 +280,8 @@ final class LogBatch {
     /** Passes each part its reply. */
     void complete() {
         BatchReply known = reply;
-        if (isVoid && known != null && known.getRepliesCount() == 0) {
-            parts.forEach(part -> part.refuse(BatchingProposer.NO_LEADER));
+        if (isNoOp && known != null && known.getRepliesCount() == 0) {
+            parts.forEach(part -> part.refuse(AdmissionControl.NO_LEADER));
             return;
         }
         if (known == null || known.getRepliesCount() != parts.size()) {

@@ -3,7 +3,7 @@
  *
  * <p>A publish takes this way: {@link io.stanchion.node.raft.BatchingProposer} collects the work of this node's gateway into numbered batches;
  * {@link io.stanchion.node.raft.RaftNode}, this node's Ratis server, submits each batch to the leader, on this node or another. The leader
- * stores a batch as one log entry. If the leader changes, {@code BatchingProposer} submits the unanswered batches again under their old numbers, and
+ * stores a batch as one log entry. If the leader changes, {@code BatchSender} submits the unanswered batches again under their old numbers, and
  * the replicated machine applies each number once.
  */
 @NullMarked

@@ -30,14 +30,14 @@ class BatchingProposerTest {
         long repeats = 0;
         long lostEntries = 0;
         long refused = 0;
-        long voids = 0;
+        long noOps = 0;
         for (long seed : seeds) {
             LogSimulation life = run(seed);
             leaderChanges += life.cluster.leaderChanges;
             repeats += life.cluster.repeats;
             lostEntries += life.cluster.lostEntries;
             refused += life.refused();
-            voids += life.cluster.voids;
+            noOps += life.cluster.noOps;
         }
         if (seeds.length == 1) {
             return; // a repeated seed need not cover every case
@@ -46,7 +46,7 @@ class BatchingProposerTest {
         assertThat(repeats).as("batches sent again").isPositive();
         assertThat(lostEntries).as("entries lost with a leader").isPositive();
         assertThat(refused).as("items refused").isPositive();
-        assertThat(voids).as("batches emptied").isPositive();
+        assertThat(noOps).as("batches emptied").isPositive();
     }
 
     /** Here the log has its own thread, and must be woken whenever there is something to do. */

@@ -23,7 +23,7 @@ final class FaultyCluster implements BatchSubmitter {
     int leaderChanges;
     int lostEntries;
     int repeats;
-    int voids;
+    int noOps;
 
     private final SplittableRandom random;
     private final PriorityQueue<Event> events =
@@ -94,7 +94,7 @@ final class FaultyCluster implements BatchSubmitter {
         try {
             Batch batch = Batch.parseFrom(bytes);
             long number = batch.getNumber();
-            voids += batch.getCommandsCount() == 0 ? 1 : 0;
+            noOps += batch.getCommandsCount() == 0 ? 1 : 0;
             if (number > highestNumber + 1 || number < 1) {
                 throw new AssertionError("batch " + number + " after " + highestNumber);
             }

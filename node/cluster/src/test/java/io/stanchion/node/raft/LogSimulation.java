@@ -49,8 +49,8 @@ final class LogSimulation {
         }
 
         boolean isRefusedForCertain() {
-            return answers.contains(StanErrors.of(BatchingProposer.NO_LEADER))
-                    || answers.contains(StanErrors.of(BatchingProposer.OVERLOADED));
+            return answers.contains(StanErrors.of(AdmissionControl.NO_LEADER))
+                    || answers.contains(StanErrors.of(AdmissionControl.OVERLOADED));
         }
     }
 

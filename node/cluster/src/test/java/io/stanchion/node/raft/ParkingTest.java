@@ -121,7 +121,7 @@ class ParkingTest extends LogFixture {
         assertThat(waiting.answers).containsExactly("node is not the leader");
         assertThat(replies)
                 .containsExactly(ReplyProto.newBuilder()
-                        .setRefusal(BatchingProposer.NO_LEADER)
+                        .setRefusal(AdmissionControl.NO_LEADER)
                         .build());
         assertThat(younger.answers).isEmpty();
         passWithoutLeader(25 * SECOND);
