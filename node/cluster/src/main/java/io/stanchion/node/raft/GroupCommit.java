@@ -11,27 +11,23 @@ import org.jspecify.annotations.Nullable;
  * stays in the queue and grows. Large messages also stay there while many bytes are in flight, so that other work can pass them.
  *
  * <p>Nothing can pass them in the log. If three nodes each have 2 MB in flight and the cluster stores 20 MB per second, every request takes 300 ms.
- * More bytes in flight then add delay and no throughput. So, as in TCP Vegas, the limit shrinks while round trips are much longer than the shortest.
+ * More bytes in flight then add delay and no throughput. So the limit shrinks while the log is {@link CongestionDetector congested}.
  */
 final class GroupCommit {
     /** A batch with this fraction (a quarter) of the maximum number of items is large, however few bytes they have. */
     private static final int PIPELINED_ITEMS_PART = 4;
 
-    /** A round trip that exceeds the shortest one by this much means that the log is congested. */
-    private static final long QUEUEING_NANOS_MAX = 100_000_000L;
-
     private final BatchSettings settings;
     private final ProposalQueue waiting;
     private final long pipelinedItems;
     private final Linger linger = new Linger();
+    private final CongestionDetector congestion = new CongestionDetector();
 
     /** For each batch in flight, the oldest first. */
     private final Queue<ApplyWindow.Charges> unanswered = new ArrayDeque<>();
 
     private long unansweredBytes;
     private long unansweredLargeBytes;
-    private long shortestRoundTripNanos = Long.MAX_VALUE;
-    private boolean isCongested;
 
     /** The result of {@link #worthwhileItems} when the working thread became idle. */
     private volatile long wakingItems;
@@ -97,21 +93,20 @@ final class GroupCommit {
 
     private @Nullable ProposalItem peek() {
         boolean hasRoomForLarge = unansweredBytes < settings.inFlightBytesMax()
-                && (!isCongested || unansweredLargeBytes < settings.congestedBytesMax());
+                && (!congestion.isCongested() || unansweredLargeBytes < settings.congestedBytesMax());
         return hasRoomForLarge ? waiting.peek() : waiting.peekSmall();
     }
 
     /** The new leader may be farther away. */
     void onLeaderChanged() {
-        shortestRoundTripNanos = Long.MAX_VALUE;
+        congestion.resetBase();
     }
 
     /** The oldest batch in flight was answered. */
     void onAnswered(LogBatch batch, long now) {
         unansweredBytes -= batch.bytes();
         unansweredLargeBytes -= batch.largeBytes();
-        shortestRoundTripNanos = Math.min(shortestRoundTripNanos, batch.ageNanos(now));
-        isCongested = batch.ageNanos(now) - shortestRoundTripNanos > QUEUEING_NANOS_MAX;
+        congestion.onRoundTrip(batch.ageNanos(now), now);
         unanswered.remove().release(batch.applyMicros());
         if (unanswered.isEmpty()) {
             linger.begin(batch, waiting, now);

@@ -79,6 +79,23 @@ class OverloadTest extends LogFixture {
         assertThat(large.answers).hasSize(1);
     }
 
+    @Test
+    void shouldPipelineLargeMessagesAgainWhenTheLatencyHasRisenForAMinute() {
+        log = newLog(BatchSettings.DEFAULTS);
+        for (int seconds = 0; seconds <= 62; seconds++) {
+            publish("small");
+            turn();
+            assertThat(inFlightAfterAnswerIn(seconds == 0 ? 2 : 1_000)).isZero();
+        }
+        for (int i = 0; i < 4; i++) {
+            publish("x".repeat(1_000_000));
+        }
+        turn();
+
+        assertThat(leader.open()).hasSize(2);
+        assertThat(inFlightAfterAnswerIn(1_200)).as("congestion on top of that").isEqualTo(1);
+    }
+
     private int inFlightAfterAnswerIn(int millis) {
         now += millis * MILLI;
         leader.open().get(0).applyAndAnswer();
