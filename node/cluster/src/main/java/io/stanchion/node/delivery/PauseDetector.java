@@ -8,6 +8,9 @@ import io.stanchion.proto.command.TickProto;
  * elected in the meantime and may have delivered the same messages. So after each pause this class proposes an empty entry to the log. An
  * answer proves that a majority still follows this leader.
  *
+ * <p>The entry needs no term, although a new leader would accept it too. This node sends proposals to another leader only after Ratis has made it
+ * step down. That closes the {@link LeaderTerm} first, and a closed term takes no replies and delivers nothing.
+ *
  * <p>A pause is seen as a jump of the monotonic clock, or of the wall clock if the whole machine was suspended. A wall clock that was set
  * forward looks the same and causes one unnecessary entry. Replies to publishers need no such check, because they always follow an entry.
  * Owned by the thread {@code leader-term}.
