@@ -15,22 +15,22 @@ final class AdmissionControl {
 
     private final BatchSettings settings;
     private final ProposalQueue waiting;
-    private final ParkedWork parked;
+    private final ProposalMemory memory;
 
     private volatile Refusal.Code publishRefusal = Refusal.Code.NONE;
-    private volatile Admission store = Admission.ALL;
+    private volatile StoreConstraints store = StoreConstraints.NONE;
 
-    AdmissionControl(BatchSettings settings, ProposalQueue waiting, ParkedWork parked) {
+    AdmissionControl(BatchSettings settings, ProposalQueue waiting, ProposalMemory memory) {
         this.settings = settings;
         this.waiting = waiting;
-        this.parked = parked;
+        this.memory = memory;
     }
 
     void refusePublishes(Refusal.Code reason) {
         publishRefusal = reason;
     }
 
-    void admitBy(Admission constraints) {
+    void constrainBy(StoreConstraints constraints) {
         store = constraints;
     }
 
@@ -47,7 +47,7 @@ final class AdmissionControl {
             item.refuse(Refusals.of(never));
             return false;
         }
-        if (parked.isOverrunBy(item)) {
+        if (memory.isOverrunBy(item)) {
             item.refuse(OVERLOADED);
             return false;
         }
@@ -70,7 +70,7 @@ final class AdmissionControl {
                 item != null;
                 item = waiting.takeOlderThan(nanosMax, now)) {
             item.refuse(item.isClientRequest() ? causeOfDelay(sender, now) : NO_LEADER);
-            parked.release(item.parkedBytes());
+            memory.release(item.bufferedBytes());
         }
     }
 

@@ -9,18 +9,18 @@ package io.stanchion.node.raft;
  * @param pipelinedBytesMin while a batch is in flight, another one is sent only if it has at least this many bytes, or many items. A
  *     smaller one waits for the answer and collects more work, as in Nagle's algorithm for TCP: it could not be committed earlier anyway,
  *     and each batch costs CPU time on every node
- * @param parkedBytesMax bytes of waiting work at which clients that publish much are paused
- * @param parkedMillisMax how long work may wait for a leader before it is refused
+ * @param bufferedBytesMax bytes of waiting work at which clients that publish much are paused
+ * @param timeoutMillis how long work may wait for a leader before it is refused
  * @param isAnsweringSlow whether answering a client can block, as with an external NATS server that reads slowly
- * @param overrunBytesMax bytes beyond {@code parkedBytesMax} at which work is refused. Each paused client adds the rest of its last read
+ * @param overrunBytesMax bytes beyond {@code bufferedBytesMax} at which work is refused. Each paused client adds the rest of its last read
  */
 public record BatchSettings(
         int batchBytesMax,
         int batchItemsMax,
         int batchesInFlightMax,
         int pipelinedBytesMin,
-        long parkedBytesMax,
-        long parkedMillisMax,
+        long bufferedBytesMax,
+        long timeoutMillis,
         boolean isAnsweringSlow,
         long overrunBytesMax) {
     /** The machine remembers its answers to this many batches per gateway. With more in flight, a lost answer could not be repeated. */
@@ -42,9 +42,9 @@ public record BatchSettings(
         }
     }
 
-    /** The memory that counts against {@link #parkedBytesMax}. */
-    static long memoryBytes(long parkedBytes, long queuedItems) {
-        return parkedBytes + Math.max(0, queuedItems - USUAL_ITEMS) * ITEM_BYTES;
+    /** The memory that counts against {@link #bufferedBytesMax}. */
+    static long memoryBytes(long bufferedBytes, long queuedItems) {
+        return bufferedBytes + Math.max(0, queuedItems - USUAL_ITEMS) * ITEM_BYTES;
     }
 
     /**
@@ -53,16 +53,16 @@ public record BatchSettings(
      */
     boolean isOverrun(long memoryBytes, ProposalItem request) {
         int eighths = request instanceof ProposalItem.Command ? 8 : request.isLarge() ? 6 : 7;
-        return memoryBytes + request.bytes() - overrunBytesMax / 8 * eighths > parkedBytesMax;
+        return memoryBytes + request.bytes() - overrunBytesMax / 8 * eighths > bufferedBytesMax;
     }
 
     /** Up to this much memory, a saturated log pauses only the accounts that fill it. */
     long exemptingBytesMax() {
-        return parkedBytesMax + overrunBytesMax / 2;
+        return bufferedBytesMax + overrunBytesMax / 2;
     }
 
     long timeoutNanos() {
-        return parkedMillisMax * 1_000_000L;
+        return timeoutMillis * 1_000_000L;
     }
 
     /** The bytes in flight at which large messages wait. Only messages that are larger than a batch can reach this limit. */

@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
  * The gateway's access to the replicated log. A request passes these parts in order:
  *
  * <ol>
- *   <li>{@link AdmissionControl} queues or refuses it, and {@link ParkedWork} pauses clients while too much is queued.
+ *   <li>{@link AdmissionControl} queues or refuses it, and {@link ProposalMemory} pauses clients while too much is queued.
  *   <li>{@link ProposalQueue} decides whose request is next, and {@link GroupCommit} when the queued requests become a batch.
  *   <li>{@link BatchSender} numbers the batch, and submits it until the state machine has answered.
  * </ol>
@@ -39,7 +39,7 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
     private final Runnable help;
 
     private final ProposalQueue waiting = new ProposalQueue();
-    private final ParkedWork parked;
+    private final ProposalMemory memory;
     private final AdmissionControl admission;
     private final GroupCommit groupCommit;
     private final BatchSender sender;
@@ -63,8 +63,8 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
             BiConsumer<String, Throwable> onFault) {
         this.settings = settings;
         this.nanoTime = nanoTime;
-        this.parked = new ParkedWork(settings, waiting);
-        this.admission = new AdmissionControl(settings, waiting, parked);
+        this.memory = new ProposalMemory(settings, waiting);
+        this.admission = new AdmissionControl(settings, waiting, memory);
         this.groupCommit = new GroupCommit(settings, waiting);
         this.sender = new BatchSender(gateway, incarnation, settings, submitter, nanoTime, this::onAnswer);
         this.thread = new CombiningExecutor(
@@ -116,8 +116,8 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
         admission.refusePublishes(reason);
     }
 
-    public void admitBy(Admission store) {
-        admission.admitBy(store);
+    public void constrainBy(StoreConstraints store) {
+        admission.constrainBy(store);
     }
 
     @Override
@@ -127,21 +127,21 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
 
     @Override
     public boolean isSaturated() {
-        return parked.isSaturated();
+        return memory.isSaturated();
     }
 
     @Override
     public void onSaturationEnded(Runnable listener) {
-        parked.onSaturationEnded(listener);
+        memory.onSaturationEnded(listener);
     }
 
     /** Bytes of work that is queued or in flight. */
-    public long parkedBytes() {
-        return parked.bytes();
+    public long bufferedBytes() {
+        return memory.bytes();
     }
 
-    public ParkedWork parked() {
-        return parked;
+    public ProposalMemory memory() {
+        return memory;
     }
 
     /**
@@ -167,7 +167,7 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
     }
 
     private void add(ProposalItem item) {
-        parked.add(item.parkedBytes());
+        memory.add(item.bufferedBytes());
         waiting.add(item);
         if (item.canWait()) {
             if (isAsleep) {
@@ -234,7 +234,7 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
         if (!moved) {
             admission.expire(sender, nanoTime.getAsLong());
         }
-        parked.updateExemptions();
+        memory.updateExemptions();
         return moved;
     }
 
@@ -283,7 +283,7 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
                 send(); // the next batch is sent while this one's publishers are answered
             }
             batch.complete();
-            parked.release(batch.parkedBytes());
+            memory.release(batch.bufferedBytes());
             any = true;
         }
         if (any) {

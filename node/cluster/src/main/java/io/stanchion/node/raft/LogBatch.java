@@ -39,7 +39,7 @@ final class LogBatch {
     private int items;
     private long bytes;
     private long largeBytes;
-    private long parkedBytes;
+    private long bufferedBytes;
 
     private long number;
     private long sealedNanos;
@@ -52,7 +52,7 @@ final class LogBatch {
         items++;
         bytes += item.bytes();
         largeBytes += item.isLarge() ? item.bytes() : 0;
-        parkedBytes += item.parkedBytes();
+        bufferedBytes += item.bufferedBytes();
         if (item instanceof ProposalItem.Publish publish) {
             if (publish.publication() instanceof StreamPublication ofStream) {
                 add(ofStream, publish.upload());
@@ -147,9 +147,9 @@ final class LogBatch {
         return largeBytes;
     }
 
-    /** See {@link ProposalItem#parkedBytes}. */
-    long parkedBytes() {
-        return parkedBytes;
+    /** See {@link ProposalItem#bufferedBytes}. */
+    long bufferedBytes() {
+        return bufferedBytes;
     }
 
     /** The clients that have messages in this batch. */

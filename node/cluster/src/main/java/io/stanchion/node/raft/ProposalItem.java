@@ -27,8 +27,8 @@ sealed interface ProposalItem {
     /** Approximate size in bytes, in a batch and in memory. */
     int bytes();
 
-    /** The bytes that count against {@link BatchSettings#parkedBytesMax}. */
-    default int parkedBytes() {
+    /** The bytes that count against {@link BatchSettings#bufferedBytesMax}. */
+    default int bufferedBytes() {
         return bytes();
     }
 
@@ -57,14 +57,14 @@ sealed interface ProposalItem {
     String account();
 
     /** Why the store can never hold the result; NONE if it can. */
-    Refusal.Code refusalBy(Admission admission);
+    Refusal.Code refusalBy(StoreConstraints constraints);
 
     /** The work was refused and will never be done. */
     void refuse(Refusal reason);
 
-    private static Refusal.Code refusalOf(LoggedMessage publication, Admission admission) {
+    private static Refusal.Code refusalOf(LoggedMessage publication, StoreConstraints constraints) {
         ByteBuf data = publication.largeData();
-        return admission.refusalOf(
+        return constraints.refusalOf(
                 publication.channel(), publication.recordBytes() + (data == null ? 0 : data.readableBytes()));
     }
 
@@ -111,8 +111,8 @@ sealed interface ProposalItem {
         }
 
         @Override
-        public Refusal.Code refusalBy(Admission admission) {
-            return refusalOf(publication, admission);
+        public Refusal.Code refusalBy(StoreConstraints constraints) {
+            return refusalOf(publication, constraints);
         }
 
         @Override
@@ -132,7 +132,7 @@ sealed interface ProposalItem {
 
         /** The data has reserved its own memory. If it counted here, one large message would pause all other publishers. */
         @Override
-        public int parkedBytes() {
+        public int bufferedBytes() {
             return OVERHEAD_BYTES;
         }
 
@@ -157,8 +157,8 @@ sealed interface ProposalItem {
         }
 
         @Override
-        public Refusal.Code refusalBy(Admission admission) {
-            return refusalOf(publication, admission);
+        public Refusal.Code refusalBy(StoreConstraints constraints) {
+            return refusalOf(publication, constraints);
         }
 
         @Override
@@ -242,8 +242,8 @@ sealed interface ProposalItem {
         }
 
         @Override
-        public Refusal.Code refusalBy(Admission admission) {
-            return admission.refusalOf(proto);
+        public Refusal.Code refusalBy(StoreConstraints constraints) {
+            return constraints.refusalOf(proto);
         }
 
         @Override

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each account has two shares: one for the commands of JetStream, and one for its messages and the commands of NATS Streaming. So a long
  * purge does not hold up the publishers of its own account. The shares take turns by bytes (deficit round-robin), and a share is passed over while
- * its {@link ApplyWindow} is full. Within a share, the clients take turns, see {@link ClientFlows}. The server's own commands precede all
+ * its {@link ApplyWindow} is full. Within a share, the clients take turns, see {@link PerClientQueues}. The server's own commands precede all
  * shares: they are few, and deliveries depend on them.
  *
  * <p>A share also waits while its next message would pass an earlier command for the same stream. Otherwise a purge could delete a message that was
@@ -53,7 +53,7 @@ final class ProposalQueue {
     private final class Share {
         private final String account;
         private final ApplyWindow window = new ApplyWindow();
-        private ClientFlows flows = new ClientFlows(hashFactor);
+        private PerClientQueues flows = new PerClientQueues(hashFactor);
         private long creditBytes = QUANTUM_BYTES;
         private long memoryBytes;
 
@@ -131,10 +131,10 @@ final class ProposalQueue {
     /** The next item, without removing it; null if none may be sent now. */
     @Nullable
     ProposalItem peek() {
-        return peek(ClientFlows::peek);
+        return peek(PerClientQueues::peek);
     }
 
-    private @Nullable ProposalItem peek(Function<ClientFlows, @Nullable ProposalItem> next) {
+    private @Nullable ProposalItem peek(Function<PerClientQueues, @Nullable ProposalItem> next) {
         sort();
         if (!ofServer.flows.isEmpty()) {
             peeked = ofServer;
@@ -173,7 +173,7 @@ final class ProposalQueue {
     /** As {@link #peek()}, but passes over the clients whose next item is large. */
     @Nullable
     ProposalItem peekSmall() {
-        return peek(ClientFlows::peekSmall);
+        return peek(PerClientQueues::peekSmall);
     }
 
     /** Takes the item that {@link #peek} has returned. Returns the window that it must be charged to. */
@@ -214,11 +214,11 @@ final class ProposalQueue {
                 return commands.isEmpty() ? null : commands;
             });
         }
-        share.memoryBytes -= item.parkedBytes() + BatchSettings.ITEM_BYTES;
+        share.memoryBytes -= item.bufferedBytes() + BatchSettings.ITEM_BYTES;
         if (share.flows.isEmpty()) {
             turns.remove(share);
             share.creditBytes = QUANTUM_BYTES;
-            share.flows = new ClientFlows(hashFactor); // its collections would retain their peak capacity
+            share.flows = new PerClientQueues(hashFactor); // its collections would retain their peak capacity
         }
     }
 
@@ -235,7 +235,7 @@ final class ProposalQueue {
                         .computeIfAbsent(command.orderedStream(), first -> new ArrayDeque<>())
                         .add(item);
             }
-            share.memoryBytes += item.parkedBytes() + BatchSettings.ITEM_BYTES;
+            share.memoryBytes += item.bufferedBytes() + BatchSettings.ITEM_BYTES;
         }
     }
 

@@ -37,7 +37,7 @@ import java.util.function.LongSupplier;
 final class MemoryMachine implements ReplicatedLog, MessageReader, RunIndex {
     private final Map<Long, NavigableMap<Long, Changes.PutRun>> channels = new TreeMap<>();
     private final MachineState state = MachineState.restore(this, IndexStore.EMPTY, List.of());
-    private final Queue<Entry> parked = new ArrayDeque<>();
+    private final Queue<Entry> queued = new ArrayDeque<>();
     private final LongSupplier clockNanos;
     private long index;
 
@@ -58,12 +58,12 @@ final class MemoryMachine implements ReplicatedLog, MessageReader, RunIndex {
     }
 
     boolean isIdle() {
-        return parked.isEmpty();
+        return queued.isEmpty();
     }
 
-    /** Applies all that is parked, in order, as the leader of {@code term}. */
+    /** Applies all that is queued, in order, as the leader of {@code term}. */
     void commit(long term, BiConsumer<Long, List<Effect>> onEffects) {
-        for (Entry entry = parked.poll(); entry != null; entry = parked.poll()) {
+        for (Entry entry = queued.poll(); entry != null; entry = queued.poll()) {
             index++;
             Batch batch = Batch.newBuilder()
                     .setGateway("a")
@@ -93,13 +93,13 @@ final class MemoryMachine implements ReplicatedLog, MessageReader, RunIndex {
     @Override
     public void append(String channel, CommandProto command, Consumer<ReplyProto> onReply) {
         urgent.add(command.getCommandCase());
-        parked.add(new Entry(command, onReply));
+        queued.add(new Entry(command, onReply));
     }
 
     @Override
     public void appendWithNextBatch(String channel, CommandProto command, Consumer<ReplyProto> onReply) {
         deferred.add(command.getCommandCase());
-        parked.add(new Entry(command, onReply));
+        queued.add(new Entry(command, onReply));
     }
 
     @Override

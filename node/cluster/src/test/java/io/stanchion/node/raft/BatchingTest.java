@@ -80,7 +80,7 @@ class BatchingTest extends LogFixture {
         turn();
 
         assertThat(leader.attempts).isEmpty();
-        assertThat(log.parkedBytes()).isZero();
+        assertThat(log.bufferedBytes()).isZero();
         assertThat(replies).extracting(reply -> reply.getRefusal().getCode()).containsExactly(Refusal.Code.TOO_LARGE);
     }
 

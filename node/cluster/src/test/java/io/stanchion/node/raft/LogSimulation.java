@@ -64,7 +64,7 @@ final class LogSimulation {
                 random.nextInt(1, BatchSettings.BATCHES_IN_FLIGHT_LIMIT + 1),
                 random.nextBoolean() ? 0 : random.nextInt(2_000),
                 random.nextInt(500, 5_000),
-                waitsForever ? Integer.MAX_VALUE : BatchSettings.DEFAULTS.parkedMillisMax(),
+                waitsForever ? Integer.MAX_VALUE : BatchSettings.DEFAULTS.timeoutMillis(),
                 false,
                 32 << 20);
         log = new BatchingProposer(
@@ -81,9 +81,9 @@ final class LogSimulation {
             live();
         }
         cluster.heal();
-        for (int step = 0; log.parkedBytes() > 0; step++) {
+        for (int step = 0; log.bufferedBytes() > 0; step++) {
             assertThat(step)
-                    .as("steps, with %d bytes unanswered", log.parkedBytes())
+                    .as("steps, with %d bytes unanswered", log.bufferedBytes())
                     .isLessThan(20_000);
             live();
         }
@@ -133,7 +133,7 @@ final class LogSimulation {
         for (int turns = 0; log.runOnce(); turns++) {
             assertThat(turns).as("turns without time passing").isLessThan(1_000);
         }
-        assertThat(log.parkedBytes()).isLessThan(settings.parkedBytesMax() + 8 * 200);
+        assertThat(log.bufferedBytes()).isLessThan(settings.bufferedBytesMax() + 8 * 200);
         cluster.advance(random.nextLong(random.nextInt(100) == 0 ? 3_000 * MILLI : 10 * MILLI));
     }
 

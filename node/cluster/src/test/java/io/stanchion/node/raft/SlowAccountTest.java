@@ -122,14 +122,14 @@ class SlowAccountTest extends LogFixture {
         publishIn("EVE", 8_000);
         publishIn("ANN", 4_000);
         turn();
-        log.parked().onExempted(exemptions::incrementAndGet);
-        assertThat(log.parked().isExempt("ANN")).isFalse();
+        log.memory().onExempted(exemptions::incrementAndGet);
+        assertThat(log.memory().isExempt("ANN")).isFalse();
 
         answerAll(30_000);
 
         assertThat(log.isSaturated()).isTrue();
-        assertThat(log.parked().isExempt("EVE")).isFalse();
-        assertThat(log.parked().isExempt("ANN")).isTrue();
+        assertThat(log.memory().isExempt("EVE")).isFalse();
+        assertThat(log.memory().isExempt("ANN")).isTrue();
         assertThat(exemptions).hasValue(1);
     }
 }

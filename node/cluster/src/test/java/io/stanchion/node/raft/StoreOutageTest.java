@@ -18,7 +18,7 @@ class StoreOutageTest extends LogFixture {
         turn();
         leader.open().get(0).applyAndAnswer();
         turn();
-        log.admitBy(new Admission() {
+        log.constrainBy(new StoreConstraints() {
             @Override
             public Refusal.Code publishRefusal() {
                 return isDown ? Refusal.Code.DATABASE_UNAVAILABLE : Refusal.Code.NONE;
@@ -68,6 +68,6 @@ class StoreOutageTest extends LogFixture {
 
         endOutage();
         assertThat(underWay.answers).hasSize(1);
-        assertThat(log.parkedBytes()).isZero();
+        assertThat(log.bufferedBytes()).isZero();
     }
 }

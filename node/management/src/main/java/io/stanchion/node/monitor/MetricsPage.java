@@ -49,7 +49,7 @@ final class MetricsPage {
         gauge("stanchion_raft_applied_index", "Last log entry applied here", node::appliedIndex);
         gauge("stanchion_raft_entries_behind", "Committed entries not applied here", node::entriesBehind);
         comparison(node);
-        gauge("stanchion_raft_parked_bytes", "Work of this node's clients not in the log yet", node::parkedBytes);
+        gauge("stanchion_raft_parked_bytes", "Work of this node's clients not in the log yet", node::bufferedBytes);
         gauge("stanchion_disk_free_bytes", "Free bytes on the disk of the data directory", node::diskFreeBytes);
         gauge("stanchion_disk_free_min_bytes", "How much should be free there", node::diskFreeMinBytes);
         gauge("stanchion_disk_short", "1 if less is free than that", () -> node.isDiskShort() ? 1 : 0);

@@ -50,7 +50,7 @@ public interface NodeView {
     long entriesBehind();
 
     /** Size of the requests of this node's clients that wait to be appended to the log. */
-    long parkedBytes();
+    long bufferedBytes();
 
     /** Free bytes on the disk of the data directory. */
     long diskFreeBytes();

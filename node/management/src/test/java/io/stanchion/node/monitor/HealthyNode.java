@@ -108,7 +108,7 @@ class HealthyNode implements NodeView {
     }
 
     @Override
-    public long parkedBytes() {
+    public long bufferedBytes() {
         return 0;
     }
 

@@ -96,7 +96,7 @@ public final class PopulatedNode implements NodeView {
     }
 
     @Override
-    public long parkedBytes() {
+    public long bufferedBytes() {
         return 0;
     }
 

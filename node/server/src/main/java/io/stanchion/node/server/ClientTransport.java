@@ -15,7 +15,7 @@ import io.stanchion.node.cluster.GroupClock;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.delivery.AccountBuses;
 import io.stanchion.node.lifecycle.PeriodicTask;
-import io.stanchion.node.raft.ParkedWork;
+import io.stanchion.node.raft.ProposalMemory;
 import io.stanchion.proto.QualifiedName;
 import java.io.IOException;
 import java.time.Clock;
@@ -63,7 +63,7 @@ final class ClientTransport {
                     config.gateway(), accounts, node.replica().log()::isSaturated, node.peers()::isComplete);
         }
         node.replica().log().onSaturationEnded(gateway::resumePublishers);
-        exemptLightAccounts(node.replica().log().parked(), config.accounts().streaming());
+        exemptLightAccounts(node.replica().log().memory(), config.accounts().streaming());
         node.peers().onClientAddresses(gateway::advertise);
         keepPublishOrder(node.peers());
     }
@@ -78,10 +78,10 @@ final class ClientTransport {
     }
 
     /** In the log, the channels of the home account have no account name, and its streams have one. */
-    private void exemptLightAccounts(ParkedWork parked, String home) {
+    private void exemptLightAccounts(ProposalMemory memory, String home) {
         gateway.exemptFromSaturation(
-                account -> parked.isExempt(account) && (!account.equals(home) || parked.isExempt(QualifiedName.HOME)));
-        parked.onExempted(gateway::resumePublishers);
+                account -> memory.isExempt(account) && (!account.equals(home) || memory.isExempt(QualifiedName.HOME)));
+        memory.onExempted(gateway::resumePublishers);
     }
 
     private void keepPublishOrder(ClusterPeers peers) {

@@ -35,7 +35,7 @@ final class ComponentConfigs {
                 log.batchesInFlightMax(),
                 BatchSettings.DEFAULTS.pipelinedBytesMin(),
                 log.parkedBytesMax(),
-                BatchSettings.DEFAULTS.parkedMillisMax(),
+                BatchSettings.DEFAULTS.timeoutMillis(),
                 config.streaming().external().isOn(),
                 config.memory().bytes(MemoryPool.PARKED_OVERRUN));
     }

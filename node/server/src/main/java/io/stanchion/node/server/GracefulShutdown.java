@@ -35,7 +35,7 @@ final class GracefulShutdown {
 
     private final Resignation resignation;
     private final NatsServer gateway;
-    private final LongSupplier parkedBytes;
+    private final LongSupplier bufferedBytes;
     private final BooleanSupplier canStore;
     private final BooleanSupplier answeredAll;
     private final long leaderlessMillisMax;
@@ -47,7 +47,7 @@ final class GracefulShutdown {
     }
 
     /**
-     * @param parkedBytes the size of the proposals that are queued or in flight
+     * @param bufferedBytes the size of the proposals that are queued or in flight
      * @param canStore whether there is a leader that can answer. If other nodes are stopped too, there may be none any more
      * @param answeredAll whether no answer waits for a client that is just changing its connection
      * @param electionTimeoutMillis the longest time that a follower without a leader waits before it starts an election
@@ -55,13 +55,13 @@ final class GracefulShutdown {
     GracefulShutdown(
             Resignation resignation,
             NatsServer gateway,
-            LongSupplier parkedBytes,
+            LongSupplier bufferedBytes,
             BooleanSupplier canStore,
             BooleanSupplier answeredAll,
             long electionTimeoutMillis) {
         this.resignation = resignation;
         this.gateway = gateway;
-        this.parkedBytes = parkedBytes;
+        this.bufferedBytes = bufferedBytes;
         this.canStore = canStore;
         this.answeredAll = answeredAll;
         this.leaderlessMillisMax = ELECTION_TIMEOUTS * electionTimeoutMillis;
@@ -97,7 +97,7 @@ final class GracefulShutdown {
         while (!isDrained(anyElsewhere)) {
             long now = drainDeadline.nowNanos();
             led = canStore.getAsBoolean() ? now : led;
-            busy = parkedBytes.getAsLong() > 0 || gateway.connections().hasWaitingInput() ? now : busy;
+            busy = bufferedBytes.getAsLong() > 0 || gateway.connections().hasWaitingInput() ? now : busy;
             if (hasBackpressure && isOver(now - begin, BACKPRESSURE_MILLIS_MAX)) {
                 hasBackpressure = false;
                 gateway.connections().disableBackpressure();
@@ -109,7 +109,7 @@ final class GracefulShutdown {
                 log.info(
                         "not everything could be answered: connections={} unanswered={} bytes",
                         gateway.metrics().connections(),
-                        parkedBytes.getAsLong());
+                        bufferedBytes.getAsLong());
                 return;
             }
             var unused = never.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
@@ -123,7 +123,7 @@ final class GracefulShutdown {
     /** Without another node, no client can reconnect to receive an answer. */
     private boolean isDrained(boolean anyElsewhere) {
         return gateway.metrics().connections() == 0
-                && parkedBytes.getAsLong() == 0
+                && bufferedBytes.getAsLong() == 0
                 && (!anyElsewhere || answeredAll.getAsBoolean());
     }
 }

@@ -64,7 +64,7 @@ record LocalReplica(
         BatchSubmitter submitter = database.attach(machine, raft);
         BatchingProposer log = new BatchingProposer(
                 nodeId, storage.data(), ComponentConfigs.log(config), submitter, System::nanoTime, reports::onFault);
-        log.admitBy(database.admission());
+        log.constrainBy(database.constraints());
         ImportWait importWait = new ImportWait(
                 config.streaming().waitsForImport(), links::hasPeerAwaitedImport, machine.view()::importPhase, log);
         return new LocalReplica(machine, raft, new RaftAdmin(raft), log, importWait, database);

@@ -5,12 +5,12 @@ import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.StreamingConfig;
 import io.stanchion.node.lifecycle.NodeEvents;
 import io.stanchion.node.monitor.SqlStatus;
-import io.stanchion.node.raft.Admission;
 import io.stanchion.node.raft.BatchSubmitter;
 import io.stanchion.node.raft.CommitGate;
+import io.stanchion.node.raft.StoreConstraints;
 import io.stanchion.node.sql.MirrorTarget;
 import io.stanchion.node.sql.PayloadEncryption;
-import io.stanchion.node.sql.SqlAdmission;
+import io.stanchion.node.sql.SqlConstraints;
 import io.stanchion.node.sql.SqlMirror;
 import io.stanchion.node.sql.SqlSource;
 import io.stanchion.node.sql.SqlStore;
@@ -124,8 +124,10 @@ public final class NodeDatabase {
         return gate == null ? raft : gate.guard(raft);
     }
 
-    Admission admission() {
-        return store == null || mirror == null ? Admission.ALL : new SqlAdmission(store.capacity(), mirror::isDown);
+    StoreConstraints constraints() {
+        return store == null || mirror == null
+                ? StoreConstraints.NONE
+                : new SqlConstraints(store.capacity(), mirror::isDown);
     }
 
     /** Runs the task when the store has everything that is applied now. Without {@code store: SQL}, that is at once. */

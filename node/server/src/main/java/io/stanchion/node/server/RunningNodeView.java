@@ -91,8 +91,8 @@ record RunningNodeView(
     }
 
     @Override
-    public long parkedBytes() {
-        return local.log().parkedBytes();
+    public long bufferedBytes() {
+        return local.log().bufferedBytes();
     }
 
     @Override

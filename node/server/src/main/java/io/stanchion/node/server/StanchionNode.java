@@ -352,7 +352,7 @@ public final class StanchionNode implements AutoCloseable {
         new GracefulShutdown(
                         this::resign,
                         clients.gateway(),
-                        replica.log()::parkedBytes,
+                        replica.log()::bufferedBytes,
                         replica.raft()::canStore,
                         clients::hasAnsweredAll,
                         config.cluster().elections().maxMillis())

@@ -77,7 +77,7 @@ record StandbyView(StandbyActivation activation, NatsServer server, AdminConfig 
     }
 
     @Override
-    public long parkedBytes() {
+    public long bufferedBytes() {
         return 0;
     }
 

@@ -1,7 +1,7 @@
 package io.stanchion.node.sql;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.node.raft.Admission;
+import io.stanchion.node.raft.StoreConstraints;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.Records;
 import io.stanchion.proto.command.CommandProto;
@@ -9,7 +9,7 @@ import io.stanchion.proto.command.Refusal;
 import java.util.function.BooleanSupplier;
 
 /** Keeps out of the log what the database cannot store. One such message would stop all others, because they are committed in order. */
-public record SqlAdmission(DatabaseCapacity capacity, BooleanSupplier isDown) implements Admission {
+public record SqlConstraints(DatabaseCapacity capacity, BooleanSupplier isDown) implements StoreConstraints {
     /** Sequence, timestamp, the framing of the fields, and what encryption adds. */
     private static final int MESSAGE_OVERHEAD_BYTES = 96;
 

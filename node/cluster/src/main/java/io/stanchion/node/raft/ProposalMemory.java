@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Counts the memory of the work that is queued or in flight, and decides who is paused. The log is saturated from its limit until half of that is
  * free again. If an account fills it with slow commands, that takes many seconds. So accounts with little in the queue are exempt. Thread-safe.
  */
-public final class ParkedWork {
+public final class ProposalMemory {
     /** An account is exempt up to this part of the limit. */
     private static final int EXEMPT_PART = 32;
 
@@ -26,7 +26,7 @@ public final class ParkedWork {
     /** The accounts that are not exempt; null for all. */
     private final AtomicReference<@Nullable Set<String>> heavy = new AtomicReference<>();
 
-    ParkedWork(BatchSettings settings, ProposalQueue waiting) {
+    ProposalMemory(BatchSettings settings, ProposalQueue waiting) {
         this.settings = settings;
         this.waiting = waiting;
     }
@@ -63,14 +63,15 @@ public final class ParkedWork {
     }
 
     void add(long addedBytes) {
-        if (memoryBytesAfter(addedBytes) > settings.parkedBytesMax()) {
+        if (memoryBytesAfter(addedBytes) > settings.bufferedBytesMax()) {
             saturated.set(true);
             release(0); // all work may have been done meanwhile, and no later event would release the sockets
         }
     }
 
     void release(long releasedBytes) {
-        if (memoryBytesAfter(-releasedBytes) < settings.parkedBytesMax() / 2 && saturated.compareAndSet(true, false)) {
+        if (memoryBytesAfter(-releasedBytes) < settings.bufferedBytesMax() / 2
+                && saturated.compareAndSet(true, false)) {
             reliefListeners.forEach(Runnable::run);
         }
     }
@@ -78,7 +79,7 @@ public final class ParkedWork {
     /** Only on the thread that builds the batches. */
     void updateExemptions() {
         Set<String> present = saturated.get() && memoryBytesAfter(0) <= settings.exemptingBytesMax()
-                ? waiting.accountsAbove(settings.parkedBytesMax() / EXEMPT_PART)
+                ? waiting.accountsAbove(settings.bufferedBytesMax() / EXEMPT_PART)
                 : null;
         Set<String> former = heavy.getAndSet(present);
         if (present != null && (former == null || !present.containsAll(former))) {

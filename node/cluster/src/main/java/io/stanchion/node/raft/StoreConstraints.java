@@ -3,9 +3,9 @@ package io.stanchion.node.raft;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 
-/** Decides what may enter the log, on behalf of a store behind it. {@code NONE} admits. Called on any thread; must not block. */
-public interface Admission {
-    Admission ALL = new Admission() {
+/** Decides what may enter the log, on behalf of a store behind it. {@code Refusal.Code.NONE} admits. Called on any thread; must not block. */
+public interface StoreConstraints {
+    StoreConstraints NONE = new StoreConstraints() {
         @Override
         public Refusal.Code publishRefusal() {
             return Refusal.Code.NONE;

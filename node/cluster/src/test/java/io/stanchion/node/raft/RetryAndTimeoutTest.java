@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** What happens to work while answers, or a leader, are to be waited for. */
-class ParkingTest extends LogFixture {
+class RetryAndTimeoutTest extends LogFixture {
     @Test
     void shouldNotWaitForALeaderThatHangsOnceThereIsAnother() {
         publishAndTurn(3);
@@ -53,7 +53,7 @@ class ParkingTest extends LogFixture {
         leader.open().forEach(ManualBatchSubmitter.Attempt::applyAndAnswer);
         turn();
         assertThat(all).allSatisfy(item -> assertThat(item.answers).hasSize(1));
-        assertThat(log.parkedBytes()).isZero();
+        assertThat(log.bufferedBytes()).isZero();
     }
 
     @Test
@@ -71,7 +71,7 @@ class ParkingTest extends LogFixture {
         leader.attempts.get(1).answer(reply);
         turn();
         assertThat(publication.answers).hasSize(1);
-        assertThat(log.parkedBytes()).isZero();
+        assertThat(log.bufferedBytes()).isZero();
     }
 
     @Test
@@ -108,7 +108,7 @@ class ParkingTest extends LogFixture {
 
     @Test
     void shouldRefuseWhatWasNeverInABatchWhenItHasWaitedTooLong() {
-        List<TestPublication> numbered = park(3);
+        List<TestPublication> numbered = publishWithoutLeader(3);
         TestPublication waiting = publish("d");
         List<ReplyProto> replies = new ArrayList<>();
         log.append(ReplicatedLog.NO_CHANNEL, Commands.openSession("me"), replies::add);
@@ -135,7 +135,7 @@ class ParkingTest extends LogFixture {
         assertThat(numbered)
                 .as("in a batch, so the machine decides in the end")
                 .allSatisfy(item -> assertThat(item.answers).hasSize(1));
-        assertThat(log.parkedBytes()).isZero();
+        assertThat(log.bufferedBytes()).isZero();
     }
 
     @Test
@@ -207,7 +207,7 @@ class ParkingTest extends LogFixture {
         assertThat(late.getRepliesCount())
                 .as("the first attempt comes in too late to be applied")
                 .isZero();
-        assertThat(log.parkedBytes()).isZero();
+        assertThat(log.bufferedBytes()).isZero();
     }
 
     @Test
@@ -226,7 +226,7 @@ class ParkingTest extends LogFixture {
 
     @Test
     void shouldRefuseNothingWhenALeaderIsThereInTime() {
-        List<TestPublication> all = park(10);
+        List<TestPublication> all = publishWithoutLeader(10);
         passWithoutLeader(23 * SECOND);
         leader.isKnown = true;
         pass(20 * MILLI);
@@ -259,21 +259,21 @@ class ParkingTest extends LogFixture {
         while (!log.isSaturated()) {
             all.add(publish("x".repeat(400)));
         }
-        assertThat(log.parkedBytes()).isBetween(10_000L, 10_600L);
+        assertThat(log.bufferedBytes()).isBetween(10_000L, 10_600L);
         turn();
         while (log.isSaturated()) {
             assertThat(reliefs).hasValue(0);
-            assertThat(log.parkedBytes()).isGreaterThanOrEqualTo(5_000);
+            assertThat(log.bufferedBytes()).isGreaterThanOrEqualTo(5_000);
             leader.open().get(0).applyAndAnswer();
             turn();
         }
         assertThat(reliefs).hasValue(1);
-        assertThat(log.parkedBytes()).isLessThan(5_000);
+        assertThat(log.bufferedBytes()).isLessThan(5_000);
 
         while (!log.isSaturated()) {
             publish("x".repeat(400));
         }
-        while (log.parkedBytes() > 0) {
+        while (log.bufferedBytes() > 0) {
             turn();
             leader.open().forEach(ManualBatchSubmitter.Attempt::applyAndAnswer);
         }
@@ -289,7 +289,7 @@ class ParkingTest extends LogFixture {
         turn();
         passWithoutLeader(27 * SECOND);
         assertThat(log.isSaturated()).isFalse();
-        assertThat(log.parkedBytes()).as("what is in batches").isPositive().isLessThan(3_000);
+        assertThat(log.bufferedBytes()).as("what is in batches").isPositive().isLessThan(3_000);
     }
 
     private static BatchReply superseded(long known) {
@@ -324,7 +324,7 @@ class ParkingTest extends LogFixture {
                 .isEqualTo(901);
         leader.open().forEach(ManualBatchSubmitter.Attempt::applyAndAnswer);
         turn();
-        assertThat(log.parkedBytes()).isZero();
+        assertThat(log.bufferedBytes()).isZero();
     }
 
     @Test
@@ -358,7 +358,7 @@ class ParkingTest extends LogFixture {
     }
 
     /** Each comes alone, while there is no leader: the first three are numbered before that is known. */
-    private List<TestPublication> park(int count) {
+    private List<TestPublication> publishWithoutLeader(int count) {
         List<TestPublication> all = publishAndTurn(count);
         leader.open().forEach(ManualBatchSubmitter.Attempt::fail);
         leader.isKnown = false;

@@ -13,10 +13,10 @@ import io.stanchion.proto.command.ImportMessagesProto;
 import io.stanchion.proto.command.Refusal;
 import org.junit.jupiter.api.Test;
 
-class SqlAdmissionTest {
+class SqlConstraintsTest {
     private static final int LARGE_BYTES = 2 << 20;
 
-    private final SqlAdmission admission = new SqlAdmission(new DatabaseCapacity(65_535, true), () -> false);
+    private final SqlConstraints constraints = new SqlConstraints(new DatabaseCapacity(65_535, true), () -> false);
 
     private static CommandProto.Builder importOf(int... recordBytes) {
         ByteString run = ByteString.EMPTY;
@@ -30,8 +30,8 @@ class SqlAdmissionTest {
 
     @Test
     void shouldJudgeEachMessageOfAnImportByItself() {
-        assertThat(admission.refusalOf(importOf(60_000, 60_000).build())).isEqualTo(Refusal.Code.NONE);
-        assertThat(admission.refusalOf(importOf(1, 70_000, 1).build())).isEqualTo(Refusal.Code.TOO_LARGE);
+        assertThat(constraints.refusalOf(importOf(60_000, 60_000).build())).isEqualTo(Refusal.Code.NONE);
+        assertThat(constraints.refusalOf(importOf(1, 70_000, 1).build())).isEqualTo(Refusal.Code.TOO_LARGE);
     }
 
     @Test
@@ -46,7 +46,7 @@ class SqlAdmissionTest {
                 .setDeadLetters(DeadLettersProto.newBuilder().addLetters(letter))
                 .build();
 
-        assertThat(admission.refusalOf(imported)).isEqualTo(Refusal.Code.TOO_LARGE);
-        assertThat(admission.refusalOf(letters)).isEqualTo(Refusal.Code.TOO_LARGE);
+        assertThat(constraints.refusalOf(imported)).isEqualTo(Refusal.Code.TOO_LARGE);
+        assertThat(constraints.refusalOf(letters)).isEqualTo(Refusal.Code.TOO_LARGE);
     }
 }

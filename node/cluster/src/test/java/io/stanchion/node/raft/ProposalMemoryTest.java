@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The heap that work takes while there is no leader. */
-class ParkedMemoryTest extends LogFixture {
+class ProposalMemoryTest extends LogFixture {
     @Test
     void shouldCountTheObjectsOfSmallItems() {
         log = newLog(new BatchSettings(1_000, 10, 3, 0, 1 << 20, 25_000, false, 32 << 20));
@@ -35,7 +35,7 @@ class ParkedMemoryTest extends LogFixture {
         for (long bytes = 0; bytes < 2 * ceiling; bytes += large.getSerializedSize()) {
             log.append(ReplicatedLog.NO_CHANNEL, large, replies::add);
         }
-        assertThat(log.parkedBytes()).isBetween(ceiling * 3 / 4, ceiling * 5 / 4); // the maximum heap can vary
+        assertThat(log.bufferedBytes()).isBetween(ceiling * 3 / 4, ceiling * 5 / 4); // the maximum heap can vary
         assertThat(replies).extracting(reply -> reply.getRefusal().getCode()).containsOnly(Refusal.Code.OVERLOADED);
         assertThat(publish("a").answers).containsExactly("stan: the server is overloaded, try again later");
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A round of publishers with large messages can take seconds. So a flow whose next item is {@link ProposalItem#isLarge large} waits in a
  * second lane. After each large message, the first lane may send as many bytes.
  */
-final class ClientFlows {
+final class PerClientQueues {
     /** Small enough for several publishers in each batch, and large enough that their messages need few names there. */
     private static final int QUANTUM_ITEMS = 64;
 
@@ -83,7 +83,7 @@ final class ClientFlows {
     }
 
     /** @param hashFactor an odd number; it decides which clients share a flow */
-    ClientFlows(int hashFactor) {
+    PerClientQueues(int hashFactor) {
         this.hashFactor = hashFactor;
     }
 
