@@ -181,6 +181,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
 
     /** The client has sent a valid CONNECT. Another one may follow. */
     void onConnectAccepted() {
+        assert loopContext.inEventLoop();
         if (connectAccepted) {
             return;
         }
@@ -200,6 +201,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
 
     /** @param acquired the slot of the client, if it already has one */
     void open(ConnectionSlots.@Nullable Slot acquired) {
+        assert loopContext.inEventLoop();
         loopContext.traffic().connectionsTotal.add(1);
         writer.write(port.info().encode(name.id(), name.ip(), login.nonce(), Integer.MAX_VALUE, null));
         slot = gateway.tryRegister(this, acquired);
@@ -215,6 +217,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
     }
 
     void read(ByteBuf bytes) {
+        assert loopContext.inEventLoop();
         if (!closed) {
             readThrottle.feed(parser, bytes, sink());
         }
@@ -246,6 +249,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
     /** Stops reading until {@link #resume}, while the login is checked, or the first publish or a large message waits. */
     @Override
     public void pause() {
+        assert loopContext.inEventLoop();
         if (!paused) {
             paused = true;
             parser.pause();
@@ -255,6 +259,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
 
     @Override
     public void resume() {
+        assert loopContext.inEventLoop();
         if (paused) {
             paused = false;
             readThrottle.release();
@@ -269,6 +274,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
 
     /** Executes the input that was kept, beginning with a postponed request, in the turn of the account. */
     void continueParsing() {
+        assert loopContext.inEventLoop();
         readThrottle.job().run();
     }
 
@@ -289,6 +295,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
      * health checks send PING, shut down their output at once, and wait for PONG.
      */
     void onInputEnded() {
+        assert loopContext.inEventLoop();
         if (!closed && (paused || readThrottle.isWaitingForService() || readThrottle.isWaitingForTurn())) {
             inputEnded = true; // handled after the preceding operations have run
             return;
@@ -300,6 +307,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
 
     /** A client that publishes and exits may reset its connection. What was read before is still executed. */
     void onSocketClosed(CloseReason reason) {
+        assert loopContext.inEventLoop();
         if (readThrottle.isWaitingForTurn()) {
             lostReason = reason;
             operations.endSubscribing();
@@ -399,6 +407,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
     }
 
     private void renewLogin() {
+        assert loopContext.inEventLoop();
         if (!closed && login.renew()) {
             subscriptions.onPermissionsChanged();
         }
@@ -416,6 +425,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
 
     /** The TLS handshake has completed. */
     void onSecured(SSLSession session) {
+        assert loopContext.inEventLoop();
         stats.onSecured(session);
         try {
             login.acceptCertificate(session);
@@ -567,6 +577,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
 
     /** Releases everything except the socket. Returns false if the connection was already closed. */
     private boolean end(CloseReason reason) {
+        assert loopContext.inEventLoop();
         if (closed) {
             return false;
         }

@@ -59,6 +59,11 @@ public final class EventLoopContext {
         return loop;
     }
 
+    /** Any thread. */
+    public boolean inEventLoop() {
+        return loop.inEventLoop();
+    }
+
     public MatchCache matchCache() {
         return matchCache;
     }

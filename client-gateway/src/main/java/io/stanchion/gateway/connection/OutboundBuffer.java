@@ -160,7 +160,7 @@ public final class OutboundBuffer {
 
     /** Any thread: whether the caller may append a delivery itself. Otherwise it must reserve space, and {@link #enqueue} the delivery. */
     public boolean mayAppend(int bytes) {
-        return loopContext.loop().inEventLoop() && reservedBytes.get() == 0 && Job.hasTimeToCopy(bytes);
+        return loopContext.inEventLoop() && reservedBytes.get() == 0 && Job.hasTimeToCopy(bytes);
     }
 
     /** Any thread. The delivery must have reserved its space. */
@@ -327,6 +327,7 @@ public final class OutboundBuffer {
     }
 
     private void afterAppend(int bytes) {
+        assert loopContext.inEventLoop();
         long pending = pendingBytes.getPlain() + bytes;
         pendingBytes.setOpaque(pending);
         if (batchBytes == 0 && pending >= EAGER_FLUSH_BYTES && Job.hasTimeToCopy(EAGER_FLUSH_BYTES)) {
@@ -363,6 +364,7 @@ public final class OutboundBuffer {
 
     /** Writes batches until a write does not complete at once; {@link #onBatchWritten} then continues. */
     private void writeOn() {
+        assert loopContext.inEventLoop();
         if (writing) {
             return;
         }

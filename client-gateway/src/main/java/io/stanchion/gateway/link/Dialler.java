@@ -150,6 +150,7 @@ public final class Dialler implements AutoCloseable {
     }
 
     private void attempt() {
+        assert context.inControlLoop();
         if (ended.isDone()) {
             return;
         }
@@ -195,6 +196,7 @@ public final class Dialler implements AutoCloseable {
     }
 
     private void connect(LinkUrl url, Iterator<InetAddress> addresses, String lastFailure) {
+        assert context.inControlLoop();
         if (ended.isDone()) {
             return;
         }
@@ -255,6 +257,7 @@ public final class Dialler implements AutoCloseable {
     }
 
     private void onEnded(DialSettings used, LinkUrl url, Link closed) {
+        assert context.inControlLoop();
         link = null;
         CloseReason reason = Objects.requireNonNull(closed.closeReason());
         if (reason == CloseReason.TLS_HANDSHAKE_FAILURE && !certifiedByAddress.remove(url.address())) {

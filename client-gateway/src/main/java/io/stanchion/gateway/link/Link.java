@@ -118,6 +118,7 @@ public final class Link {
     }
 
     void onConnected() {
+        assert loopContext.inEventLoop();
         if (!isClosed()) {
             login.start();
             tls.afterFirstHandshake(() -> {
@@ -180,6 +181,7 @@ public final class Link {
 
     /** Starts TLS after the first INFO: an acceptor has just sent it, a dialler has just read it. {@code next} runs after the handshake. */
     public void startTls(Runnable next) {
+        assert loopContext.inEventLoop();
         tls.start(next);
     }
 
@@ -193,6 +195,7 @@ public final class Link {
 
     /** The dialect gets no input until {@link #resumeReading}. */
     public void pauseReading() {
+        assert loopContext.inEventLoop();
         input.pause(LinkInput.Pause.DIALECT);
     }
 
@@ -202,6 +205,7 @@ public final class Link {
 
     /** Checks a password, token or NKey, slow ones on another thread. Refuses the link if they are wrong. Input waits for the result. */
     public void authenticate(Authenticator authenticator, Credentials shown, String nonce, Consumer<User> onAccepted) {
+        assert loopContext.inEventLoop();
         login.authenticate(authenticator, shown, nonce, onAccepted);
     }
 
@@ -222,6 +226,7 @@ public final class Link {
      * @return false if the link is closed
      */
     public boolean establish(ClientMemory.Owner charged, LinkIdentity other) {
+        assert loopContext.inEventLoop();
         if (isClosed() || !login.tryComplete()) {
             close(CloseReason.CONNECTIONS_EXCEEDED);
             return false;
@@ -367,7 +372,7 @@ public final class Link {
     /** Closes the link after its pending output. Idempotent. */
     public void close(CloseReason reason) {
         if (closeReason.compareAndSet(null, reason)) {
-            if (loopContext.loop().inEventLoop()) {
+            if (loopContext.inEventLoop()) {
                 input.parser().stop();
             }
             loopContext.tryExecute(() -> end(reason));
@@ -419,11 +424,13 @@ public final class Link {
     }
 
     void onInputEnded() {
+        assert loopContext.inEventLoop();
         lingeringClose.onInputEnded();
         close(CloseReason.CLIENT_CLOSED);
     }
 
     void onSocketClosed() {
+        assert loopContext.inEventLoop();
         input.onSocketLost(CloseReason.CLIENT_CLOSED);
         output.buffer().dispose();
         output.close();

@@ -129,6 +129,10 @@ public final class LinkContext {
         return control;
     }
 
+    public boolean inControlLoop() {
+        return control.inEventLoop();
+    }
+
     /** Runs a task on {@link #control}, unless the node has stopped. */
     public void execute(Runnable task) {
         try {

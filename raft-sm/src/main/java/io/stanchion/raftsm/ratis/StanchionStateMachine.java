@@ -15,6 +15,7 @@ import io.stanchion.raftsm.store.MessageReader;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.StreamReader;
 import io.stanchion.raftsm.store.Throttle;
+import io.stanchion.thread.ThreadOwner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
@@ -59,6 +60,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
     private final LogClock clock;
     private final EntryCipher cipher;
     private final PurgedSegments purged = new PurgedSegments();
+    private final ThreadOwner applyThread = new ThreadOwner();
 
     /** Null until Ratis initializes this, and while a checkpoint is swapped in. Replaced by the apply thread only. */
     private volatile @Nullable Replica replica;
@@ -136,6 +138,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
     /** Replaces the database with a downloaded checkpoint. On the apply thread. */
     @Override
     public void reinitialize() throws IOException {
+        assert applyThread.isCurrent();
         installer.onInstall();
         try {
             Replica old = replica;
@@ -203,6 +206,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+        assert applyThread.isCurrent();
         LogEntryProto entry = transaction.getLogEntry();
         if (entry.getIndex() <= getLastAppliedTermIndex().getIndex()) {
             return CompletableFuture.completedFuture(Message.EMPTY);
@@ -245,6 +249,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
     /** An entry without a command is applied: a configuration, or metadata. On the apply thread. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
+        assert applyThread.isCurrent();
         if (index <= getLastAppliedTermIndex().getIndex()) {
             return;
         }
@@ -291,6 +296,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
      */
     @Override
     public long takeSnapshot() throws IOException {
+        assert applyThread.isCurrent();
         try {
             Replica running = running();
             latestSnapshot = DatabaseSnapshot.at(running.flush());
@@ -329,6 +335,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLeaderReady() {
+        assert applyThread.isCurrent();
         isLeaderReady = true;
     }
 

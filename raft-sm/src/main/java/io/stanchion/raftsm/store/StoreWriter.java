@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.store;
 
+import io.stanchion.thread.ThreadOwner;
 import io.stanchion.thread.Threads;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +42,7 @@ final class StoreWriter implements AutoCloseable {
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(JOBS_MAX),
             job -> Threads.newThread("store-writer", job));
+    private final ThreadOwner owner = new ThreadOwner();
 
     /** Whether a thread waits for the batch, so that it must be written at once. */
     private volatile boolean hurried;
@@ -98,6 +100,7 @@ final class StoreWriter implements AutoCloseable {
     }
 
     private void writeNow(ApplyBatch changes) throws RocksDBException {
+        assert owner.isCurrent();
         try (WriteBatch batch = new WriteBatch()) {
             changes.writeTo(batch, database, trimmer, buffer);
             database.write(batch);
@@ -142,6 +145,7 @@ final class StoreWriter implements AutoCloseable {
     }
 
     private void deleteTrimmedNow() throws RocksDBException {
+        assert owner.isCurrent();
         try (WriteBatch batch = new WriteBatch()) {
             trimmer.trimAll(batch);
             database.write(batch);

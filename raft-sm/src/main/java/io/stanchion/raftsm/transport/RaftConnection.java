@@ -94,6 +94,7 @@ final class RaftConnection {
     }
 
     <Q extends MessageLite, A extends MessageLite> void call(RaftCall<Q, A> call, Q request, Listener<A> listener) {
+        assert loop.inEventLoop();
         Channel open = channel;
         if (open == null) {
             open = connect();
@@ -115,6 +116,7 @@ final class RaftConnection {
 
     /** How long the other side has owed a reply without sending anything, in nanoseconds. */
     long silentNanos() {
+        assert loop.inEventLoop();
         if (pending.isEmpty()) {
             return 0;
         }
@@ -132,6 +134,7 @@ final class RaftConnection {
     }
 
     void close() {
+        assert loop.inEventLoop();
         if (channel != null) {
             channel.close();
         }

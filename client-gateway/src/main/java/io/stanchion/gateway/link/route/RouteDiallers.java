@@ -126,6 +126,7 @@ final class RouteDiallers {
     }
 
     private void dialMissing() {
+        assert context.inControlLoop();
         if (isOpen) {
             context.facts().ofOthers(Topic.ROUTED_SERVER).forEach(fact -> learn(ServerAddress.fromFact(fact)));
             targets.values().forEach(Target::dialIfMissing);
@@ -221,6 +222,7 @@ final class RouteDiallers {
         }
 
         private long delayMillis(int failures) {
+            assert context.inControlLoop();
             if (failures == 0 && ++unconfirmedRoutes <= COLLISIONS_MAX) {
                 return collisionDelayMillis();
             }

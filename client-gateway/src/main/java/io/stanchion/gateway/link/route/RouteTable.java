@@ -69,6 +69,7 @@ final class RouteTable {
     }
 
     private void publishNow() {
+        assert context.inControlLoop();
         List<String> facts = confirmed.stream()
                 .map(RoutedServer::info)
                 .filter(info -> !info.address().isEmpty())

@@ -124,8 +124,8 @@ final class RemoteClusters {
         });
     }
 
-    /** To be called on the control loop. */
     void forget(RemoteCluster cluster) {
+        assert context.inControlLoop();
         byName.remove(cluster.name());
     }
 

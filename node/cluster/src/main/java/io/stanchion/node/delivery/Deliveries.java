@@ -30,6 +30,7 @@ import io.stanchion.raftsm.effect.Effect.MessagesChanged;
 import io.stanchion.raftsm.effect.Effect.StreamMessagesChanged;
 import io.stanchion.raftsm.effect.Effect.TermBegun;
 import io.stanchion.raftsm.model.view.Listing;
+import io.stanchion.thread.ThreadOwner;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -66,6 +67,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
     private final GroupPrefetcher groupPrefetcher;
     private final Predicate<Delivery> isPending;
     private final StanCounters counters;
+    private final ThreadOwner owner = new ThreadOwner();
     private DeadLetterRules rules;
 
     private final Function<JetStreamDeliveryContext, JetStreamDeliveries> newJetStream;
@@ -149,6 +151,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
 
     /** Handles an effect of an applied entry. Returns false for effects that do not concern only deliveries. */
     boolean perform(Effect effect) {
+        assert owner.isCurrent();
         if (effect instanceof MessagesChanged changed) {
             dispatchers.onMessages(changed.channelId(), changed.firstStored(), changed.lastStored());
         } else if (effect instanceof MemberChanged changed) {
@@ -198,6 +201,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
 
     /** Runs a request for JetStream consumers once the term has begun. The requests of an account keep their order. */
     private void whenBegun(String account, long waitNanosMax, Consumer<JetStreamConsumers> request) {
+        assert owner.isCurrent();
         long since = clocks.monotonicNanos();
         Runnable task = () -> {
             if (clocks.monotonicNanos() - since <= waitNanosMax) {
@@ -247,6 +251,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
 
     /** Reports at once, and runs the task when the progress of this account is committed. */
     void afterReport(String account, Runnable task) {
+        assert owner.isCurrent();
         if (reports.hasUnreported(account)) {
             reports.expedite();
         }
@@ -255,6 +260,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
 
     /** Applies new settings, also to pending messages. */
     void reconfigure(LeaderSettings changed) {
+        assert owner.isCurrent();
         rules = changed.deadLetters();
         groupPrefetcher.setEnabled(changed.queueGroupPrefetch());
         dispatchers.limitMemory(changed.machine().getMaxMemoryBytes());
@@ -263,6 +269,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
 
     /** Handles acks from a gateway. */
     void acknowledge(String nodeId, AcksFrame acks) {
+        assert owner.isCurrent();
         if (!acks.getAnswered().isEmpty()) {
             dispatchers.onSubscribeAnswered(acks.getAnswered());
             return;
@@ -311,6 +318,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
 
     /** Does what is due, and a bounded part of what is queued. Returns whether there is more to send now. */
     boolean runOnce() {
+        assert owner.isCurrent();
         if (!early.isEmpty() && dispatchers.isActive()) {
             early.forEach(Runnable::run);
             early.clear();
@@ -375,6 +383,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
 
     @Override
     public void inTurn(String account, Runnable task) {
+        assert owner.isCurrent();
         tasks.add(account, task);
     }
 

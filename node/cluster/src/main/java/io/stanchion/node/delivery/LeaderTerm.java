@@ -11,6 +11,7 @@ import io.stanchion.raftsm.effect.Effect.MessagesExpire;
 import io.stanchion.raftsm.effect.Effect.SessionClosed;
 import io.stanchion.raftsm.effect.Effect.SessionOpened;
 import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
+import io.stanchion.thread.ThreadOwner;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -61,6 +62,7 @@ final class LeaderTerm implements Runnable {
     private final ClientHeartbeats heartbeats;
     private final PauseDetector pauseDetector;
     private final LeaderLease lease;
+    private final ThreadOwner owner = new ThreadOwner();
 
     /** Gateways whose acks must arrive before this term begins. */
     private final Set<String> awaited = new HashSet<>();
@@ -89,6 +91,11 @@ final class LeaderTerm implements Runnable {
     /** See {@link Leadership#beginOnlyIf}. Called before {@link #run}. */
     void beginOnlyIf(BooleanSupplier condition) {
         proposals.beginOnlyIf(condition);
+    }
+
+    /** See {@link Leadership#serveJetStream}. Called before {@link #run}. */
+    void serveJetStream(JetStreamDeliveryContext served) {
+        deliveries.serveJetStream(served);
     }
 
     /** Proposes these settings instead of those that the term began with. Called from any thread. */
@@ -140,6 +147,7 @@ final class LeaderTerm implements Runnable {
     }
 
     private void awaitReport(long then, CompletableFuture<Void> done) {
+        assert owner.isCurrent();
         if (closed || done.isCancelled() || deliveries.reports().hasRecorded(then)) {
             done.complete(null);
         } else {
@@ -185,11 +193,13 @@ final class LeaderTerm implements Runnable {
 
     /** Asks the gateways for their acks. The term begins when they have answered. */
     void begin() {
+        assert owner.isCurrent();
         awaited.addAll(context.acks().ask(term));
     }
 
     /** Does what is due, and a bounded part of what is queued. Returns false if there is nothing more to do now. */
     boolean runOnce() {
+        assert owner.isCurrent();
         for (Runnable message = mailbox.poll(); message != null; message = mailbox.poll()) {
             received.add(message);
         }
@@ -264,6 +274,7 @@ final class LeaderTerm implements Runnable {
     }
 
     Deliveries deliveries() {
+        assert owner.isCurrent();
         return deliveries;
     }
 

@@ -82,7 +82,7 @@ public final class Leadership implements AutoCloseable {
         begun.beginOnlyIf(mayBegin);
         Supplier<JetStreamDeliveryContext> served = jetStreamContext;
         if (served != null) {
-            begun.deliveries().serveJetStream(served.get());
+            begun.serveJetStream(served.get());
         }
         end(current.getAndSet(begun));
         if (!known.equals(settings)) {

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.netty.buffer.ByteBuf;
+import io.netty.util.concurrent.EventExecutor;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Sender;
@@ -22,7 +23,6 @@ import io.stanchion.proto.peer.MeshFrame;
 import io.stanchion.proto.peer.MeshReply;
 import io.stanchion.proto.peer.RoutedMessage;
 import java.util.List;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +43,7 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
             MeshReply.newBuilder().setKeepAlive(KeepAlive.getDefaultInstance()).build();
 
     private final PeerMesh mesh;
+    private final EventExecutor loop;
     private final StreamObserver<MeshReply> answers;
     private final IncomingLargeMessages large;
     private final AccountInboxes inboxes;
@@ -58,12 +59,12 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
     private boolean isAnswering = true;
 
     /** @param nanoTime a monotonic clock, as System.nanoTime */
-    InboundMeshStream(
-            PeerMesh mesh, StreamObserver<MeshReply> answers, ScheduledExecutorService loop, LongSupplier nanoTime) {
+    InboundMeshStream(PeerMesh mesh, StreamObserver<MeshReply> answers, EventExecutor loop, LongSupplier nanoTime) {
         this.inboxes = new AccountInboxes(loop, nanoTime, this::fail);
         this.nanoTime = nanoTime;
         this.keptAliveNanos = nanoTime.getAsLong();
         this.mesh = mesh;
+        this.loop = loop;
         this.answers = answers;
         this.large = new IncomingLargeMessages(mesh.largeMessages(), this::answer);
     }
@@ -90,6 +91,7 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
 
     @Override
     public void onNext(MeshFrame frame) {
+        assert loop.inEventLoop();
         OutboundMeshStream known = caller;
         if (frame.getFrameCase() == MeshFrame.FrameCase.HELLO) {
             onHello(frame.getHello());
@@ -298,6 +300,7 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
 
     @Override
     public void onError(Throwable failure) {
+        assert loop.inEventLoop();
         isBrokenButLatest = caller != null && mayDeliver(caller);
         stopAnswering();
         onEnd();
@@ -305,6 +308,7 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
 
     @Override
     public void onCompleted() {
+        assert loop.inEventLoop();
         stopAnswering();
         inboxes.addToAll(() -> {
             onEnd();

@@ -246,6 +246,7 @@ final class OutboundMeshStream implements AutoCloseable {
     // On the loop
 
     private void connect() {
+        assert loop.inEventLoop();
         if (closed || stream != null) {
             return;
         }
@@ -285,6 +286,7 @@ final class OutboundMeshStream implements AutoCloseable {
     }
 
     private void offer(MeshQueue open, RoutedMessage header, ByteBuf content) {
+        assert loop.inEventLoop();
         if (open == queue) {
             sendFrame(large.offer(header, content));
         } else {
@@ -293,6 +295,7 @@ final class OutboundMeshStream implements AutoCloseable {
     }
 
     private void onReply(Stream answered, MeshReply reply) {
+        assert loop.inEventLoop();
         if (reply.hasHello()) {
             onHello(answered, reply.getHello());
         } else if (answered == stream && reply.hasReceipt() && queue != null) {
@@ -307,6 +310,7 @@ final class OutboundMeshStream implements AutoCloseable {
 
     /** Frames of the queue alternate with chunks of large messages, so that neither waits for long. */
     private void drain() {
+        assert loop.inEventLoop();
         drainScheduled.set(false);
         MeshQueue open = queue;
         while (stream != null && open != null && stream.isReady() && (!open.isEmpty() || large.hasChunk())) {
@@ -360,6 +364,7 @@ final class OutboundMeshStream implements AutoCloseable {
     }
 
     private void end(Stream ended, String why) {
+        assert loop.inEventLoop();
         if (ended != stream) {
             return;
         }

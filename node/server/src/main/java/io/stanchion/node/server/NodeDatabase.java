@@ -17,6 +17,7 @@ import io.stanchion.node.sql.SqlStore;
 import io.stanchion.node.storage.StoreLock;
 import io.stanchion.raftsm.cipher.Aead;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
+import io.stanchion.thread.ThreadOwner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -164,6 +165,7 @@ public final class NodeDatabase {
 
         private final SqlStore store;
         private final CommitGate gate;
+        private final ThreadOwner owner = new ThreadOwner();
         private boolean hasCommitted;
         private long lastRecordedIndex;
 
@@ -174,6 +176,7 @@ public final class NodeDatabase {
 
         @Override
         public void onCommitted(long index, long recordedIndex) {
+            assert owner.isCurrent();
             try {
                 if (!hasCommitted || recordedIndex != lastRecordedIndex) {
                     lastRecordedIndex = recordedIndex;
@@ -193,6 +196,7 @@ public final class NodeDatabase {
         /** If a cache differs right after it was loaded, loading it again would not help. */
         @Override
         public void onConflict(String reason) {
+            assert owner.isCurrent();
             setCacheValid(false);
             if (store.isLoaded() && !hasCommitted) {
                 fail("the database cannot be the store", reason + "; stop other programs that write it");

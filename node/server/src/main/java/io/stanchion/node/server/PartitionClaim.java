@@ -11,6 +11,7 @@ import io.stanchion.gateway.stan.partition.OverlapResponder;
 import io.stanchion.gateway.stan.partition.Partition;
 import io.stanchion.gateway.stan.partition.PartitionPatterns;
 import io.stanchion.node.lifecycle.PeriodicTask;
+import io.stanchion.thread.ThreadOwner;
 import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.util.Optional;
@@ -72,6 +73,7 @@ final class PartitionClaim implements AutoCloseable {
     private final Node node;
     private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
             1, Threads.daemons("partition-check"), new ThreadPoolExecutor.DiscardPolicy());
+    private final ThreadOwner owner = new ThreadOwner();
     private final Subject checkSubject;
     private final OverlapCheck check;
     private final Interest answers;
@@ -178,6 +180,7 @@ final class PartitionClaim implements AutoCloseable {
     }
 
     private void poll(boolean leads, Runnable onServable) {
+        assert owner.isCurrent();
         if (node.waitsForImport()) {
             isRunning = false;
             partition.own(PartitionPatterns.EMPTY);
@@ -208,6 +211,7 @@ final class PartitionClaim implements AutoCloseable {
     }
 
     private void onClaimed(PartitionPatterns wanted, Optional<Overlap> overlap, Runnable onServable) {
+        assert owner.isCurrent();
         claimed = PartitionPatterns.EMPTY;
         if (node.waitsForImport() || !node.isCertainLeader() || !wanted.equals(configured)) {
             return; // the result is out of date, and may come from the next leader of this cluster
@@ -240,6 +244,7 @@ final class PartitionClaim implements AutoCloseable {
     }
 
     private void report(Optional<Overlap> overlap) {
+        assert owner.isCurrent();
         if (overlap.isPresent() && reported.isEmpty()) {
             log.error(
                     "STREAM: two servers store the same messages, and this one continues: {}",

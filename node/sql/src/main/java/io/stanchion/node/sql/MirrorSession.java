@@ -2,6 +2,7 @@ package io.stanchion.node.sql;
 
 import io.stanchion.raftsm.ratis.ChangeFeed;
 import io.stanchion.raftsm.store.MessageReader;
+import io.stanchion.thread.ThreadOwner;
 import java.sql.SQLException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -17,6 +18,7 @@ final class MirrorSession {
 
     private final MirrorTarget target;
     private final SqlConnection connection;
+    private final ThreadOwner owner = new ThreadOwner();
     private final ChangeFeed feed;
     private final DatabaseCapacity capacity;
     private final BacklogWriter writer;
@@ -99,6 +101,7 @@ final class MirrorSession {
 
     /** Takes the latest changes, and commits one transaction if there is anything to write. */
     void step() throws SQLException, InterruptedException {
+        assert owner.isCurrent();
         feed.drainTo(backlog::add);
         if (hasWork()) {
             writer.write(backlog);

@@ -14,6 +14,7 @@ import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.model.CopyStep;
 import io.stanchion.raftsm.store.StreamEntry;
+import io.stanchion.thread.ThreadOwner;
 import io.stanchion.thread.Threads;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,7 @@ final class StreamCopier implements AutoCloseable {
     private final JetStreamParts parts;
     private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
             1, Threads.numberedDaemons("jetstream-copy"), new ThreadPoolExecutor.DiscardPolicy());
+    private final ThreadOwner owner = new ThreadOwner();
 
     /** The IDs of the streams with a step under way, and whether one has become due since it was planned. */
     private final Map<Long, Boolean> active = new ConcurrentHashMap<>();
@@ -82,6 +84,7 @@ final class StreamCopier implements AutoCloseable {
 
     /** Called for each step that is queued or has ended. */
     private void startNext() {
+        assert owner.isCurrent();
         FairQueue<Step>.Turn turn = due.poll();
         if (turn != null) {
             turn.item().start(turn);
@@ -107,6 +110,7 @@ final class StreamCopier implements AutoCloseable {
         }
 
         private void enqueue() {
+            assert owner.isCurrent();
             due.add(account, account, this);
             thread.execute(StreamCopier.this::startNext);
         }
@@ -118,6 +122,7 @@ final class StreamCopier implements AutoCloseable {
         }
 
         private void attempt(Runnable part) {
+            assert owner.isCurrent();
             try {
                 part.run();
             } catch (RuntimeException e) {
