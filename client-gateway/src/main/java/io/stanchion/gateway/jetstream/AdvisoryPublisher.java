@@ -86,7 +86,7 @@ final class AdvisoryPublisher {
 
     private byte[] json(Advisory advisory, Format format) {
         ClusterJson cluster = ClusterJson.of(advisory.getCluster());
-        return Json.write(
+        return ApiJson.write(
                 format.type,
                 new AdvisoryJson(
                         Nuid.next(),

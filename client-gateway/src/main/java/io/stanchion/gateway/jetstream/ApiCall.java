@@ -168,12 +168,12 @@ final class ApiCall {
     }
 
     /** The fields of a request that may have no body. */
-    FlatJson options() throws ApiException {
-        return FlatJson.isJson(body) ? FlatJson.read(body) : FlatJson.NONE;
+    RequestFields options() throws ApiException {
+        return RequestFields.isJson(body) ? RequestFields.read(body) : RequestFields.NONE;
     }
 
     void requireEmptyBody() throws ApiException {
-        ApiException.refuseIf(!FlatJson.isEmpty(body), JetStreamError.EMPTY_REQUEST_EXPECTED);
+        ApiException.refuseIf(!RequestFields.isEmpty(body), JetStreamError.EMPTY_REQUEST_EXPECTED);
     }
 
     /** Asks the leader about the stream in the subject. The next step runs only if the reply has no error. */
@@ -266,7 +266,7 @@ final class ApiCall {
         if (replyTo == null) {
             charge.release();
         } else {
-            context.responses().send(replyTo, Json.write(endpoint().type(), parts), charge);
+            context.responses().send(replyTo, ApiJson.write(endpoint().type(), parts), charge);
         }
     }
 

@@ -35,8 +35,8 @@ final class ClusterApi {
     }
 
     static void stepDown(ApiCall call) throws ApiException {
-        Preference placement = FlatJson.isJson(call.body())
-                ? Json.read(call.body(), StepDownRequest.class).placement()
+        Preference placement = RequestFields.isJson(call.body())
+                ? ApiJson.read(call.body(), StepDownRequest.class).placement()
                 : null;
         ApiException.refuseIf(
                 placement != null

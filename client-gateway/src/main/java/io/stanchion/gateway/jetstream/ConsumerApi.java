@@ -26,7 +26,7 @@ final class ConsumerApi {
     private ConsumerApi() {}
 
     static void put(ApiCall call) throws ApiException {
-        PutRequest request = Json.read(call.body(), PutRequest.class);
+        PutRequest request = ApiJson.read(call.body(), PutRequest.class);
         refuseIf(request.pedantic, JetStreamError.NOT_SUPPORTED, "pedantic");
         refuseIf(!request.streamName.equals(call.stream()), JetStreamError.STREAM_NAME_MISMATCH);
         // Otherwise the permission to create ephemeral consumers would be enough to change any durable.

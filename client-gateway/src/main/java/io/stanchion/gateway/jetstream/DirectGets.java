@@ -74,7 +74,8 @@ final class DirectGets {
     }
 
     private static MessageSelection select(byte[] body, String subject) throws ApiException {
-        MessageSelection selection = MessageSelection.of(FlatJson.isEmpty(body) ? FlatJson.NONE : FlatJson.read(body));
+        MessageSelection selection =
+                MessageSelection.of(RequestFields.isEmpty(body) ? RequestFields.NONE : RequestFields.read(body));
         if (subject.isEmpty()) {
             return selection;
         }

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.gateway.wire.Json;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.ApiError;
 
@@ -10,9 +11,8 @@ record ErrorJson(int code, int errCode, String description) {
         return new ErrorJson(kind.status(), kind.code(), JetStreamError.describe(error));
     }
 
-    /** This object as JSON, for threads that must not load jackson-databind. */
+    /** This object as JSON, for threads that must not build a mapper. */
     String toJson() {
-        return "{\"code\":" + code + ",\"err_code\":" + errCode + ",\"description\":" + FlatJson.quote(description)
-                + "}";
+        return "{\"code\":" + code + ",\"err_code\":" + errCode + ",\"description\":" + Json.quote(description) + "}";
     }
 }

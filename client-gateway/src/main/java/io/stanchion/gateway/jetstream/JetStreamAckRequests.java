@@ -125,7 +125,7 @@ final class JetStreamAckRequests {
     private static long delayOf(String text) {
         try {
             return text.startsWith("{")
-                    ? FlatJson.read(text.getBytes(StandardCharsets.UTF_8)).number("delay")
+                    ? RequestFields.read(text.getBytes(StandardCharsets.UTF_8)).number("delay")
                     : GoDuration.parseNanos(text).orElse(0);
         } catch (ApiException e) {
             return 0;

@@ -47,7 +47,7 @@ final class JetStreamNames {
     }
 
     /** The pattern in a field of a request; empty if the field is absent. */
-    static String filterOf(FlatJson request, String field) throws ApiException {
+    static String filterOf(RequestFields request, String field) throws ApiException {
         String filter = request.text(field);
         ApiException.refuseIf(!filter.isEmpty() && !isPattern(filter), JetStreamError.BAD_REQUEST);
         return filter;

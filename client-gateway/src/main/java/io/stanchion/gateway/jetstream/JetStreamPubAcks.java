@@ -1,5 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.gateway.wire.Json;
 import io.stanchion.proto.jetstream.ApiError;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -13,8 +14,8 @@ final class JetStreamPubAcks {
 
     /** @param domain empty for none */
     JetStreamPubAcks(String stream, String domain) {
-        String domainField = domain.isEmpty() ? "" : ",\"domain\":" + FlatJson.quote(domain);
-        this.stream = "\"stream\":" + FlatJson.quote(stream) + ",\"seq\":";
+        String domainField = domain.isEmpty() ? "" : ",\"domain\":" + Json.quote(domain);
+        this.stream = "\"stream\":" + Json.quote(stream) + ",\"seq\":";
         this.head = bytes("{" + this.stream);
         this.storedTail = bytes(domainField + "}");
         this.duplicateTail = bytes(domainField + ",\"duplicate\":true}");

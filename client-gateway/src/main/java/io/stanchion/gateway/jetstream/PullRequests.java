@@ -90,11 +90,11 @@ final class PullRequests {
     /** A body that is neither an object nor a number asks for one message. */
     private static PullRequest.Builder read(byte[] body) throws ApiException {
         PullRequest.Builder pull = PullRequest.newBuilder();
-        if (!FlatJson.isJson(body)) {
+        if (!RequestFields.isJson(body)) {
             return pull.setBatch(
                     Math.max(1, Headers.parseNumber(new String(body, StandardCharsets.ISO_8859_1).strip())));
         }
-        FlatJson options = FlatJson.read(body);
+        RequestFields options = RequestFields.read(body);
         options.refuseUnsupported(OF_PRIORITY_GROUPS);
         return pull.setBatch(Math.max(1, options.number("batch")))
                 .setMaxBytes(Math.max(0, options.number("max_bytes")))

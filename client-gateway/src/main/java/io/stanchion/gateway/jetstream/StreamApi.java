@@ -94,7 +94,7 @@ final class StreamApi {
     }
 
     static void info(ApiCall call) throws ApiException {
-        FlatJson options = call.options();
+        RequestFields options = call.options();
         String filter = JetStreamNames.filterOf(options, "subjects_filter");
         StreamQuery.Builder query = StreamQuery.newBuilder().setDeletedDetails(options.flag("deleted_details"));
         if (!filter.isEmpty()) {

@@ -152,8 +152,8 @@ public record StreamConfigJson(
 
     /** Reads a request. The result is not validated, and has no defaults. */
     public static StreamConfig.Builder read(byte[] json) throws ApiException {
-        StreamConfigJson config = Json.read(json, StreamConfigJson.class);
-        Json.read(json, LaterFields.class).refuse();
+        StreamConfigJson config = ApiJson.read(json, StreamConfigJson.class);
+        ApiJson.read(json, LaterFields.class).refuse();
         return config.withObjects(config.scalars());
     }
 

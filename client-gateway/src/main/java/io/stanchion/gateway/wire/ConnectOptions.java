@@ -1,6 +1,5 @@
 package io.stanchion.gateway.wire;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
@@ -18,11 +17,6 @@ public final class ConnectOptions {
 
     /** The same for the language and the version of the client library. */
     static final int LIBRARY_LENGTH_MAX = 64;
-
-    /** By default, Jackson keeps thousands of field names for the life of the factory, whatever their length. */
-    private static final JsonFactory JSON = JsonFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .build();
 
     private boolean verbose = true;
     private boolean pedantic = true;
@@ -78,7 +72,7 @@ public final class ConnectOptions {
 
     /** Bytes that are not UTF-8 become U+FFFD, which Jackson would not do: it refuses them. */
     private static JsonParser newParser(byte[] json) throws IOException {
-        return JSON.createParser(new String(json, StandardCharsets.UTF_8));
+        return Json.FACTORY.createParser(new String(json, StandardCharsets.UTF_8));
     }
 
     public boolean verbose() {

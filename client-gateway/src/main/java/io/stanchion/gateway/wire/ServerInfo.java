@@ -1,6 +1,5 @@
 package io.stanchion.gateway.wire;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -31,7 +30,6 @@ public record ServerInfo(
         boolean lameDuck,
         Requirements requirements,
         @Nullable String jetStreamDomain) {
-    private static final JsonFactory JSON = new JsonFactory();
 
     /**
      * @param login whether clients must send credentials in CONNECT
@@ -85,8 +83,7 @@ public record ServerInfo(
             long clientId, String clientIp, String nonce, int payloadLimit, @Nullable BoundAccount boundAccount) {
         ByteArrayOutputStream line = new ByteArrayOutputStream(512);
         line.writeBytes("INFO ".getBytes(StandardCharsets.US_ASCII));
-        try (JsonGenerator json = JSON.createGenerator(line)) {
-            json.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+        try (JsonGenerator json = Json.FACTORY.createGenerator(line)) {
             json.writeStartObject();
             writeServer(json);
             json.writeNumberField("max_payload", Math.min(payloadMaxBytes, payloadLimit));
@@ -123,9 +120,7 @@ public record ServerInfo(
         json.writeBooleanField("headers", true);
         if (jetStreamDomain != null) {
             json.writeBooleanField("jetstream", true);
-            if (!jetStreamDomain.isEmpty()) {
-                json.writeStringField("domain", jetStreamDomain);
-            }
+            Json.writeIfSet(json, "domain", jetStreamDomain);
         }
     }
 
@@ -142,15 +137,11 @@ public record ServerInfo(
         if (requirements.certificate) {
             json.writeBooleanField("tls_verify", true);
         }
-        if (!nonce.isEmpty()) {
-            json.writeStringField("nonce", nonce);
-        }
+        Json.writeIfSet(json, "nonce", nonce);
     }
 
     private void writeCluster(JsonGenerator json) throws IOException {
-        if (!cluster.isEmpty()) {
-            json.writeStringField("cluster", cluster);
-        }
+        Json.writeIfSet(json, "cluster", cluster);
         if (!connectUrls.isEmpty()) {
             json.writeArrayFieldStart("connect_urls");
             for (String url : connectUrls) {

@@ -1,19 +1,21 @@
 package io.stanchion.gateway.link.wire;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.LongNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.wire.Credentials;
+import io.stanchion.gateway.wire.Json;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,31 +25,26 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class LinkJson {
-    private static final int DEPTH_MAX = 16;
-
     // Upper bounds for the heap, each without the content.
     private static final int OBJECT_BYTES = 160;
-    private static final int FIELD_BYTES = 56;
-    private static final int LIST_BYTES = 80;
-    private static final int VALUE_BYTES = 56;
+    private static final int FIELD_BYTES = 112;
+    private static final int LIST_BYTES = 112;
+    private static final int VALUE_BYTES = 72;
 
-    /** By default, Jackson keeps thousands of field names for the life of the factory, whatever their length. */
-    private static final JsonFactory JSON = JsonFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxNestingDepth(DEPTH_MAX).build())
-            .build();
+    private final ObjectNode fields;
 
-    /** Values are strings, booleans, longs, {@link RawNumber}s, lists of values, and objects of this class. */
-    private final Map<String, Object> fields = new LinkedHashMap<>();
+    public LinkJson() {
+        this(JsonNodeFactory.instance.objectNode());
+    }
 
-    /** A number that is no {@code long}. It is kept only to be passed on. */
-    private record RawNumber(String text) {}
+    private LinkJson(ObjectNode fields) {
+        this.fields = fields;
+    }
 
     /** @throws IOException if the text is not one JSON object; the message does not quote the text, which may contain a password */
     public static LinkJson parse(String text) throws IOException {
-        try (JsonParser parser = JSON.createParser(text)) {
-            LinkJson json = parser.nextToken() == JsonToken.START_OBJECT ? readObject(parser) : null;
+        try (JsonParser parser = Json.FACTORY.createParser(text)) {
+            LinkJson json = parser.nextToken() == JsonToken.START_OBJECT ? new LinkJson(Json.readObject(parser)) : null;
             if (json == null || parser.nextToken() != null) {
                 throw new IOException("other text than one JSON object");
             }
@@ -57,151 +54,86 @@ public final class LinkJson {
         }
     }
 
-    private static LinkJson readObject(JsonParser parser) throws IOException {
-        LinkJson json = new LinkJson();
-        while (parser.nextToken() == JsonToken.FIELD_NAME) {
-            String field = parser.currentName();
-            if (parser.nextToken() != JsonToken.VALUE_NULL) {
-                json.fields.put(field, readValue(parser));
-            }
-        }
-        return json;
-    }
-
-    private static List<Object> readArray(JsonParser parser) throws IOException {
-        List<Object> values = new ArrayList<>();
-        while (parser.nextToken() != JsonToken.END_ARRAY) {
-            if (parser.currentToken() != JsonToken.VALUE_NULL) {
-                values.add(readValue(parser));
-            }
-        }
-        return values;
-    }
-
-    private static Object readValue(JsonParser parser) throws IOException {
-        return switch (parser.currentToken()) {
-            case START_OBJECT -> readObject(parser);
-            case START_ARRAY -> readArray(parser);
-            case VALUE_STRING -> parser.getText();
-            case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
-            default -> isLong(parser) ? (Object) parser.getLongValue() : new RawNumber(parser.getText());
-        };
-    }
-
-    private static boolean isLong(JsonParser parser) throws IOException {
-        return parser.currentToken() == JsonToken.VALUE_NUMBER_INT
-                && parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
-    }
-
     /** One line of JSON. Not {@code toString}, so that no password gets into a log by accident. */
     public String encode() {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator generator = JSON.createGenerator(text)) {
-            write(this, generator);
-        } catch (IOException e) {
-            throw new UncheckedIOException("writing to memory cannot fail", e);
-        }
-        return text.toString();
+        return Json.encode(fields);
     }
 
-    private static void write(Object value, JsonGenerator generator) throws IOException {
-        if (value instanceof LinkJson object) {
-            generator.writeStartObject();
-            for (Map.Entry<String, Object> field : object.fields.entrySet()) {
-                generator.writeFieldName(field.getKey());
-                write(field.getValue(), generator);
-            }
-            generator.writeEndObject();
-        } else if (value instanceof List<?> values) {
-            generator.writeStartArray();
-            for (Object each : values) {
-                write(each, generator);
-            }
-            generator.writeEndArray();
-        } else if (value instanceof RawNumber number) {
-            generator.writeNumber(number.text);
-        } else {
-            generator.writeObject(value);
-        }
-    }
-
-    /** An upper bound. It can be fifty times the length of the text. */
+    /** An upper bound. It can be sixty times the length of the text. */
     public long heapBytes() {
-        long bytes = OBJECT_BYTES;
-        for (Map.Entry<String, Object> field : fields.entrySet()) {
-            bytes += FIELD_BYTES + heapBytes(field.getKey()) + heapBytes(field.getValue());
+        return heapBytes(fields);
+    }
+
+    private static long heapBytes(JsonNode value) {
+        long bytes = value.isObject()
+                ? OBJECT_BYTES
+                : value.isArray()
+                        ? LIST_BYTES
+                        : VALUE_BYTES + 2L * value.asText().length();
+        for (Map.Entry<String, JsonNode> field : value.properties()) {
+            bytes += FIELD_BYTES + 2L * field.getKey().length();
+        }
+        for (JsonNode child : value) {
+            bytes += heapBytes(child);
         }
         return bytes;
-    }
-
-    private static long heapBytes(Object value) {
-        if (value instanceof LinkJson object) {
-            return object.heapBytes();
-        }
-        if (value instanceof List<?> values) {
-            return LIST_BYTES
-                    + values.stream().mapToLong(each -> heapBytes(each)).sum();
-        }
-        if (value instanceof RawNumber number) {
-            return VALUE_BYTES + heapBytes(number.text);
-        }
-        return VALUE_BYTES + (value instanceof String text ? 2L * text.length() : 0);
     }
 
     /** The copy shares nested objects. */
     public LinkJson copy() {
         LinkJson copy = new LinkJson();
-        copy.fields.putAll(fields);
+        copy.fields.setAll(fields);
         return copy;
     }
 
     public boolean has(String field) {
-        return fields.containsKey(field);
+        return fields.has(field);
     }
 
     public String text(String field) {
-        return fields.get(field) instanceof String text ? text : "";
+        return fields.get(field) instanceof TextNode text ? text.textValue() : "";
     }
 
     public boolean flag(String field) {
-        return fields.get(field) instanceof Boolean flag && flag;
+        return fields.path(field).booleanValue();
     }
 
     public long number(String field) {
-        return fields.get(field) instanceof Long number ? number : 0;
+        return fields.get(field) instanceof LongNode number ? number.longValue() : 0;
     }
 
     public List<String> texts(String field) {
-        return fields.get(field) instanceof List<?> values
-                ? values.stream()
-                        .filter(String.class::isInstance)
-                        .map(String.class::cast)
+        return fields.get(field) instanceof ArrayNode values
+                ? values.valueStream()
+                        .filter(JsonNode::isTextual)
+                        .map(JsonNode::textValue)
                         .toList()
                 : List.of();
     }
 
     public LinkJson object(String field) {
-        return fields.get(field) instanceof LinkJson object ? object : new LinkJson();
+        return fields.get(field) instanceof ObjectNode object ? new LinkJson(object) : new LinkJson();
     }
 
     public LinkJson put(String field, String value) {
-        return set(field, value);
+        return set(field, TextNode.valueOf(value));
     }
 
     public LinkJson put(String field, boolean value) {
-        return set(field, value);
+        return set(field, BooleanNode.valueOf(value));
     }
 
     public LinkJson put(String field, long value) {
-        return set(field, value);
+        return set(field, LongNode.valueOf(value));
     }
 
     public LinkJson put(String field, Collection<String> values) {
-        return set(field, List.copyOf(values));
+        values.forEach(fields.putArray(field)::add);
+        return this;
     }
 
     public LinkJson put(String field, LinkJson value) {
-        return set(field, value);
+        return set(field, value.fields);
     }
 
     /** Leaves an empty value out, as nats-server does. */
@@ -222,8 +154,8 @@ public final class LinkJson {
         return this;
     }
 
-    private LinkJson set(String field, Object value) {
-        fields.put(field, value);
+    private LinkJson set(String field, JsonNode value) {
+        fields.set(field, value);
         return this;
     }
 

@@ -1,14 +1,11 @@
 package io.stanchion.gateway.security.jwt;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.stanchion.gateway.security.JwtException;
+import io.stanchion.gateway.wire.Json;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -22,20 +19,6 @@ import java.util.stream.Stream;
 final class ClaimFields {
     static final ClaimFields NONE = new ClaimFields(MissingNode.getInstance());
 
-    private static final int DEPTH_MAX = 32;
-
-    /** By default, Jackson keeps thousands of field names for the life of the factory, whatever their length. */
-    private static final JsonFactory FACTORY = JsonFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxNestingDepth(DEPTH_MAX).build())
-            .build();
-
-    /** A field that is null counts as missing, as in Go. */
-    private static final JsonMapper JSON = JsonMapper.builder(FACTORY)
-            .disable(JsonNodeFeature.READ_NULL_PROPERTIES)
-            .build();
-
     private final JsonNode object;
 
     private ClaimFields(JsonNode object) {
@@ -44,11 +27,11 @@ final class ClaimFields {
 
     /** Without the message of the parser, which quotes what it has read. */
     static ClaimFields parse(byte[] json) throws JwtException {
-        try (JsonParser parser = JSON.createParser(json)) {
+        try (JsonParser parser = Json.FACTORY.createParser(json)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw new JwtException("is no JSON object");
             }
-            JsonNode object = JSON.readTree(parser);
+            JsonNode object = Json.readObject(parser);
             if (parser.nextToken() != null) {
                 throw new JwtException("has text behind its JSON object");
             }
@@ -64,7 +47,7 @@ final class ClaimFields {
     }
 
     long number(String name, long missing) throws JwtException {
-        return get(name, ClaimFields::isLong).asLong(missing);
+        return get(name, JsonNode::isLong).asLong(missing);
     }
 
     boolean flag(String name) throws JwtException {
@@ -82,13 +65,13 @@ final class ClaimFields {
     /** The texts and objects of a list. */
     List<Object> list(String name) throws JwtException {
         return elements(name, any -> true)
-                .<Object>map(each -> each.isObject() ? new ClaimFields(each) : textOf(each))
+                .<Object>map(each -> each.isObject() ? new ClaimFields(each) : each.asText())
                 .toList();
     }
 
     List<String> texts(String name) throws JwtException {
-        return elements(name, each -> each.isTextual() || each.isNull())
-                .map(ClaimFields::textOf)
+        return elements(name, each -> each.isTextual() || each.isMissingNode())
+                .map(JsonNode::asText)
                 .toList();
     }
 
@@ -107,7 +90,7 @@ final class ClaimFields {
 
     /** All fields, which are numbers. */
     Map<String, Long> numbers() throws JwtException {
-        checkType(object.valueStream().allMatch(ClaimFields::isLong), "a field");
+        checkType(object.valueStream().allMatch(JsonNode::isLong), "a field");
         return object.propertyStream()
                 .collect(Collectors.toUnmodifiableMap(
                         Map.Entry::getKey, field -> field.getValue().longValue()));
@@ -123,14 +106,6 @@ final class ClaimFields {
         JsonNode value = object.path(name);
         checkType(value.isMissingNode() || hasType.test(value), name);
         return value;
-    }
-
-    private static String textOf(JsonNode element) {
-        return element.isNull() ? "" : element.asText();
-    }
-
-    private static boolean isLong(JsonNode value) {
-        return value.isIntegralNumber() && value.canConvertToLong();
     }
 
     private static void checkType(boolean isRight, String name) throws JwtException {

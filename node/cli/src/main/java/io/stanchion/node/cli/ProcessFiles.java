@@ -1,6 +1,8 @@
 package io.stanchion.node.cli;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.stanchion.gateway.link.wire.LinkProtocol;
+import io.stanchion.gateway.wire.Json;
 import io.stanchion.node.config.NodeConfig.RunFiles;
 import io.stanchion.node.config.Program;
 import io.stanchion.node.config.io.IoErrors;
@@ -12,7 +14,6 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -141,20 +142,18 @@ final class ProcessFiles implements AutoCloseable {
     }
 
     private static String json(ListenAddresses listeners) {
-        String json = "{\"nats\":[" + urls("nats", listeners.clients()) + "]";
-        if (!listeners.monitors().isEmpty()) {
-            json += ",\"monitoring\":[" + urls(listeners.areMonitorsSecure() ? "https" : "http", listeners.monitors())
-                    + "]";
-        }
-        if (!listeners.webSockets().isEmpty()) {
-            json += ",\"websocket\":[" + urls(listeners.areWebSocketsSecure() ? "wss" : "ws", listeners.webSockets())
-                    + "]";
-        }
-        for (LinkPort link : listeners.links()) {
-            json += ",\"" + fieldOf(link.protocol()) + "\":[" + urls(link.isSecure() ? "tls" : "nats", link.addresses())
-                    + "]";
-        }
-        return json + "}";
+        return Json.compact(json -> {
+            writeUrls(json, "nats", "nats", listeners.clients());
+            if (!listeners.monitors().isEmpty()) {
+                writeUrls(json, "monitoring", listeners.areMonitorsSecure() ? "https" : "http", listeners.monitors());
+            }
+            if (!listeners.webSockets().isEmpty()) {
+                writeUrls(json, "websocket", listeners.areWebSocketsSecure() ? "wss" : "ws", listeners.webSockets());
+            }
+            for (LinkPort link : listeners.links()) {
+                writeUrls(json, fieldOf(link.protocol()), link.isSecure() ? "tls" : "nats", link.addresses());
+            }
+        });
     }
 
     private static String fieldOf(LinkProtocol protocol) {
@@ -165,10 +164,13 @@ final class ProcessFiles implements AutoCloseable {
         };
     }
 
-    private static String urls(String scheme, List<String> addresses) {
-        return addresses.stream()
-                .map(address -> '"' + scheme + "://" + address + '"')
-                .collect(Collectors.joining(","));
+    private static void writeUrls(JsonGenerator json, String field, String scheme, List<String> addresses)
+            throws IOException {
+        json.writeArrayFieldStart(field);
+        for (String address : addresses) {
+            json.writeString(scheme + "://" + address);
+        }
+        json.writeEndArray();
     }
 
     @Override

@@ -21,6 +21,7 @@ import com.tngtech.archunit.lang.CompositeArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.stanchion.gateway.security.tls.NativeCryptography;
+import io.stanchion.gateway.wire.Json;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
@@ -255,6 +256,21 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule nobodyNamesAJdbcDriver =
             noClasses().should().dependOnClassesThat().resideInAnyPackage("org.postgresql..", "org.mariadb..");
+
+    /** Another factory or mapper would have other limits. */
+    @ArchTest
+    static final ArchRule jacksonIsConfiguredOnce = noClasses()
+            .that()
+            .doNotBelongToAnyOf(Json.class)
+            .should()
+            .accessTargetWhere(
+                    DescribedPredicate.describe(
+                            "it makes a factory or a mapper",
+                            access -> access.getTargetOwner().getName().startsWith("com.fasterxml.")
+                                    && access.getTarget()
+                                            .getFullName()
+                                            .matches(
+                                                    ".*(JsonFactory|JsonFactoryBuilder|Mapper)\\.(<init>|builder|rebuild)\\(.*")));
 
     @ArchTest
     static final ArchRule grpcIsConfined = onlyIn("io.grpc..", "io.stanchion.node.peer..");

@@ -1,18 +1,16 @@
 package io.stanchion.node.delivery;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
+import io.stanchion.gateway.wire.Json;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Records;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -105,11 +103,8 @@ final class DeadLetterRecord {
         return bytes.toByteString();
     }
 
-    private static String origin(ExhaustedMessage message, long timestampNanos, Map<String, String> names)
-            throws IOException {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
-            json.writeStartObject();
+    private static String origin(ExhaustedMessage message, long timestampNanos, Map<String, String> names) {
+        return Json.compact(json -> {
             json.writeStringField("reason", REASON);
             json.writeNumberField("deliveries", message.deliveries());
             json.writeStringField("channel", QualifiedName.of(message.channel()).name());
@@ -121,8 +116,6 @@ final class DeadLetterRecord {
             for (Map.Entry<String, String> name : names.entrySet()) {
                 json.writeStringField(name.getKey(), name.getValue());
             }
-            json.writeEndObject();
-        }
-        return text.toString();
+        });
     }
 }

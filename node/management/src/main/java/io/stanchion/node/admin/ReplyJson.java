@@ -1,11 +1,11 @@
 package io.stanchion.node.admin;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.stanchion.gateway.wire.Json;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.util.List;
@@ -18,7 +18,7 @@ public final class ReplyJson {
     /** An object with these fields of a message. */
     public static String of(Message reply, List<String> fields) throws IOException {
         StringWriter text = new StringWriter();
-        try (JsonGenerator json = new JsonFactory().createGenerator(text).useDefaultPrettyPrinter()) {
+        try (JsonGenerator json = Json.FACTORY.createGenerator(text).useDefaultPrettyPrinter()) {
             json.writeStartObject();
             for (String name : fields) {
                 write(json, reply, reply.getDescriptorForType().findFieldByName(name));

@@ -1,9 +1,8 @@
 package io.stanchion.node.admin;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadFeature;
+import io.stanchion.gateway.wire.Json;
 import io.stanchion.node.admin.NamedRequest.BadParameterException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -13,10 +12,6 @@ import java.util.Map;
 
 /** Reads the parameters of a {@link NamedRequest} from a JSON object. */
 public final class RequestJson {
-    private static final JsonFactory JSON = JsonFactory.builder()
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .build();
-
     private RequestJson() {}
 
     /** An empty text has no parameters. */
@@ -25,7 +20,7 @@ public final class RequestJson {
         if (text.isBlank()) {
             return parameters;
         }
-        try (JsonParser json = JSON.createParser(text)) {
+        try (JsonParser json = Json.FACTORY.createParser(text).enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
                 throw wrong();
             }

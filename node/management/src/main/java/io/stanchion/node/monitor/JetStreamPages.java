@@ -2,9 +2,9 @@ package io.stanchion.node.monitor;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.stanchion.gateway.jetstream.ApiJson;
 import io.stanchion.gateway.jetstream.ClusterJson;
 import io.stanchion.gateway.jetstream.ConsumerInfoJson;
-import io.stanchion.gateway.jetstream.Json;
 import io.stanchion.gateway.jetstream.StreamInfoJson;
 import io.stanchion.node.admin.JetStreamView;
 import io.stanchion.node.admin.JetStreamView.ApiRequests;
@@ -184,7 +184,7 @@ public final class JetStreamPages {
             return null;
         }
         ClusterInfo cluster = view.cluster();
-        JsonNode replicas = isLeader() ? Json.tree(ClusterJson.of(cluster)).get("replicas") : null;
+        JsonNode replicas = isLeader() ? ApiJson.tree(ClusterJson.of(cluster)).get("replicas") : null;
         return new Meta(cluster.getName(), cluster.getLeader(), node.leader(), replicas, others + 1, 0);
     }
 
@@ -240,7 +240,7 @@ public final class JetStreamPages {
     }
 
     private JsonNode detail(StoredStream stream, List<StreamConsumer> consumers, ClusterInfo cluster, Options options) {
-        ObjectNode info = Json.tree(StreamInfoJson.of(stream.info(), cluster, ""));
+        ObjectNode info = ApiJson.tree(StreamInfoJson.of(stream.info(), cluster, ""));
         info.remove(options.config ? List.of("ts") : List.of("ts", "config"));
         ObjectNode detail = info.objectNode().put("name", stream.name()).setAll(info);
         boolean namesGroups = options.raft && !node.peers().isEmpty();
@@ -261,7 +261,7 @@ public final class JetStreamPages {
 
     /** A deliver subject is an inbox, which restricted users must not learn. */
     private JsonNode detail(StreamConsumer consumer, ClusterInfo cluster, Options options) {
-        ObjectNode info = Json.tree(ConsumerInfoJson.of(consumer.info(), cluster));
+        ObjectNode info = ApiJson.tree(ConsumerInfoJson.of(consumer.info(), cluster));
         ObjectNode config = info.withObjectProperty("config");
         if (!options.config) {
             info.remove("config");

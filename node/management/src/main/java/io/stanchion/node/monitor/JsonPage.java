@@ -1,21 +1,19 @@
 package io.stanchion.node.monitor;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
+import io.stanchion.gateway.wire.Json;
 import io.stanchion.memory.MemoryPlan;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 
 /** Prints JSON like a Go server: two blanks of indentation per level, and {@code {}} or {@code []} for empty values. */
 public final class JsonPage {
-    private static final JsonFactory FACTORY = new JsonFactory();
     private static final DefaultIndenter INDENTER = new DefaultIndenter("  ", "\n");
     private static final DefaultPrettyPrinter PRINTER = new DefaultPrettyPrinter(Separators.createDefaultInstance()
                     .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
@@ -24,18 +22,13 @@ public final class JsonPage {
             .withObjectIndenter(INDENTER)
             .withArrayIndenter(INDENTER);
 
-    /** Writes the fields of an object. */
-    public interface Fields {
-        void write(JsonGenerator json) throws IOException;
-    }
-
     private JsonPage() {}
 
     /** A page that would be too large is refused with a text. */
-    static Page page(MemoryPlan memory, Fields fields) {
+    static Page page(MemoryPlan memory, Json.Fields fields) {
         PageText text = new PageText(memory);
         try {
-            return Page.json(Page.OK, object(text, true, fields));
+            return Page.json(Page.OK, indented(text, fields));
         } catch (PageText.TooLargeException e) {
             return Page.text(
                     Page.BAD_REQUEST,
@@ -45,15 +38,9 @@ public final class JsonPage {
         }
     }
 
-    public static String compact(Fields fields) {
-        return object(new StringWriter(), false, fields);
-    }
-
-    private static String object(Writer text, boolean indented, Fields fields) {
-        try (JsonGenerator json = FACTORY.createGenerator(text)) {
-            if (indented) {
-                json.setPrettyPrinter(PRINTER.createInstance());
-            }
+    private static String indented(Writer text, Json.Fields fields) {
+        try (JsonGenerator json = Json.FACTORY.createGenerator(text)) {
+            json.setPrettyPrinter(PRINTER.createInstance());
             json.writeStartObject();
             fields.write(json);
             json.writeEndObject();
@@ -61,13 +48,6 @@ public final class JsonPage {
             throw new UncheckedIOException("writing to memory cannot fail", e);
         }
         return text.toString();
-    }
-
-    /** Omits the field if the text is empty. */
-    public static void text(JsonGenerator json, String name, String value) throws IOException {
-        if (!value.isEmpty()) {
-            json.writeStringField(name, value);
-        }
     }
 
     /** Omits the field if the number is 0. */
@@ -87,7 +67,7 @@ public final class JsonPage {
 
     /** Writes the fields of an object that is JSON already, without its indentation. */
     public static void copyFields(String object, JsonGenerator json) throws IOException {
-        try (JsonParser parser = FACTORY.createParser(object)) {
+        try (JsonParser parser = Json.FACTORY.createParser(object)) {
             parser.nextToken();
             while (parser.nextToken() == JsonToken.FIELD_NAME) {
                 json.copyCurrentStructure(parser);
@@ -97,7 +77,7 @@ public final class JsonPage {
 
     /** Writes one field of an object that is JSON already, under a new name. */
     public static void copyField(String object, String field, String newName, JsonGenerator json) throws IOException {
-        try (JsonParser parser = FACTORY.createParser(object)) {
+        try (JsonParser parser = Json.FACTORY.createParser(object)) {
             parser.nextToken();
             while (parser.nextToken() == JsonToken.FIELD_NAME) {
                 boolean isWanted = parser.currentName().equals(field);

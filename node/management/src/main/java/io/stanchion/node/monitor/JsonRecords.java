@@ -1,25 +1,24 @@
 package io.stanchion.node.monitor;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.fasterxml.jackson.databind.util.NameTransformer;
+import io.stanchion.gateway.wire.Json;
 import io.stanchion.memory.MemoryPlan;
 import java.time.Instant;
 
 /**
  * Writes records as JSON: components in their order, names in snake case, and null components omitted. Thread-safe.
  *
- * <p>The first use loads jackson-databind, which takes some tenths of a second. Therefore the pages that probes request, and all that is
- * written on an event loop, use the generator of {@link JsonPage} directly.
+ * <p>The first use builds a mapper, which takes some tenths of a second. Therefore the pages that probes request, and all that is
+ * written on an event loop, use a generator directly.
  */
 public final class JsonRecords {
-    private static final JsonMapper MAPPER = JsonMapper.builder()
-            .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+    private static final JsonMapper MAPPER = Json.mapperBuilder()
             .defaultPropertyInclusion(
                     JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
             .addModule(new SimpleModule().addSerializer(Instant.class, ToStringSerializer.instance))
@@ -35,11 +34,11 @@ public final class JsonRecords {
 
     /** A record as one line. */
     public static String compact(Record content) {
-        return JsonPage.compact(fields(content));
+        return Json.compact(fields(content));
     }
 
     /** The components of a record, as fields of an object that is already open. */
-    public static JsonPage.Fields fields(Record content) {
+    public static Json.Fields fields(Record content) {
         return json -> {
             SerializerProvider provider = MAPPER.getSerializerProviderInstance();
             provider.findValueSerializer(content.getClass())

@@ -9,6 +9,7 @@ import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.gateway.wire.Json;
 import io.stanchion.node.admin.ImportWait;
 import io.stanchion.node.monitor.JetStreamPages.Missing;
 import io.stanchion.node.monitor.Query.BadQueryException;
@@ -118,13 +119,13 @@ final class ServerPages {
     }
 
     private static Page detailed(Missing missing, Query query) {
-        return Page.json(Page.NOT_FOUND, JsonPage.compact(json -> {
+        return Page.json(Page.NOT_FOUND, Json.compact(json -> {
             json.writeStringField("status", "error");
             json.writeArrayFieldStart("errors");
             json.writeStartObject();
             json.writeStringField("type", missing.type());
             for (String name : List.of("account", "stream", "consumer")) {
-                JsonPage.text(json, name, query.text(name));
+                Json.writeIfSet(json, name, query.text(name));
             }
             json.writeStringField("error", missing.error());
             json.writeEndObject();
@@ -133,14 +134,14 @@ final class ServerPages {
     }
 
     private static Page warning(String text) {
-        return Page.json(Page.OK, JsonPage.compact(json -> {
+        return Page.json(Page.OK, Json.compact(json -> {
             json.writeStringField("status", "ok");
             json.writeStringField("warning", text);
         }));
     }
 
     private static Page unwell(int status, String word, String reason) {
-        return Page.json(status, JsonPage.compact(json -> {
+        return Page.json(status, Json.compact(json -> {
             json.writeStringField("status", word);
             json.writeStringField("error", reason);
         }));

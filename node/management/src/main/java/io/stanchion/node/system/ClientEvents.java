@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.stanchion.gateway.connection.status.ConnectionListener;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.wire.Json;
 import io.stanchion.node.monitor.JsonPage;
 import java.io.IOException;
 import java.time.Instant;
@@ -58,10 +59,10 @@ final class ClientEvents implements ConnectionListener {
         json.writeStringField("host", client.ip());
         json.writeNumberField("id", client.id());
         json.writeStringField("acc", client.account().isEmpty() ? "N/A" : client.account());
-        JsonPage.text(json, "user", user);
-        JsonPage.text(json, "name", client.name());
-        JsonPage.text(json, "lang", client.lang());
-        JsonPage.text(json, "ver", client.version());
+        Json.writeIfSet(json, "user", user);
+        Json.writeIfSet(json, "name", client.name());
+        Json.writeIfSet(json, "lang", client.lang());
+        Json.writeIfSet(json, "ver", client.version());
         JsonPage.number(json, "rtt", client.roundTripNanos());
         Instant stop = client.stop();
         if (stop != null) {

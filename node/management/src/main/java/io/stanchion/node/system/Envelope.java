@@ -2,7 +2,7 @@ package io.stanchion.node.system;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.stanchion.gateway.core.Nuid;
-import io.stanchion.node.monitor.JsonPage;
+import io.stanchion.gateway.wire.Json;
 import io.stanchion.node.monitor.JsonRecords;
 import io.stanchion.node.monitor.NodeInfo;
 import java.io.IOException;
@@ -27,8 +27,8 @@ final class Envelope {
     }
 
     /** An object with {@code server}, followed by other fields. */
-    String with(JsonPage.Fields others) {
-        return JsonPage.compact(json -> {
+    String with(Json.Fields others) {
+        return Json.compact(json -> {
             json.writeObjectFieldStart("server");
             writeServer(json);
             json.writeEndObject();
@@ -41,7 +41,7 @@ final class Envelope {
         return with(json -> {});
     }
 
-    String data(JsonPage.Fields data) {
+    String data(Json.Fields data) {
         return with(json -> {
             json.writeObjectFieldStart("data");
             data.write(json);
@@ -58,8 +58,8 @@ final class Envelope {
     private record Cause(int code, String description) {}
 
     /** @param type a name under which tools know the fields of the event */
-    String event(String type, JsonPage.Fields others) {
-        return JsonPage.compact(json -> {
+    String event(String type, Json.Fields others) {
+        return Json.compact(json -> {
             json.writeStringField("type", "io.nats.server.advisory.v1." + type);
             json.writeStringField("id", Nuid.next());
             json.writeStringField("timestamp", clock.instant().toString());
@@ -72,16 +72,16 @@ final class Envelope {
 
     /** The {@code server} object without an enclosing object. */
     String server() {
-        return JsonPage.compact(this::writeServer);
+        return Json.compact(this::writeServer);
     }
 
     private void writeServer(JsonGenerator json) throws IOException {
         json.writeStringField("name", nodeInfo.names().serverName());
         json.writeStringField("host", nodeInfo.clients().host());
         json.writeStringField("id", nodeInfo.names().serverId());
-        JsonPage.text(json, "cluster", cluster);
+        Json.writeIfSet(json, "cluster", cluster);
         String domain = jetStreamDomain;
-        JsonPage.text(json, "domain", domain == null ? "" : domain);
+        Json.writeIfSet(json, "domain", domain == null ? "" : domain);
         json.writeStringField("ver", nodeInfo.natsVersion());
         json.writeBooleanField("jetstream", domain != null);
         json.writeNumberField("flags", domain == null ? 0 : 1); // the lowest bit stands for JetStream

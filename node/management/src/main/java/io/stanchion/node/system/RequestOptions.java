@@ -1,9 +1,9 @@
 package io.stanchion.node.system;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import io.stanchion.gateway.wire.Json;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -12,12 +12,10 @@ import java.util.Map;
 
 /** The body of a request: a JSON object. Unknown options are ignored, because newer tools have more of them. */
 record RequestOptions(Map<String, List<String>> values) {
-    private static final JsonFactory JSON = new JsonFactory();
-
     /** @param body may be empty */
     static RequestOptions parse(byte[] body) throws FailedRequestException {
         Map<String, List<String>> values = new LinkedHashMap<>();
-        try (JsonParser json = JSON.createParser(body)) {
+        try (JsonParser json = Json.FACTORY.createParser(body)) {
             JsonToken first = json.nextToken();
             if (first != null && first != JsonToken.START_OBJECT) {
                 throw wrong("is no JSON object");

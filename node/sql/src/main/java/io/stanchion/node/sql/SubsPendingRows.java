@@ -1,8 +1,8 @@
 package io.stanchion.node.sql;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.stanchion.gateway.wire.Json;
 import io.stanchion.node.oldstore.UnacknowledgedMessages;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import java.io.IOException;
@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Adds up the rows of SubsPending of one subscription. An ack may be in an earlier row than its message. */
 final class SubsPendingRows {
-    private static final JsonFactory JSON = new JsonFactory();
-
     private final UnacknowledgedMessages sent = new UnacknowledgedMessages();
     private final UnacknowledgedMessages acknowledged = new UnacknowledgedMessages();
     private long lastSent;
@@ -41,7 +39,7 @@ final class SubsPendingRows {
         if (array == null) {
             return;
         }
-        try (JsonParser parser = JSON.createParser(array)) {
+        try (JsonParser parser = Json.FACTORY.createParser(array)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 if (token == JsonToken.VALUE_NUMBER_INT && parser.getLongValue() > 0) {
                     sequences.accept(parser.getLongValue());

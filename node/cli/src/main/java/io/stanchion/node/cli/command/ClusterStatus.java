@@ -1,7 +1,6 @@
 package io.stanchion.node.cli.command;
 
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.stanchion.gateway.wire.Json;
 import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.proto.peer.Member;
 import io.stanchion.proto.peer.StatusReply;
@@ -98,8 +97,7 @@ record ClusterStatus(StatusReply seen, List<Row> rows) {
 
     String json() throws IOException {
         List<MemberReport> members = rows.stream().map(MemberReport::of).toList();
-        return JsonMapper.builder()
-                .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+        return Json.mapperBuilder()
                 .build()
                 .writerWithDefaultPrettyPrinter()
                 .writeValueAsString(

@@ -2,8 +2,8 @@ package io.stanchion.node.cli.command;
 
 import static io.stanchion.node.admin.HumanFormat.count;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.stanchion.gateway.wire.Json;
 import io.stanchion.node.cli.backup.Salvage;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.Identity;
@@ -118,8 +118,8 @@ final class RecoverCommand {
             @Mixin Source source,
             @Option(names = "--from", paramLabel = "ENTRY", description = "Begins at this entry of the log.")
                     long from) {
-        try (JsonGenerator json = new JsonFactory().setRootValueSeparator("").createGenerator(out())) {
-            json.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+        try (JsonGenerator json = Json.FACTORY.createGenerator(out())) {
+            json.setRootValueSeparator(null);
             LogSalvage.readMessages(source.directory, source.encryption(), message -> {
                 if (message.index() >= from) {
                     write(message, json);

@@ -3,9 +3,12 @@ package io.stanchion.node.cli.importer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.stanchion.gateway.security.tls.TlsErrors;
+import io.stanchion.gateway.wire.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -24,7 +27,6 @@ final class SourceMonitor {
     private static final int PAGE_CHANNELS = 256;
     private static final int CONNECT_MILLIS = 3_000;
     private static final int READ_MILLIS = 20_000;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final String root;
     private volatile String url;
@@ -117,8 +119,11 @@ final class SourceMonitor {
                 http.disconnect();
                 return null;
             }
-            try (InputStream body = http.getInputStream()) {
-                return JSON.readTree(body);
+            try (InputStream body = http.getInputStream();
+                    JsonParser parser = Json.FACTORY.createParser(body)) {
+                return parser.nextToken() == JsonToken.START_OBJECT
+                        ? Json.readObject(parser)
+                        : MissingNode.getInstance();
             }
         } catch (JacksonException e) {
             throw new SourceException(url + " does not answer with valid JSON", e);

@@ -3,20 +3,18 @@ package io.stanchion.gateway.jetstream;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.NameTransformer;
+import io.stanchion.gateway.wire.Json;
 import io.stanchion.proto.JetStreamError;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -29,20 +27,11 @@ import java.util.Objects;
  * Reads and writes the records of the API. Names are in snake case. Unknown fields are ignored, and absent strings, lists and maps are
  * empty. A component with a zero or empty value is written only if it is marked with {@link JsonInclude}. Thread-safe.
  *
- * <p>The first use loads jackson-databind, which takes some tenths of a second. So event loops use {@link FlatJson} instead.
+ * <p>The first use builds a mapper, which takes some tenths of a second. So event loops use {@link RequestFields} instead.
  */
-public final class Json {
-    /** Bounds the objects that one request can become. */
-    private static final int TOKENS_MAX = 100_000;
-
+public final class ApiJson {
     private static final JsonSetter.Value EMPTY_IF_NULL = JsonSetter.Value.construct(Nulls.AS_EMPTY, Nulls.FAIL);
-    private static final JsonMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
-                    .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES) // clients choose the keys of metadata
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxTokenCount(TOKENS_MAX)
-                            .build())
-                    .build())
-            .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+    private static final JsonMapper MAPPER = Json.mapperBuilder()
             .defaultPropertyInclusion(
                     JsonInclude.Value.construct(JsonInclude.Include.NON_DEFAULT, JsonInclude.Include.ALWAYS))
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
@@ -52,7 +41,7 @@ public final class Json {
             .withConfigOverride(Map.class, type -> type.setSetterInfo(EMPTY_IF_NULL))
             .build();
 
-    private Json() {}
+    private ApiJson() {}
 
     public static <T extends Record> T read(byte[] json, Class<T> type) throws ApiException {
         try {
@@ -65,7 +54,7 @@ public final class Json {
         } catch (JsonMappingException e) {
             throw new ApiException(JetStreamError.INVALID_JSON, reasonOf(e));
         } catch (IOException e) {
-            throw FlatJson.invalid(e);
+            throw RequestFields.invalid(e);
         }
     }
 
@@ -73,7 +62,7 @@ public final class Json {
         try (JsonParser parser = MAPPER.createParser(json)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 if (token == JsonToken.VALUE_STRING || token == JsonToken.FIELD_NAME) {
-                    FlatJson.requireUnicode(parser.getText());
+                    RequestFields.requireUnicode(parser.getText());
                 }
             }
         }
@@ -82,7 +71,7 @@ public final class Json {
     /** Jackson's own text names Java classes. */
     private static String reasonOf(JsonMappingException e) {
         if (e.getCause() instanceof JsonEOFException) {
-            return FlatJson.TRUNCATED;
+            return RequestFields.TRUNCATED;
         }
         return e.getPath().stream()
                 .map(JsonMappingException.Reference::getFieldName)

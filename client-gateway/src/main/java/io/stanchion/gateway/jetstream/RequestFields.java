@@ -1,38 +1,39 @@
 package io.stanchion.gateway.jetstream;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.JsonEOFException;
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.fasterxml.jackson.databind.node.LongNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.protobuf.UnsafeByteOperations;
+import io.stanchion.gateway.wire.Json;
 import io.stanchion.proto.JetStreamError;
 import java.io.IOException;
-import java.util.HashMap;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
-/** The fields of a small JSON object, read without jackson-databind, so that an event loop may do it. Nested values are not kept. Immutable. */
-final class FlatJson {
+/** Checks the types of the fields of a small JSON request. It needs no mapper, so an event loop may use it. Immutable. */
+final class RequestFields {
     /** Requests that are read on an event loop have a few numbers, or a subject. */
     static final int BYTES_MAX = 8 << 10;
 
-    static final FlatJson NONE = new FlatJson(Map.of());
+    static final RequestFields NONE = new RequestFields(MissingNode.getInstance());
 
     static final String TRUNCATED = "unexpected EOF";
+    private static final String NOT_UNICODE = "a string is not valid Unicode";
 
-    private static final JsonFactory FACTORY = JsonFactory.builder()
-            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-            .build();
-    private static final Object NESTED = new Object();
-    private static final Set<Object> ZERO_VALUES = Set.of(0L, false, "", JsonTimes.ZERO);
+    private static final Set<JsonNode> ZERO_VALUES =
+            Set.of(LongNode.valueOf(0), BooleanNode.FALSE, TextNode.valueOf(""), TextNode.valueOf(JsonTimes.ZERO));
 
-    /** Without the fields that are null. */
-    private final Map<String, Object> fields;
+    private final JsonNode fields;
 
-    private FlatJson(Map<String, Object> fields) {
+    private RequestFields(JsonNode fields) {
         this.fields = fields;
     }
 
@@ -61,53 +62,36 @@ final class FlatJson {
         return b == ' ' || b == '\t' || b == '\r' || b == '\n';
     }
 
-    /** The text as a JSON string. */
-    static String quote(String text) {
-        return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
-    }
-
-    static FlatJson read(byte[] json) throws ApiException {
+    static RequestFields read(byte[] json) throws ApiException {
         if (json.length > BYTES_MAX) {
             throw new ApiException(JetStreamError.INVALID_JSON, "the request has more than " + BYTES_MAX + " bytes");
         }
-        Map<String, Object> fields = new HashMap<>();
-        try (JsonParser parser = FACTORY.createParser(json)) {
+        ApiException.refuseIf(
+                !UnsafeByteOperations.unsafeWrap(json).isValidUtf8(), JetStreamError.INVALID_JSON, NOT_UNICODE);
+        try (JsonParser parser = Json.FACTORY.createParser(new String(json, StandardCharsets.UTF_8))) {
             ApiException.refuseIf(
                     parser.nextToken() != JsonToken.START_OBJECT, JetStreamError.INVALID_JSON, "expected an object");
-            for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
-                Object value = readValue(parser);
-                if (value != null) {
-                    fields.put(name, value);
+            JsonNode fields = Json.readObject(parser);
+            for (JsonNode value : fields) {
+                if (value.isTextual()) {
+                    requireUnicode(value.textValue());
                 }
             }
+            return new RequestFields(fields);
         } catch (IOException e) {
             throw invalid(e);
         }
-        return new FlatJson(fields);
-    }
-
-    private static @Nullable Object readValue(JsonParser parser) throws IOException, ApiException {
-        return switch (parser.nextToken()) {
-            case VALUE_STRING -> requireUnicode(parser.getText());
-            case VALUE_NUMBER_INT ->
-                parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER ? Long.MAX_VALUE : parser.getLongValue();
-            case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
-            case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
-            case VALUE_NULL -> null;
-            default -> {
-                parser.skipChildren();
-                yield NESTED;
-            }
-        };
     }
 
     /** JSON can name half of a surrogate pair. Protobuf would store another character, and log a stack trace each time. */
-    static String requireUnicode(String text) throws ApiException {
-        ApiException.refuseIf(
-                text.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE),
-                JetStreamError.INVALID_JSON,
-                "a string is not valid Unicode");
-        return text;
+    static void requireUnicode(String text) throws ApiException {
+        int i = 0;
+        while (i < text.length()) {
+            int c = text.codePointAt(i);
+            ApiException.refuseIf(
+                    Character.getType(c) == Character.SURROGATE, JetStreamError.INVALID_JSON, NOT_UNICODE);
+            i += Character.charCount(c);
+        }
     }
 
     static ApiException invalid(IOException e) {
@@ -121,7 +105,8 @@ final class FlatJson {
 
     /** Returns 0 if the field is absent. A number beyond 64 bits counts as the largest one. */
     long number(String name) throws ApiException {
-        return value(name, Long.class, 0L);
+        JsonNode number = get(name, JsonNode::isIntegralNumber);
+        return number.isBigInteger() ? Long.MAX_VALUE : number.longValue();
     }
 
     long unsigned(String name) throws ApiException {
@@ -133,19 +118,19 @@ final class FlatJson {
     }
 
     boolean flag(String name) throws ApiException {
-        return value(name, Boolean.class, false);
+        return get(name, JsonNode::isBoolean).booleanValue();
     }
 
     String text(String name) throws ApiException {
-        return value(name, String.class, "");
+        return get(name, JsonNode::isTextual).asText();
     }
 
-    private <T> T value(String name, Class<T> type, T absent) throws ApiException {
-        Object value = fields.getOrDefault(name, absent);
-        if (!type.isInstance(value)) {
+    private JsonNode get(String name, Predicate<JsonNode> hasType) throws ApiException {
+        JsonNode value = fields.path(name);
+        if (!value.isMissingNode() && !hasType.test(value)) {
             throw wrongValue(name);
         }
-        return type.cast(value);
+        return value;
     }
 
     private static ApiException wrongValue(String name) {
@@ -155,7 +140,7 @@ final class FlatJson {
     /** Refuses the request if one of these fields has a value other than its zero value. */
     void refuseUnsupported(List<String> names) throws ApiException {
         for (String name : names) {
-            Object value = fields.get(name);
+            JsonNode value = fields.get(name);
             ApiException.refuseIf(value != null && !ZERO_VALUES.contains(value), JetStreamError.NOT_SUPPORTED, name);
         }
     }
