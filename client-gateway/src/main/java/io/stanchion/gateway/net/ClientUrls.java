@@ -71,7 +71,9 @@ public final class ClientUrls {
     }
 
     public static String url(String host, int port) {
-        return (host.indexOf(':') >= 0 ? "[" + shortened(host) + "]" : host) + ":" + port;
+        // An IPv4-mapped address is shortened to IPv4, and then needs no brackets.
+        String name = host.indexOf(':') >= 0 ? shortened(host) : host;
+        return (name.indexOf(':') >= 0 ? "[" + name + "]" : name) + ":" + port;
     }
 
     /** Clients compare URLs as text, so one address must not be written in two ways. */
