@@ -173,6 +173,7 @@ public final class PatternSet {
         return "";
     }
 
+    /** {@link Wildcards#overlap} for numbered tokens. A search may compare millions of tokens on the apply thread, and bytes take longer. */
     private static boolean overlap(int[] one, int[] other) {
         for (int i = 0; i < one.length && i < other.length; i++) {
             if (one[i] == REST || other[i] == REST) {

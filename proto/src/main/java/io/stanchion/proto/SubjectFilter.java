@@ -1,15 +1,16 @@
 package io.stanchion.proto;
 
+import static io.stanchion.proto.Wildcards.isOneToken;
+import static io.stanchion.proto.Wildcards.isRest;
+
 import com.google.protobuf.ByteString;
 import java.util.List;
-import java.util.function.IntUnaryOperator;
-import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the messages of a stream by their subjects. It has one or more patterns, in which the token {@code *} matches one token, and a final
- * {@code >} one or more. Any text is accepted: a malformed pattern matches no valid subject. Immutable.
+ * Selects the messages of a stream by their subjects. It has one or more patterns with {@link Wildcards}.
+ * Any text is accepted: a malformed pattern matches no valid subject. Immutable.
  */
 public final class SubjectFilter {
     public static final SubjectFilter ALL = new SubjectFilter(List.of(Pattern.of(">")));
@@ -20,6 +21,9 @@ public final class SubjectFilter {
 
     /** Up to this many patterns are compared with a subject one by one. */
     private static final int COMPARED_MAX = 4;
+
+    /** The token ends of a longer subject are cached while it is compared with several patterns. */
+    private static final int SHORT_BYTES_MAX = 128;
 
     private final List<Pattern> patterns;
 
@@ -47,35 +51,7 @@ public final class SubjectFilter {
         }
 
         public boolean matches(ByteString subject) {
-            return isLiteral() ? text.equals(subject) : matchesFrom(0, new Tokens(subject), 0);
-        }
-
-        /** Reads no more of the pattern than of the subject. */
-        private boolean matchesFrom(int start, Tokens tokens, int subjectStart) {
-            ByteString subject = tokens.subject;
-            int at = start;
-            int subjectAt = subjectStart;
-            int size = text.size();
-            int subjectSize = subject.size();
-            for (; at <= size && subjectAt <= subjectSize; at++, subjectAt++) {
-                int own = tokenByte(text, at);
-                if (own == '>' && at + 1 == size) {
-                    return true;
-                } else if (own == '*' && tokenByte(text, at + 1) < 0) {
-                    at++;
-                    subjectAt = tokens.endOf(subjectAt);
-                    continue;
-                }
-                int other = tokenByte(subject, subjectAt);
-                while (own == other && own >= 0) {
-                    own = tokenByte(text, ++at);
-                    other = tokenByte(subject, ++subjectAt);
-                }
-                if (own != other) {
-                    return false;
-                }
-            }
-            return at > size && subjectAt > subjectSize;
+            return isLiteral() ? text.equals(subject) : Wildcards.matches(text, 0, subject, 0, null);
         }
 
         /** One bit for each token that is {@code *}. */
@@ -85,31 +61,6 @@ public final class SubjectFilter {
                 shape |= isOneToken(text, at) ? 1L << token : 0;
             }
             return shape;
-        }
-    }
-
-    /** Finds the end of each token of a long subject once. Otherwise a thousand wildcards would each read the same token of 4 KB. */
-    private static final class Tokens {
-        private static final int SHORT_BYTES_MAX = 128;
-
-        private final ByteString subject;
-
-        /** By the start of a token; 0 if it is not known yet. Null for a short subject. */
-        private final int @Nullable [] ends;
-
-        Tokens(ByteString subject) {
-            this.subject = subject;
-            ends = subject.size() <= SHORT_BYTES_MAX ? null : new int[subject.size() + 1];
-        }
-
-        int endOf(int start) {
-            if (ends == null) {
-                return tokenEnd(subject, start);
-            }
-            if (ends[start] == 0) {
-                ends[start] = tokenEnd(subject, start);
-            }
-            return ends[start];
         }
     }
 
@@ -148,58 +99,8 @@ public final class SubjectFilter {
         return new SubjectFilter(List.of(new Pattern(subject, subject.size())));
     }
 
-    /** Whether there is a subject that both patterns match. */
-    public static boolean overlap(String one, String other) {
-        return overlap(ByteString.copyFromUtf8(one), ByteString.copyFromUtf8(other));
-    }
-
-    /** As {@link #overlap(String, String)}, for UTF-8. */
-    public static boolean overlap(ByteString one, ByteString other) {
-        return overlap(one, other, at -> tokenEnd(other, at));
-    }
-
-    private static boolean overlap(ByteString one, ByteString other, IntUnaryOperator otherTokenEnd) {
-        int at = 0;
-        int otherAt = 0;
-        while (at <= one.size() && otherAt <= other.size()) {
-            if (isRest(one, at) || isRest(other, otherAt)) {
-                return true;
-            }
-
-            if (!isOneToken(one, at) && !isOneToken(other, otherAt) && compareTokens(one, at, other, otherAt) != 0) {
-                return false;
-            }
-            at = tokenEnd(one, at) + 1;
-            otherAt = otherTokenEnd.applyAsInt(otherAt) + 1;
-        }
-        return at > one.size() && otherAt > other.size();
-    }
-
-    /** Tests many patterns for {@link #overlap} with one subject. Each test is linear in its pattern, however long the tokens of the subject are. */
-    public static Predicate<ByteString> overlapping(ByteString subject) {
-        int[] endByStart = new int[subject.size() + 1];
-        for (int at = 0; at <= subject.size(); at = endByStart[at] + 1) {
-            endByStart[at] = tokenEnd(subject, at);
-        }
-        return pattern -> overlap(pattern, subject, at -> endByStart[at]);
-    }
-
     private static int tokenEnd(ByteString text, int start) {
-        int end = start;
-        while (end < text.size() && text.byteAt(end) != SEPARATOR) {
-            end++;
-        }
-        return end;
-    }
-
-    private static boolean isOneToken(ByteString text, int at) {
-        return at < text.size()
-                && text.byteAt(at) == '*'
-                && (at + 1 == text.size() || text.byteAt(at + 1) == SEPARATOR);
-    }
-
-    private static boolean isRest(ByteString text, int at) {
-        return at + 1 == text.size() && text.byteAt(at) == '>';
+        return Wildcards.tokenEnd(text, start, null);
     }
 
     private static int compareTokens(ByteString one, int start, ByteString other, int otherStart) {
@@ -241,15 +142,19 @@ public final class SubjectFilter {
     }
 
     public boolean matches(ByteString subject) {
-        return patterns.size() == 1 ? patterns.get(0).matches(subject) : matchesAny(sorted, 0, new Tokens(subject), 0);
+        if (patterns.size() == 1) {
+            return patterns.get(0).matches(subject);
+        }
+        int[] ends = subject.size() <= SHORT_BYTES_MAX ? null : new int[subject.size() + 1];
+        return matchesAny(sorted, 0, subject, 0, ends);
     }
 
     /** @param candidates are sorted, and have the same text before {@code at}, which matches the subject before {@code subjectAt} */
-    private static boolean matchesAny(List<Pattern> candidates, int at, Tokens tokens, int subjectAt) {
-        ByteString subject = tokens.subject;
+    private static boolean matchesAny(
+            List<Pattern> candidates, int at, ByteString subject, int subjectAt, int @Nullable [] ends) {
         if (candidates.size() <= COMPARED_MAX) {
-            for (Pattern pattern : candidates) {
-                if (pattern.matchesFrom(at, tokens, subjectAt)) {
+            for (int i = 0; i < candidates.size(); i++) { // without C2, an iterator is allocated
+                if (Wildcards.matches(candidates.get(i).text, at, subject, subjectAt, ends)) {
                     return true;
                 }
             }
@@ -258,12 +163,16 @@ public final class SubjectFilter {
             return candidates.get(0).text.size() < at;
         }
         List<Pattern> rest = withToken(candidates, at, REST, 0);
-        int next = tokens.endOf(subjectAt) + 1;
+        int next = Wildcards.tokenEnd(subject, subjectAt, ends) + 1;
         return (!rest.isEmpty() && isRest(rest.get(0).text, at))
-                || matchesAny(withToken(candidates, at, ONE_TOKEN, 0), at + 2, tokens, next)
+                || matchesAny(withToken(candidates, at, ONE_TOKEN, 0), at + 2, subject, next, ends)
                 || (!isOneToken(subject, subjectAt)
                         && matchesAny(
-                                withToken(candidates, at, subject, subjectAt), at + next - subjectAt, tokens, next));
+                                withToken(candidates, at, subject, subjectAt),
+                                at + next - subjectAt,
+                                subject,
+                                next,
+                                ends));
     }
 
     private static List<Pattern> withToken(List<Pattern> candidates, int at, ByteString text, int start) {

@@ -2,8 +2,10 @@ package io.stanchion.gateway.core;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.stanchion.proto.Wildcards;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A subject, pattern, queue name or inbox: immutable bytes, compared as bytes. Construction does not validate; a subject from a client may
@@ -85,36 +87,22 @@ public final class Subject {
 
     /** Whether this is valid for a subscription: no empty token, and nothing after a token {@code >}. */
     public boolean isPattern() {
-        for (int from = 0; from <= bytes.length; ) {
-            int to = tokenEnd(from);
-            if (to == from || (isToken('>', from, to) && to < bytes.length)) {
-                return false;
-            }
-            from = to + 1;
-        }
-        return true;
+        return Wildcards.isPattern(bytes);
     }
 
     /** Whether this is valid for a publish in pedantic mode: no empty token and no wildcard. */
     public boolean isLiteral() {
-        for (int from = 0; from <= bytes.length; ) {
-            int to = tokenEnd(from);
-            if (to == from || isToken('*', from, to) || isToken('>', from, to)) {
-                return false;
-            }
-            from = to + 1;
-        }
-        return true;
+        return Wildcards.isLiteral(bytes);
     }
 
     /** Whether every subject that matches {@code other}, which may be a pattern as well, matches this pattern. */
     public boolean covers(Subject other) {
-        return covers(other, false);
+        return Wildcards.covers(bytes, other.bytes);
     }
 
     /** Whether this pattern matches a subject in which wildcards are ordinary tokens. This is how nats-server applies permissions. */
     public boolean matches(Subject subject) {
-        return !beginsOtherwiseThan(subject) && covers(subject, true);
+        return !beginsOtherwiseThan(subject) && Wildcards.matches(bytes, subject.bytes);
     }
 
     /** Decides most mismatches without a search for tokens. */
@@ -126,25 +114,10 @@ public final class Subject {
                 && bytes[0] != '>';
     }
 
-    private boolean covers(Subject other, boolean isLiteral) {
-        int from = 0;
-        int otherFrom = 0;
-        while (from <= bytes.length && otherFrom <= other.bytes.length) {
-            int to = tokenEnd(from);
-            int otherTo = other.tokenEnd(otherFrom);
-            if (isToken('>', from, to)) {
-                return true;
-            }
-            boolean isCovered = isToken('*', from, to)
-                    ? isLiteral || !other.isToken('>', otherFrom, otherTo)
-                    : Arrays.equals(bytes, from, to, other.bytes, otherFrom, otherTo);
-            if (!isCovered) {
-                return false;
-            }
-            from = to + 1;
-            otherFrom = otherTo + 1;
-        }
-        return from > bytes.length && otherFrom > other.bytes.length;
+    /** The pattern for the subjects that both patterns match; null if there are none. */
+    public @Nullable Subject intersect(Subject other) {
+        byte[] common = Wildcards.intersection(bytes, other.bytes);
+        return common == null || hasEmptyToken() || other.hasEmptyToken() ? null : new Subject(common);
     }
 
     /** Whether this is empty, begins or ends with a dot, or has two dots in a row. */
@@ -175,11 +148,7 @@ public final class Subject {
 
     /** End of the token that starts at {@code from}: the index of the next dot, or the length. */
     public int tokenEnd(int from) {
-        int to = from;
-        while (to < bytes.length && bytes[to] != '.') {
-            to++;
-        }
-        return to;
+        return Wildcards.tokenEnd(bytes, from);
     }
 
     /** Whether the bytes from {@code from} (inclusive) to {@code to} (exclusive) are just this wildcard. */

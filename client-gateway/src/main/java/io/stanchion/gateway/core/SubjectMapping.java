@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Maps the subjects of one pattern to other subjects, and back: with a source {@code orders.*.new} and a target {@code new.$1},
@@ -164,34 +163,6 @@ public final class SubjectMapping {
             }
         }
         return new SubjectMapping(target, source, back);
-    }
-
-    /** The intersection of both patterns, as a pattern; null if it is empty. */
-    public static @Nullable Subject overlap(Subject one, Subject other) {
-        String[] first = one.toString().split("\\.", -1);
-        String[] second = other.toString().split("\\.", -1);
-        List<String> common = new ArrayList<>();
-        for (int i = 0; i < Math.max(first.length, second.length); i++) {
-            String a = tokenAt(first, i);
-            String b = tokenAt(second, i);
-            if (a.isEmpty() || b.isEmpty()) {
-                return null;
-            }
-            boolean isWider = a.equals(">") || (a.equals("*") && !b.equals(">"));
-            if (!isWider && !b.equals("*") && !b.equals(">") && !a.equals(b)) {
-                return null;
-            }
-            common.add(isWider ? b : a);
-        }
-        return Subject.of(String.join(".", common));
-    }
-
-    /** A token {@code >} stands for all that follow. */
-    private static String tokenAt(String[] tokens, int index) {
-        if (index < tokens.length) {
-            return tokens[index];
-        }
-        return tokens[tokens.length - 1].equals(">") ? ">" : "";
     }
 
     @Override

@@ -96,7 +96,6 @@ public record SubjectRules(@Nullable List<Entry> allow, List<Entry> deny) {
 
     /** Whether at least one subject that matches this pattern is denied. */
     public boolean deniesAnyOf(Subject pattern, @Nullable Subject group) {
-        return deny.stream()
-                .anyMatch(entry -> entry.isFor(group) && SubjectMapping.overlap(entry.pattern, pattern) != null);
+        return deny.stream().anyMatch(entry -> entry.isFor(group) && entry.pattern.intersect(pattern) != null);
     }
 }

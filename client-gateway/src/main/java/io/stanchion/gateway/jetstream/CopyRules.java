@@ -7,7 +7,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.StreamSources;
-import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.Wildcards;
 import io.stanchion.proto.jetstream.Republish;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamSource;
@@ -140,7 +140,7 @@ final class CopyRules {
                 .target();
         String text = target.toString();
         refuseIf(
-                config.getSubjectsList().stream().anyMatch(subject -> SubjectFilter.overlap(subject, text)),
+                config.getSubjectsList().stream().anyMatch(subject -> Wildcards.overlap(subject, text)),
                 JetStreamError.INVALID_CONFIG,
                 "stream configuration for republish destination forms a cycle");
         refuseIf(

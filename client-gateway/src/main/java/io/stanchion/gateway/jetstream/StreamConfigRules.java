@@ -7,7 +7,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.proto.GoDuration;
 import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.JetStreamError;
-import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.Wildcards;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.ConsumerLimits;
@@ -192,11 +192,11 @@ final class StreamConfigRules {
         }
         if (!config.getNoAck()) {
             invalidIf(
-                    JETSTREAM_API.stream().anyMatch(api -> SubjectFilter.overlap(api, text))
+                    JETSTREAM_API.stream().anyMatch(api -> Wildcards.overlap(api, text))
                             && !JETSTREAM_EVENTS.covers(subject),
                     "subjects that overlap with jetstream api require no-ack to be true");
             invalidIf(
-                    SubjectFilter.overlap(SYSTEM_API, text) && !SYSTEM_EVENTS.covers(subject),
+                    Wildcards.overlap(SYSTEM_API, text) && !SYSTEM_EVENTS.covers(subject),
                     "subjects that overlap with system api require no-ack to be true");
         }
         invalidIf(

@@ -5,7 +5,6 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.service.ExposedChannels;
 import org.jspecify.annotations.Nullable;
@@ -101,7 +100,7 @@ final class StanAuthorizer {
             if (!entry.pattern().equals(EVERYTHING)
                     && (subject.isLiteral()
                             ? entry.pattern().matches(subject)
-                            : SubjectMapping.overlap(entry.pattern(), subject) != null)) {
+                            : entry.pattern().intersect(subject) != null)) {
                 return true;
             }
         }

@@ -58,7 +58,7 @@ class SubjectMappingTest {
             if (!one.isPattern() || !other.isPattern()) {
                 continue;
             }
-            Subject common = SubjectMapping.overlap(one, other);
+            Subject common = one.intersect(other);
             assertThat(common != null && common.covers(literal))
                     .as("%s and %s: %s, with %s, seed %d", one, other, common, literal, seed)
                     .isEqualTo(one.covers(literal) && other.covers(literal));

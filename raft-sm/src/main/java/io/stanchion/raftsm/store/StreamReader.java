@@ -3,6 +3,7 @@ package io.stanchion.raftsm.store;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.StreamRecords;
 import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.Wildcards;
 import io.stanchion.proto.jetstream.AccountUsage;
 import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.proto.jetstream.StreamInfo;
@@ -52,7 +53,7 @@ public final class StreamReader {
     public record Details(StreamInfo info, long total) {}
 
     /** @param changing held while the state changes, and until the messages of an entry can be read */
-    public StreamReader(MachineState state, Lock changing, IndexTable table, MessageReader messages) {
+    StreamReader(MachineState state, Lock changing, IndexTable table, MessageReader messages) {
         this(state, changing, table, messages, () -> false);
     }
 
@@ -117,7 +118,7 @@ public final class StreamReader {
 
     private boolean hasOverlap(StreamInfo info, String pattern) {
         WorkBudget.until(isInterrupted).checkInterrupted();
-        return info.getConfig().getSubjectsList().stream().anyMatch(own -> SubjectFilter.overlap(own, pattern));
+        return info.getConfig().getSubjectsList().stream().anyMatch(own -> Wildcards.overlap(own, pattern));
     }
 
     /**

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.PatternSet;
-import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.Wildcards;
 import java.util.List;
 import java.util.Random;
 import java.util.function.IntFunction;
@@ -36,10 +36,10 @@ class PatternSetTest {
 
             assertThat(PatternSet.of(patterns).overlapsAny(List.of(other)))
                     .as("%s and %s", patterns, other)
-                    .isEqualTo(patterns.stream().anyMatch(own -> SubjectFilter.overlap(own, other)))
+                    .isEqualTo(patterns.stream().anyMatch(own -> Wildcards.overlap(own, other)))
                     .isEqualTo(patterns.stream()
                             .map(ByteString::copyFromUtf8)
-                            .anyMatch(SubjectFilter.overlapping(ByteString.copyFromUtf8(other))));
+                            .anyMatch(Wildcards.overlapping(ByteString.copyFromUtf8(other))));
         }
     }
 

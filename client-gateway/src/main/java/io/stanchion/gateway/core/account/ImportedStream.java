@@ -46,7 +46,7 @@ final class ImportedStream {
     /** The part of this import that a client's pattern covers, as a pattern of the exporting account; null if there is no overlap. */
     @Nullable
     Subject exportedPattern(Subject pattern) {
-        Subject common = SubjectMapping.overlap(pattern, definition.mapping().target());
+        Subject common = pattern.intersect(definition.mapping().target());
         return common == null ? null : back.apply(common);
     }
 

@@ -1,7 +1,6 @@
 package io.stanchion.gateway.link.leaf;
 
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.SubjectRules.Entry;
 import io.stanchion.gateway.core.router.LoopMarker;
@@ -49,7 +48,7 @@ final class LeafSubjects {
         if (one.isLiteral() || other.isLiteral()) {
             return one.covers(other) || other.covers(one);
         }
-        return SubjectMapping.overlap(one, other) != null;
+        return one.intersect(other) != null;
     }
 
     /** Whether the rules permit some subject of this interest. */
@@ -66,7 +65,7 @@ final class LeafSubjects {
             return rules.allows(pattern, group) && !isDenied(rules, pattern, group) ? List.of(pattern) : List.of();
         }
         return allow.stream()
-                .map(entry -> SubjectMapping.overlap(entry.pattern(), pattern))
+                .map(entry -> entry.pattern().intersect(pattern))
                 .filter(part -> part != null && rules.allows(part, group) && !isDenied(rules, part, group))
                 .distinct()
                 .toList();

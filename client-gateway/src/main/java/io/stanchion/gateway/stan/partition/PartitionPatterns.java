@@ -1,7 +1,6 @@
 package io.stanchion.gateway.stan.partition;
 
 import io.stanchion.gateway.core.Subject;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -82,31 +81,7 @@ public final class PartitionPatterns {
         }
         return pattern.isLiteral()
                 ? Stream.empty()
-                : all.stream().flatMap(own -> Stream.ofNullable(common(own, pattern)));
-    }
-
-    /** The pattern for everything that matches both; null if nothing does. */
-    static @Nullable Subject common(Subject first, Subject second) {
-        List<String> ours = tokens(first);
-        List<String> theirs = tokens(second);
-        List<String> common = new ArrayList<>();
-        for (int i = 0; i < Math.min(ours.size(), theirs.size()); i++) {
-            String our = ours.get(i);
-            String their = theirs.get(i);
-            if (our.equals(">") || their.equals(">")) {
-                List<String> narrower = our.equals(">") ? theirs : ours;
-                common.addAll(narrower.subList(i, narrower.size()));
-                return Subject.of(String.join(".", common));
-            } else if (!our.equals(their) && !our.equals("*") && !their.equals("*")) {
-                return null;
-            }
-            common.add(our.equals("*") ? their : our);
-        }
-        return ours.size() == theirs.size() ? Subject.of(String.join(".", common)) : null;
-    }
-
-    private static List<String> tokens(Subject pattern) {
-        return List.of(pattern.toString().split("\\.", -1));
+                : all.stream().flatMap(own -> Stream.ofNullable(own.intersect(pattern)));
     }
 
     @Override

@@ -44,7 +44,7 @@ final class PatternSubscriptions implements Interest {
         List<Subscription> older = pattern.isLiteral()
                 ? List.of()
                 : interests.keySet().stream()
-                        .filter(each -> PartitionPatterns.common(each.pattern, pattern) != null)
+                        .filter(each -> each.pattern.intersect(pattern) != null)
                         .toList();
         Subscription subscription = new Subscription(pattern, older);
         interests.put(subscription, bus.subscribe(pattern, null, Scope.SERVICE, subscription::onMessage));

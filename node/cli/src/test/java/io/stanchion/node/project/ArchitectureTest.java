@@ -25,6 +25,7 @@ import io.stanchion.gateway.wire.Json;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
+import io.stanchion.proto.Wildcards;
 import io.stanchion.thread.Threads;
 import java.security.Security;
 import java.util.Map;
@@ -156,7 +157,7 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage("io.stanchion.raftsm.command..", "io.stanchion.raftsm.ratis..");
 
-    /** The router carries the login of a sender and the recipient of a message, which are also in the replicated state. */
+    /** The router carries the login of a sender and the recipient of a message, which are also in the replicated state. Both match subjects. */
     @ArchTest
     static final ArchRule coreKnowsNoStreamingProtocol = noClasses()
             .that()
@@ -167,7 +168,17 @@ class ArchitectureTest {
                             "io.stanchion.gateway.connection..",
                             "io.stanchion.gateway.net..",
                             "io.stanchion.proto..")
-                    .and(DescribedPredicate.not(JavaClass.Predicates.belongToAnyOf(Login.class, Recipient.class))));
+                    .and(DescribedPredicate.not(
+                            JavaClass.Predicates.belongToAnyOf(Login.class, Recipient.class, Wildcards.class))));
+
+    /** Permissions, limits and filters must agree on what a pattern means. */
+    @ArchTest
+    static final ArchRule patternsShareOneMatcher = classes()
+            .that()
+            .haveNameMatching(".*\\.(Subject|SubjectFilter|ChannelPattern)")
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(Wildcards.class);
 
     @ArchTest
     static final ArchRule streamingKnowsTheRouterOnly = noClasses()

@@ -3,7 +3,7 @@ package io.stanchion.node.admin;
 import static io.stanchion.node.admin.HumanFormat.count;
 import static io.stanchion.node.admin.HumanFormat.duration;
 
-import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.Wildcards;
 import io.stanchion.proto.admin.Progress;
 import io.stanchion.proto.admin.StreamConsumerSummary;
 import io.stanchion.proto.jetstream.ConsumerActivity;
@@ -134,7 +134,7 @@ final class StreamConsumerDiagnosis {
         return info.getDelivered().getConsumerSeq() > 0
                 || consumer.filters().stream()
                         .anyMatch(filter -> stream.getSubjectsList().stream()
-                                .anyMatch(subject -> SubjectFilter.overlap(filter, subject)));
+                                .anyMatch(subject -> Wildcards.overlap(filter, subject)));
     }
 
     private static String subjects(List<String> subjects) {

@@ -1,6 +1,8 @@
 package io.stanchion.raftsm.model.limits;
 
-import java.util.List;
+import io.stanchion.proto.Wildcards;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.IntStream;
 
 /**
  * A channel name, or a pattern in which {@code *} matches one token and {@code >} one or more final tokens. The natural
@@ -8,15 +10,18 @@ import java.util.List;
  * before {@code >}.
  */
 public final class ChannelPattern implements Comparable<ChannelPattern> {
-    private static final String ANY = "*";
-    private static final String FULL_WILDCARD = ">";
+    // The ranks of all that is not a character of a literal token
+    private static final int END = -2;
+    private static final int SEPARATOR = -1;
+    private static final int ONE_TOKEN = Character.MAX_VALUE + 1;
+    private static final int REST = Character.MAX_VALUE + 2;
 
     private final String text;
-    private final List<String> tokens;
+    private final byte[] utf8;
 
     private ChannelPattern(String text) {
         this.text = text;
-        tokens = List.of(text.split("\\.", -1));
+        utf8 = text.getBytes(StandardCharsets.UTF_8);
     }
 
     public static ChannelPattern of(String text) {
@@ -25,20 +30,13 @@ public final class ChannelPattern implements Comparable<ChannelPattern> {
 
     /** Whether the text is a valid channel name, or a pattern that can match one. */
     public static boolean isValid(String text) {
-        List<String> tokens = List.of(text.split("\\.", -1));
-        for (int i = 0; i < tokens.size(); i++) {
-            String token = tokens.get(i);
-            boolean isWord = !token.isEmpty() && token.chars().noneMatch(c -> c == '*' || c == '>' || c == '/');
-            if (!isWord && !token.equals(ANY) && !(token.equals(FULL_WILDCARD) && i == tokens.size() - 1)) {
-                return false;
-            }
-        }
-        return true;
+        ChannelPattern pattern = of(text);
+        return Wildcards.isPattern(pattern.utf8) && pattern.ranks().noneMatch(c -> c == '*' || c == '>' || c == '/');
     }
 
     /** Whether this pattern can match several channels. */
     public boolean isWildcard() {
-        return tokens.contains(ANY) || tokens.contains(FULL_WILDCARD);
+        return ranks().anyMatch(rank -> rank == ONE_TOKEN || rank == REST);
     }
 
     public String text() {
@@ -47,57 +45,41 @@ public final class ChannelPattern implements Comparable<ChannelPattern> {
 
     /** Whether this pattern matches every channel that {@code other} matches. A plain name matches itself. */
     public boolean covers(ChannelPattern other) {
-        for (int i = 0; i < tokens.size(); i++) {
-            if (i == other.tokens.size()) {
-                return false;
-            }
-            String own = tokens.get(i);
-            if (own.equals(FULL_WILDCARD)) {
-                return true;
-            }
-            String its = other.tokens.get(i);
-            if (its.equals(FULL_WILDCARD) || !(own.equals(ANY) || own.equals(its))) {
-                return false;
-            }
-        }
-        return tokens.size() == other.tokens.size();
+        return Wildcards.covers(utf8, other.utf8);
     }
 
     /** Whether some channel name matches both patterns. */
     boolean overlaps(ChannelPattern other) {
-        for (int i = 0; i < Math.min(tokens.size(), other.tokens.size()); i++) {
-            String own = tokens.get(i);
-            String its = other.tokens.get(i);
-            if (own.equals(FULL_WILDCARD) || its.equals(FULL_WILDCARD)) {
-                return true;
-            } else if (!own.equals(its) && !own.equals(ANY) && !its.equals(ANY)) {
-                return false;
-            }
-        }
-        return tokens.size() == other.tokens.size();
+        return Wildcards.intersection(utf8, other.utf8) != null;
     }
 
     @Override
     public int compareTo(ChannelPattern other) {
-        for (int i = 0; i < Math.min(tokens.size(), other.tokens.size()); i++) {
-            String own = tokens.get(i);
-            String its = other.tokens.get(i);
-            int byRank = Integer.compare(rank(own), rank(its));
-            if (byRank != 0) {
-                return byRank;
-            } else if (!own.equals(its)) {
-                return own.compareTo(its);
-            }
+        int order = 0;
+        for (int at = 0; order == 0 && at <= text.length(); at++) {
+            order = Integer.compare(rankAt(at), other.rankAt(at));
         }
-        return Integer.compare(tokens.size(), other.tokens.size());
+        return order;
     }
 
-    private static int rank(String token) {
-        return switch (token) {
-            case ANY -> 1;
-            case FULL_WILDCARD -> 2;
-            default -> 0;
-        };
+    private IntStream ranks() {
+        return IntStream.range(0, text.length()).map(this::rankAt);
+    }
+
+    /** A character of a literal token is its own rank. */
+    private int rankAt(int at) {
+        if (at == text.length()) {
+            return END;
+        }
+        char c = text.charAt(at);
+        if ((c == '*' || c == '>') && isBoundary(at - 1) && isBoundary(at + 1)) {
+            return c == '*' ? ONE_TOKEN : REST;
+        }
+        return c == '.' ? SEPARATOR : c;
+    }
+
+    private boolean isBoundary(int at) {
+        return at < 0 || at == text.length() || text.charAt(at) == '.';
     }
 
     @Override

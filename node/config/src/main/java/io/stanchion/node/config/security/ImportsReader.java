@@ -155,7 +155,7 @@ final class ImportsReader {
         }
         Subject there = through.mapping().reversed().apply(subject);
         for (Located next : found.getOrDefault(through.exporter(), List.of())) {
-            Subject common = SubjectMapping.overlap(there, next.value.mapping().target());
+            Subject common = there.intersect(next.value.mapping().target());
             if (next.value.kind() == Kind.SERVICE
                     && common != null
                     && isInCircle(next.value, common, new HashSet<>(passed))) {

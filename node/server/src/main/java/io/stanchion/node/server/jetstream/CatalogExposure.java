@@ -1,7 +1,6 @@
 package io.stanchion.node.server.jetstream;
 
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.proto.BridgeNames;
 import io.stanchion.proto.Exposure;
@@ -31,7 +30,7 @@ final class CatalogExposure implements ExposedChannels {
     @Override
     public List<Subject> exposedWithin(Subject pattern) {
         return exposure.get().patternsOf(account).stream()
-                .map(exposed -> SubjectMapping.overlap(Subject.of(exposed), pattern))
+                .map(exposed -> Subject.of(exposed).intersect(pattern))
                 .filter(common -> common != null && Exposure.canInclude(common.toString()))
                 .toList();
     }

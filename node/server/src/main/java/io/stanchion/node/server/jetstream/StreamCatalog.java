@@ -7,7 +7,7 @@ import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.proto.QualifiedName;
-import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.Wildcards;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.raftsm.store.StreamEntry;
 import java.util.Collections;
@@ -65,7 +65,7 @@ final class StreamCatalog implements AutoCloseable {
     /** The name of the stream that takes this subject; null if there is none. Takes no lock. */
     @Nullable
     String streamTaking(String account, String subject) {
-        Predicate<ByteString> takes = SubjectFilter.overlapping(ByteString.copyFromUtf8(subject));
+        Predicate<ByteString> takes = Wildcards.overlapping(ByteString.copyFromUtf8(subject));
         for (StreamConfig stream :
                 streamsByAccount.getOrDefault(account, Map.of()).values()) {
             for (int i = 0; i < stream.getSubjectsCount(); i++) {
