@@ -24,7 +24,7 @@ final class Acknowledgements {
 
     private final OnDemandMember member;
     private final Redeliveries redeliveries;
-    private final ConsumerSequences sequences;
+    private final FirstDeliveries firstDeliveries;
     private final ConsumerAdvisories advisories;
     private final boolean isCumulative;
     private final boolean isExplicit;
@@ -40,11 +40,11 @@ final class Acknowledgements {
             OnDemandMember member,
             ConsumerConfig config,
             Redeliveries redeliveries,
-            ConsumerSequences sequences,
+            FirstDeliveries firstDeliveries,
             ConsumerAdvisories advisories) {
         this.member = member;
         this.redeliveries = redeliveries;
-        this.sequences = sequences;
+        this.firstDeliveries = firstDeliveries;
         this.advisories = advisories;
         isCumulative = config.getAckPolicy() == ConsumerConfig.AckPolicy.ACK_ALL;
         isExplicit = config.getAckPolicy() == ConsumerConfig.AckPolicy.ACK_EXPLICIT;
@@ -168,7 +168,7 @@ final class Acknowledgements {
                 long ackNanos = Redeliveries.isOutstanding(range)
                         ? Math.max(1, nowNanos - range.deadlineNanos() + waitNanos)
                         : waitNanos;
-                advisories.onSampled(sequence, sequences.firstOf(sequence), range.redeliveries() + 1L, ackNanos);
+                advisories.onSampled(sequence, firstDeliveries.firstOf(sequence), range.redeliveries() + 1L, ackNanos);
             }
         }
     }

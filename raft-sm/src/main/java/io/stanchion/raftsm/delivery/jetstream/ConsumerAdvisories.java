@@ -47,14 +47,14 @@ final class ConsumerAdvisories {
     }
 
     /** Pending messages were deleted. */
-    void onDeleted(List<Range> ranges, String reason, ConsumerSequences sequences) {
+    void onDeleted(List<Range> ranges, String reason, FirstDeliveries firstDeliveries) {
         int left = DELETED_MESSAGES_MAX;
         for (Range range : ranges) {
             for (long sequence = range.first();
                     sequence <= range.last() && left > 0;
                     sequence = range.after(sequence)) {
                 publish(about(Advisory.Kind.MESSAGE_TERMINATED, sequence, range.redeliveries() + 1L)
-                        .setConsumerSeq(sequences.firstOf(sequence))
+                        .setConsumerSeq(firstDeliveries.firstOf(sequence))
                         .setReason(reason));
                 left--;
             }

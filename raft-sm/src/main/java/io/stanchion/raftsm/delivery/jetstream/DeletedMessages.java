@@ -12,7 +12,10 @@ import java.util.List;
 
 /** Drops the pending and exhausted messages of a JetStream member when the stream deletes them. Owned by the leader's thread. */
 record DeletedMessages(
-        OnDemandMember member, PendingMessages exhausted, ConsumerSequences sequences, ConsumerAdvisories advisories) {
+        OnDemandMember member,
+        PendingMessages exhausted,
+        FirstDeliveries firstDeliveries,
+        ConsumerAdvisories advisories) {
 
     void onStreamChanged(StreamChange change) {
         if (!member.pending().isEmpty()) {
@@ -36,7 +39,7 @@ record DeletedMessages(
                     cause == StreamChange.Cause.LIMITS
                             ? "Message deleted by stream limits"
                             : "Unacknowledged message was deleted",
-                    sequences);
+                    firstDeliveries);
         }
         drop(deleted);
     }

@@ -43,6 +43,7 @@ final class JetStreamConsumer implements OnDemandMember.Demand, MatchCursor.List
     private final ConsumerAdvisories advisories;
     private final MatchCursor cursor;
     private final ConsumerSequences sequences;
+    private final FirstDeliveries firstDeliveries;
     private final Redeliveries redeliveries;
     private final Acknowledgements acks;
     private final DeletedMessages deleted;
@@ -92,9 +93,10 @@ final class JetStreamConsumer implements OnDemandMember.Demand, MatchCursor.List
         }
         filteredSince = member.position();
         sequences = new ConsumerSequences(state.record().getProgress(), isCreated);
+        firstDeliveries = new FirstDeliveries(state.record().getProgress().getFloorConsumerSeq());
         redeliveries = new Redeliveries(member, state, advisories, term);
-        acks = new Acknowledgements(member, state.config(), redeliveries, sequences, advisories);
-        deleted = new DeletedMessages(member, redeliveries.exhausted(), sequences, advisories);
+        acks = new Acknowledgements(member, state.config(), redeliveries, firstDeliveries, advisories);
+        deleted = new DeletedMessages(member, redeliveries.exhausted(), firstDeliveries, advisories);
         Supplier<Status> heartbeat = () -> Status.heartbeat(sequences.last(), member.position());
         receivers = state.config().getDeliverSubject().isEmpty()
                 ? new WaitingPulls(member.id(), sink, heartbeat)
@@ -104,7 +106,7 @@ final class JetStreamConsumer implements OnDemandMember.Demand, MatchCursor.List
                 member,
                 state,
                 sink,
-                new MessageSender.Parts(cursor, sequences, redeliveries, acks, receivers, pacer),
+                new MessageSender.Parts(cursor, sequences, firstDeliveries, redeliveries, acks, receivers, pacer),
                 isCreated);
         acknowledgedNanos = state.record().getProgress().getAcknowledgedNanos();
         unacknowledgedSinceNanos =
@@ -168,11 +170,11 @@ final class JetStreamConsumer implements OnDemandMember.Demand, MatchCursor.List
     public void onScanned(ScanResult.Verification verification) {
         deleted.drop(verification.gone());
         redeliveries.resolveInferred(verification);
-        if (isNew && cursor.isCounted()) {
+        if (isNew && cursor.window().isCounted()) {
             isNew = false;
-            if (cursor.beforeSelection() > member.position()) {
-                acks.add(member.position() + 1, cursor.beforeSelection());
-                member.advance(cursor.beforeSelection());
+            if (cursor.window().beforeSelection() > member.position()) {
+                acks.add(member.position() + 1, cursor.window().beforeSelection());
+                member.advance(cursor.window().beforeSelection());
             }
             asCreated = info();
         }
@@ -262,12 +264,12 @@ final class JetStreamConsumer implements OnDemandMember.Demand, MatchCursor.List
     }
 
     private @Nullable Status refusalOfNoWait(PullRequest request) {
-        if (!cursor.isCounted() || redeliveries.firstDue() != null) {
+        if (!cursor.window().isCounted() || redeliveries.firstDue() != null) {
             return null;
-        } else if (cursor.count() == 0) {
+        } else if (cursor.window().count() == 0) {
             return request.getExpiresNanos() > 0 ? null : Status.NO_MESSAGES;
         }
-        return receivers.demand() >= cursor.count() ? Status.REQUESTS_PENDING : null;
+        return receivers.demand() >= cursor.window().count() ? Status.REQUESTS_PENDING : null;
     }
 
     /** Passes the information about the consumer to the caller, as soon as {@code num_pending} is known. */
@@ -291,12 +293,12 @@ final class JetStreamConsumer implements OnDemandMember.Demand, MatchCursor.List
                         .setStreamSeq(member.position())
                         .setLastActiveNanos(sender.deliveredNanos()))
                 .setAckFloor(SequenceInfo.newBuilder()
-                        .setConsumerSeq(sequences.floor(pending))
+                        .setConsumerSeq(firstDeliveries.floor(pending, sequences.last()))
                         .setStreamSeq(member.ackFloor())
                         .setLastActiveNanos(acknowledgedNanos))
                 .setNumAckPending(member.pendingOfAll())
                 .setNumRedelivered(member.index().redeliveredMessages())
-                .setNumPending(cursor.count() + member.undelivered().size())
+                .setNumPending(cursor.window().count() + member.undelivered().size())
                 .setActivity(activity());
         receivers.addTo(info, touch());
         return info.build();
@@ -328,7 +330,7 @@ final class JetStreamConsumer implements OnDemandMember.Demand, MatchCursor.List
     void serve() {
         long now = touch();
         cursor.follow();
-        if (cursor.isCounted()) {
+        if (cursor.window().isCounted()) {
             unacknowledgedSinceNanos = member.pending().isEmpty() ? now : unacknowledgedSinceNanos;
             sender.takeTurn(now);
         }
@@ -378,7 +380,7 @@ final class JetStreamConsumer implements OnDemandMember.Demand, MatchCursor.List
 
     private void answerQueries() {
         cursor.requireCount();
-        if (cursor.isCounted()) {
+        if (cursor.window().isCounted()) {
             List<Runnable> queries = List.copyOf(awaitingCount);
             awaitingCount.clear();
             queries.forEach(Runnable::run);
@@ -387,14 +389,14 @@ final class JetStreamConsumer implements OnDemandMember.Demand, MatchCursor.List
 
     private void prepareTurn() {
         Range due = sender.nextDue();
-        if (due != null && redeliveries.isUnverified(due) && cursor.isCounted()) {
+        if (due != null && redeliveries.isUnverified(due) && cursor.window().isCounted()) {
             cursor.verifyPending();
         }
         cursor.requireMatches();
-        if (!cursor.isCounted()) {
+        if (!cursor.window().isCounted()) {
             return;
         }
-        if (cursor.count() == 0 && redeliveries.firstDue() == null) {
+        if (cursor.window().count() == 0 && redeliveries.firstDue() == null) {
             receivers.onDrained();
         }
         boolean hasMessages = due != null || sender.hasNew();
@@ -449,7 +451,7 @@ final class JetStreamConsumer implements OnDemandMember.Demand, MatchCursor.List
         report.setJetStream(JetStreamProgress.newBuilder()
                 .setConsumerSeq(sequences.last())
                 .setReservedConsumerSeq(sequences.reservation().next(sequences.last(), wanted))
-                .setFloorConsumerSeq(sequences.floor(member.pending()))
+                .setFloorConsumerSeq(firstDeliveries.floor(member.pending(), sequences.last()))
                 .setMaybeDelivered(sender.maybeDelivered())
                 .setDeliveredNanos(sender.deliveredNanos())
                 .setAcknowledgedNanos(acknowledgedNanos)

@@ -60,6 +60,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     record Parts(
             MatchCursor cursor,
             ConsumerSequences sequences,
+            FirstDeliveries firstDeliveries,
             Redeliveries redeliveries,
             Acknowledgements acks,
             Receivers receivers,
@@ -123,13 +124,13 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
 
     /** Whether a new message is known, and may be delivered. */
     boolean hasNew() {
-        return parts.cursor.matches().first() <= member.lastDeliverable() && window() > 0;
+        return parts.cursor.window().matches().first() <= member.lastDeliverable() && window() > 0;
     }
 
     void takeTurn(long turnNanos) {
         nowNanos = turnNanos;
         bytesLeft = TURN_BYTES;
-        long available = Math.min(parts.cursor.count(), window())
+        long available = Math.min(parts.cursor.window().count(), window())
                 + (nextDue() == null ? 0 : member.pending().size());
         isStopped = !parts.receivers.begin(Math.min(available, parts.receivers.demand()), nowNanos);
         for (int i = 0; i < TURN_READS_MAX && !isStopped && allowance() > 0; i++) {
@@ -156,7 +157,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     private void redeliver(Range range) {
         wanted = range.span().take(range.first(), Math.min(allowance(), READ_SEQUENCES_MAX));
         deliveries = range.redeliveries() + 1;
-        following = parts.cursor.count();
+        following = parts.cursor.window().count();
         read(wanted.first(), wanted.last(), range.last());
         if (lastDone >= range.first()) {
             member.pending().remove(range.first(), lastDone); // the others are deleted
@@ -166,7 +167,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     }
 
     private void deliverNew() {
-        PendingMessages matches = parts.cursor.matches();
+        PendingMessages matches = parts.cursor.window().matches();
         long first = matches.first();
         boolean isFlagged = maybeDelivered > 0 && first <= member.maybeDeliveredUntil();
         long count = Math.min(Math.min(allowance(), window()), isFlagged ? maybeDelivered : Long.MAX_VALUE);
@@ -181,7 +182,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         }
         wanted = Span.of(0, 0);
         deliveries = isFlagged ? 1 : 0;
-        following = parts.cursor.count();
+        following = parts.cursor.window().count();
         long firstSequence = parts.sequences.last() + 1;
         Range lastKnown = requireNonNull(matches.atOrAfter(last));
         read(first, last, Math.min(lastKnown.last(), first + (long) READS_PER_LOAD * READ_SEQUENCES_MAX));
@@ -195,9 +196,9 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     private void onFirstDelivery(long first, long firstSequence) {
         if (hasAcks()) {
             long sequence = firstSequence;
-            for (Range range : parts.cursor.matches().within(first, lastDone)) {
+            for (Range range : parts.cursor.window().matches().within(first, lastDone)) {
                 member.addDelivered(parts.redeliveries.outstanding(range.span(), deliveries, 0, nowNanos));
-                parts.sequences.onFirstDelivery(range.span(), sequence, member.pending());
+                parts.firstDeliveries.add(range.span(), sequence, member.pending());
                 sequence += range.size();
             }
         } else {
@@ -235,7 +236,8 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
 
     /** The store cannot tell a deleted message from a lost one, and a consumer must not pass a lost one. */
     private void checkLeftOut(long last) {
-        if (last > lastRead && (due == null ? parts.cursor.matches() : member.pending()).hasAny(lastRead + 1, last)) {
+        if (last > lastRead
+                && (due == null ? parts.cursor.window().matches() : member.pending()).hasAny(lastRead + 1, last)) {
             sink.requireDeleted(member.channelId(), lastRead + 1, last);
         }
     }
@@ -276,7 +278,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
 
     private boolean isWanted(long sequence) {
         if (due == null && sequence > wanted.last()) {
-            Range next = parts.cursor.matches().atOrAfter(sequence);
+            Range next = parts.cursor.window().matches().atOrAfter(sequence);
             wanted = next == null ? wanted : next.span();
         }
         return wanted.contains(sequence);
