@@ -5,10 +5,10 @@ import io.stanchion.raftsm.delivery.SkippedMessages;
 import io.stanchion.raftsm.effect.Effect;
 
 /** Passes the effects that concern subscriptions to the dispatchers, as a leader does. */
-final class DispatcherEffects {
+public final class DispatcherEffects {
     private DispatcherEffects() {}
 
-    static void follow(Effect effect, Dispatchers leader) {
+    public static void follow(Effect effect, Dispatchers leader) {
         if (effect instanceof Effect.TermBegun taken) {
             leader.begin(taken.deliveredUntilNanos(), taken.consumers());
         } else if (effect instanceof Effect.MemberChanged changed) {

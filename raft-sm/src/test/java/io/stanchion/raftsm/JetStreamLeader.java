@@ -46,16 +46,16 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** The JetStream part of a leader, for one term. Its caller decides when effects, scans, turns, timers and reports happen. */
-final class JetStreamLeader implements JetStreamSink {
-    final List<Advisory> advisories = new ArrayList<>();
-    final Set<String> absent = new HashSet<>();
+public final class JetStreamLeader implements JetStreamSink {
+    public final List<Advisory> advisories = new ArrayList<>();
+    public final Set<String> absent = new HashSet<>();
 
     /** Whether the next read finds nothing in memory. */
-    boolean isCold;
+    public boolean isCold;
 
-    boolean hasTimeToMatch = true;
-    int scans;
-    int reaches;
+    public boolean hasTimeToMatch = true;
+    public int scans;
+    public int reaches;
 
     private final StreamLog log;
     private final Consumer<Sent> clients;
@@ -72,39 +72,39 @@ final class JetStreamLeader implements JetStreamSink {
      *
      * @param ack the tokens of the ack subject; empty for a status
      */
-    record Sent(
+    public record Sent(
             String inbox,
             String subject,
             List<String> ack,
             @Nullable Status status) {
-        String consumer() {
+        public String consumer() {
             return ack.get(3);
         }
 
-        long deliveries() {
+        public long deliveries() {
             return Long.parseLong(ack.get(4));
         }
 
-        long sequence() {
+        public long sequence() {
             return Long.parseLong(ack.get(5));
         }
 
-        long consumerSequence() {
+        public long consumerSequence() {
             return Long.parseLong(ack.get(6));
         }
 
-        long pending() {
+        public long pending() {
             return Long.parseLong(ack.get(8));
         }
     }
 
     /** Begins the present term of the log. */
-    JetStreamLeader(StreamLog log, Consumer<Sent> clients) {
+    public JetStreamLeader(StreamLog log, Consumer<Sent> clients) {
         this(log, clients, new Dispatchers(log.term, () -> log.nowNanos, new NoSubscribers(), DeliveryLimit.NONE));
     }
 
     /** @param dispatchers of that term, which have not begun */
-    JetStreamLeader(StreamLog log, Consumer<Sent> clients, Dispatchers dispatchers) {
+    public JetStreamLeader(StreamLog log, Consumer<Sent> clients, Dispatchers dispatchers) {
         this.log = log;
         this.clients = clients;
         this.dispatchers = dispatchers;
@@ -115,25 +115,25 @@ final class JetStreamLeader implements JetStreamSink {
         takeEffects();
     }
 
-    ReplyProto apply(CommandProto command) {
+    public ReplyProto apply(CommandProto command) {
         return follow(log.apply(command));
     }
 
-    ReplyProto follow(StreamLog.Applied applied) {
+    public ReplyProto follow(StreamLog.Applied applied) {
         effects.add(applied.effects());
         return applied.reply();
     }
 
     /** Whether this leader knows all that the log has applied. */
-    boolean isUpToDate() {
+    public boolean isUpToDate() {
         return effects.isEmpty();
     }
 
-    void takeEffects() {
+    public void takeEffects() {
         while (takeEntry()) {}
     }
 
-    boolean takeEntry() {
+    public boolean takeEntry() {
         List<Effect> next = effects.poll();
         if (next != null) {
             next.forEach(this::perform);
@@ -159,7 +159,7 @@ final class JetStreamLeader implements JetStreamSink {
     }
 
     /** @param onReply gets the reply to acks when they are committed */
-    void request(String consumer, ConsumerRequest.Builder request, Consumer<ConsumerReply> onReply) {
+    public void request(String consumer, ConsumerRequest.Builder request, Consumer<ConsumerReply> onReply) {
         takeEffects();
         consumers.onRequest(
                 StreamLog.ACCOUNT,
@@ -173,11 +173,11 @@ final class JetStreamLeader implements JetStreamSink {
                 });
     }
 
-    void onShutdown() {
+    public void onShutdown() {
         consumers.onShutdown();
     }
 
-    ConsumerInfo info(String consumer) {
+    public ConsumerInfo info(String consumer) {
         takeEffects();
         List<QueryReply> replies = new ArrayList<>();
         Query query = Query.newBuilder()
@@ -189,7 +189,7 @@ final class JetStreamLeader implements JetStreamSink {
         return replies.get(0).getConsumers(0);
     }
 
-    boolean runOtherThread() {
+    public boolean runOtherThread() {
         Runnable next = otherThreads.poll();
         if (next != null) {
             next.run();
@@ -197,7 +197,7 @@ final class JetStreamLeader implements JetStreamSink {
         return next != null;
     }
 
-    boolean takeTurn() {
+    public boolean takeTurn() {
         if (scheduled.isEmpty()) {
             return false;
         }
@@ -207,7 +207,7 @@ final class JetStreamLeader implements JetStreamSink {
         return true;
     }
 
-    boolean fireTimers() {
+    public boolean fireTimers() {
         List<Long> due = timers.keySet().stream()
                 .filter(member -> timers.get(member) <= log.nowNanos)
                 .toList();
@@ -217,7 +217,7 @@ final class JetStreamLeader implements JetStreamSink {
     }
 
     /** Writes a report. The result applies it, or loses it if it gets false. */
-    Consumer<Boolean> beginReport() {
+    public Consumer<Boolean> beginReport() {
         ReportProgressProto report = dispatchers.dirtyConsumers().next();
         List<Runnable> covered = awaitingReport;
         awaitingReport = new ArrayList<>();
@@ -234,7 +234,7 @@ final class JetStreamLeader implements JetStreamSink {
     }
 
     /** Does all that needs no time to pass, except for reports that are not urgent. */
-    void runUntilIdle() {
+    public void runUntilIdle() {
         for (int steps = 0;
                 takeEntry() || runOtherThread() || fireTimers() || takeTurn() || reportIfUrgent();
                 steps++) {

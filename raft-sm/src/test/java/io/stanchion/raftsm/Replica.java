@@ -12,19 +12,19 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /** One node's machine and its store, which drains when it likes, and dies when it likes. */
-final class Replica {
+public final class Replica {
     private final SplittableRandom random;
     private final boolean drainsRunsFirst;
     private final MemoryStore store = new MemoryStore();
     private MachineState state = store.restore();
     private List<ReplicaEvent> observations = List.of();
 
-    Replica(SplittableRandom random) {
+    public Replica(SplittableRandom random) {
         this.random = random;
         drainsRunsFirst = random.nextBoolean();
     }
 
-    BatchApplier.Result apply(long term, long index, Batch batch) {
+    public BatchApplier.Result apply(long term, long index, Batch batch) {
         BatchApplier.Result result = BatchApplier.apply(term, index, batch, state);
         observations = state.comparison().drain();
         if (drainsRunsFirst) {
@@ -59,7 +59,7 @@ final class Replica {
     }
 
     /** The incrementally updated digest, which must equal the digest of a full scan. */
-    Digest digest() {
+    public Digest digest() {
         Digest rolling = state.comparison().digest();
         if (random.nextInt(4) == 0) { // it takes longer than all the rest
             assertThat(rolling).as("the rolling digest").isEqualTo(state.digest());
@@ -68,7 +68,7 @@ final class Replica {
     }
 
     /** Of the last entry. */
-    List<ReplicaEvent> observations() {
+    public List<ReplicaEvent> observations() {
         return observations;
     }
 }

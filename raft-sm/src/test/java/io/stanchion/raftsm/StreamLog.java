@@ -28,30 +28,30 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /** A log with one stream, applied by replicas that restore themselves at random. One more machine serves the leader's reads. */
-final class StreamLog {
-    static final String ACCOUNT = "$G";
-    static final String STREAM = "S";
+public final class StreamLog {
+    public static final String ACCOUNT = "$G";
+    public static final String STREAM = "S";
 
     /** All messages that were ever stored, by sequence. */
-    final TreeMap<Long, Stored> published = new TreeMap<>();
+    public final TreeMap<Long, Stored> published = new TreeMap<>();
 
     private final MemoryStore store = new MemoryStore();
     private MachineState state = store.restore();
     private final List<Replica> replicas = new ArrayList<>();
     private long index;
 
-    long term = 1;
-    long nowNanos = 1_000_000_000_000L;
+    public long term = 1;
+    public long nowNanos = 1_000_000_000_000L;
 
-    record Stored(String subject, long timestampNanos, ByteString record) {}
+    public record Stored(String subject, long timestampNanos, ByteString record) {}
 
-    record Applied(ReplyProto reply, List<Effect> effects) {}
+    public record Applied(ReplyProto reply, List<Effect> effects) {}
 
-    StreamLog(SplittableRandom random) {
+    public StreamLog(SplittableRandom random) {
         replicas.add(new Replica(random.split()));
     }
 
-    static StreamConfig.Builder streamConfig() {
+    public static StreamConfig.Builder streamConfig() {
         return StreamConfig.newBuilder()
                 .setName(STREAM)
                 .addSubjects("s.>")
@@ -63,13 +63,13 @@ final class StreamLog {
                 .setNumReplicas(1);
     }
 
-    static CommandProto command(StreamCommand.Builder action) {
+    public static CommandProto command(StreamCommand.Builder action) {
         return CommandProto.newBuilder()
                 .setStream(action.setAccount(ACCOUNT).setName(STREAM))
                 .build();
     }
 
-    static CommandProto put(String name, ConsumerConfig.Builder config) {
+    public static CommandProto put(String name, ConsumerConfig.Builder config) {
         return CommandProto.newBuilder()
                 .setPutConsumer(PutConsumerProto.newBuilder()
                         .setAccount(ACCOUNT)
@@ -79,7 +79,7 @@ final class StreamLog {
                 .build();
     }
 
-    static CommandProto delete(String name) {
+    public static CommandProto delete(String name) {
         return CommandProto.newBuilder()
                 .setDeleteConsumer(DeleteConsumerProto.newBuilder()
                         .setAccount(ACCOUNT)
@@ -88,20 +88,20 @@ final class StreamLog {
                 .build();
     }
 
-    MachineState state() {
+    public MachineState state() {
         return state;
     }
 
     /** The leader's machine is built from its rows. */
-    void restart() {
+    public void restart() {
         state = store.restore();
     }
 
-    StreamContent content() {
+    public StreamContent content() {
         return requireNonNull(state.streams().get(ACCOUNT, STREAM)).content();
     }
 
-    Applied apply(CommandProto command) {
+    public Applied apply(CommandProto command) {
         Batch batch = Batch.newBuilder()
                 .setGateway("a")
                 .setIncarnation(1)
@@ -124,7 +124,7 @@ final class StreamLog {
     }
 
     /** Stores one run. */
-    Applied publish(List<String> subjects) {
+    public Applied publish(List<String> subjects) {
         List<Stored> run = subjects.stream()
                 .map(subject -> new Stored(
                         subject,

@@ -1,4 +1,4 @@
-/** What tests of the whole machine share: a store in memory, scripts, and a simulation. */
+/** What tests of the whole machine share: a store in memory, a replica, and a leader for JetStream. */
 @NullMarked
 package io.stanchion.raftsm;
 

@@ -11,7 +11,7 @@ import io.stanchion.raftsm.model.Subscription;
  * the log. The last acks before a subscription is closed are a command, so that they are in the log before the close.
  * An ack that matches no pending message is ignored, because the protocol has no reply to an ack.
  */
-public record Ack(String ackInbox, SequenceRanges done) implements Command {
+record Ack(String ackInbox, SequenceRanges done) implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         Subscription subscription = state.subscriptionByAckInbox(ackInbox);

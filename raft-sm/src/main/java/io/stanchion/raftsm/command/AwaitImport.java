@@ -5,7 +5,7 @@ import io.stanchion.raftsm.model.MachineState;
 /**
  * A node was started with {@code wait_for_import}. A cluster that has served clients ignores this command, so the setting cannot cause an outage.
  */
-public record AwaitImport() implements Command {
+record AwaitImport() implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         state.awaitImport();

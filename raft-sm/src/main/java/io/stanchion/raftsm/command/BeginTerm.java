@@ -7,7 +7,7 @@ import io.stanchion.raftsm.model.MachineState;
  *
  * @param term of the proposing leader; 0 if unknown. The command has no effect if it is appended in a later term
  */
-public record BeginTerm(long term) implements Command {
+record BeginTerm(long term) implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         if (!context.isOfTerm(term)) {

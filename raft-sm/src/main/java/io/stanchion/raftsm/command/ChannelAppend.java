@@ -14,7 +14,6 @@ import io.stanchion.raftsm.model.ClientSession;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.LinkAssignments;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.ProtocolBridge;
 import io.stanchion.raftsm.model.PublishFence;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Stores a run of messages in a channel, which is created if necessary. Messages that must be refused are cut out of the run; the others
  * are stored. If no message is refused, the records are not read at all.
  */
-public record ChannelAppend(String channel, List<Publisher> publishers, ByteString records)
+record ChannelAppend(String channel, List<Publisher> publishers, ByteString records)
         implements Command, AppendLarge.Message {
     private static final Refusal UNKNOWN_PUBLISHER = Refusals.of(Refusal.Code.UNKNOWN_PUBLISHER);
     private static final Refusal LINK_REASSIGNED = Refusals.of(Refusal.Code.LINK_REASSIGNED);
@@ -40,7 +39,7 @@ public record ChannelAppend(String channel, List<Publisher> publishers, ByteStri
      * @param instance see {@link PublishFence}
      * @param linkEpoch see {@link LinkAssignments#admits}
      */
-    public record Publisher(
+    record Publisher(
             ByteString connId,
             String clientId,
             int count,
@@ -49,11 +48,11 @@ public record ChannelAppend(String channel, List<Publisher> publishers, ByteStri
             long connectedNanos,
             int instance,
             long linkEpoch) {
-        public Publisher(ByteString connId, String clientId, int count, boolean isAdmin, Login login) {
+        Publisher(ByteString connId, String clientId, int count, boolean isAdmin, Login login) {
             this(connId, clientId, count, isAdmin, login, 0, 0, 0);
         }
 
-        public Publisher(ByteString connId, String clientId, int count) {
+        Publisher(ByteString connId, String clientId, int count) {
             this(connId, clientId, count, false, Login.ANONYMOUS);
         }
 
@@ -91,7 +90,7 @@ public record ChannelAppend(String channel, List<Publisher> publishers, ByteStri
         if (target != null && stored > 0) {
             ByteString accepted = stored == index ? records : without(refused);
             if (target.isView()) {
-                addRefusals(refused, index, new ProtocolBridge(state).append(target, stored, accepted, out));
+                addRefusals(refused, index, state.bridge().append(target, stored, accepted, out));
             } else {
                 target.append(stored, accepted, out);
             }

@@ -8,7 +8,7 @@ import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
 
 /** A client has disconnected: its session and all its subscriptions are closed. */
-public record CloseSession(String clientId) implements Command {
+record CloseSession(String clientId) implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         ClientSession session = state.session(clientId);

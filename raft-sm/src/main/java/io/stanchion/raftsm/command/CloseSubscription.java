@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param inbox the ack inbox; a client whose subscribe timed out knows only its delivery inbox
  * @param reason close or unsubscribe
  */
-public record CloseSubscription(String clientId, String channel, String inbox, EndReason reason) implements Command {
+record CloseSubscription(String clientId, String channel, String inbox, EndReason reason) implements Command {
     private static final int REPLY_NAME_LENGTH_MAX = 128;
 
     @Override

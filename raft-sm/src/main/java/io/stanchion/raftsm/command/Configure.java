@@ -2,7 +2,6 @@ package io.stanchion.raftsm.command;
 
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.ProtocolBridge;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 
 /**
@@ -11,7 +10,7 @@ import io.stanchion.raftsm.model.limits.ReplicatedSettings;
  *
  * @param term of the proposing leader; 0 if unknown. The command has no effect if it is appended in a later term
  */
-public record Configure(ReplicatedSettings settings, long term) implements Command {
+record Configure(ReplicatedSettings settings, long term) implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         if (!context.isOfTerm(term)) {
@@ -22,7 +21,7 @@ public record Configure(ReplicatedSettings settings, long term) implements Comma
             state.configure(settings, out);
             closeSessionsOutsideOfPartition(state, out);
         }
-        new ProtocolBridge(state).configure(out);
+        state.bridge().configure(out);
         state.enforceLimits(out);
         return Outcome.of(out);
     }

@@ -8,7 +8,7 @@ import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
 
 /** An administrator creates an empty channel. Has no effect if the channel exists. */
-public record CreateChannel(String channel) implements Command {
+record CreateChannel(String channel) implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         BudgetOwner creator = BudgetOwner.adminOf(channel);

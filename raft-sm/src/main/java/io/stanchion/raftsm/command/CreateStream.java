@@ -31,7 +31,7 @@ record CreateStream(String account, StreamConfig config, BudgetOwner creator) im
         }
         ApiError error =
                 state.streams().check(account, null, config, state.settings().jetStream());
-        ProtocolBridge bridge = new ProtocolBridge(state);
+        ProtocolBridge bridge = state.bridge();
         error = error != null ? error : bridge.check(account, null, config);
         String channel = bridge.channelFor(account, config);
         if (error != null) {
@@ -66,7 +66,7 @@ record CreateStream(String account, StreamConfig config, BudgetOwner creator) im
         if (!(state.openChannel(name, owner, context.index(), out).stream() instanceof ChannelStream created)) {
             return StreamReplies.error(JetStreamError.CHANNEL_OVERLAPS.toProto()); // it exists, and is no stream
         }
-        new ProtocolBridge(state).update(created, config, out);
+        state.bridge().update(created, config, out);
         return StreamReplies.of(StreamReplies.describe(created).build(), out);
     }
 }

@@ -26,14 +26,14 @@ import java.util.List;
  *
  * @param term of the leader that counted the deliveries. The command has no effect if it is appended in a later term
  */
-public record DeadLetter(long term, List<Letter> letters) implements Command {
+record DeadLetter(long term, List<Letter> letters) implements Command {
     /**
      * @param channel for the dead letter; empty if the message is only settled
      * @param record of the dead letter. The leader writes it, because apply never reads a payload
      */
-    public record Letter(long consumer, long sequence, String channel, ByteString record) {}
+    record Letter(long consumer, long sequence, String channel, ByteString record) {}
 
-    public static DeadLetter from(DeadLettersProto proto) {
+    static DeadLetter from(DeadLettersProto proto) {
         return new DeadLetter(
                 proto.getTerm(),
                 proto.getLettersList().stream()
@@ -42,7 +42,7 @@ public record DeadLetter(long term, List<Letter> letters) implements Command {
                         .toList());
     }
 
-    public static String check(DeadLettersProto proto) {
+    static String check(DeadLettersProto proto) {
         for (DeadLetterProto letter : proto.getLettersList()) {
             if (Records.count(letter.getRecord()) != (letter.getChannel().isEmpty() ? 0 : 1)) {
                 return "a dead letter that is not one record";

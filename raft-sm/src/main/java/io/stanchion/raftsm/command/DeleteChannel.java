@@ -19,7 +19,7 @@ import java.util.List;
  * @param channelId as in {@link PurgeChannel}
  * @param force whether to delete the channel even if clients subscribe to it, or JetStream has a position in it
  */
-public record DeleteChannel(String channel, long channelId, boolean force) implements Command {
+record DeleteChannel(String channel, long channelId, boolean force) implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         Channel known = state.channel(channel, channelId);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param consumerId protects a newer consumer of the same name; 0 for the current consumer
  * @param force whether to delete the consumer even if clients use it
  */
-public record DeleteDurable(String channel, ConsumerName name, long consumerId, boolean force) implements Command {
+record DeleteDurable(String channel, ConsumerName name, long consumerId, boolean force) implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         Channel known = state.channel(channel);

@@ -6,7 +6,7 @@ import io.stanchion.raftsm.model.MachineState;
 /**
  * An import is complete, or an administrator skips it. The cluster serves clients, and never waits for an import again.
  */
-public record EndImport() implements Command {
+record EndImport() implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());

@@ -11,7 +11,7 @@ import io.stanchion.raftsm.model.MachineState;
  *
  * @param channelId protects a newer channel of the same name
  */
-public record ExpireChannel(String channel, long channelId) implements Command {
+record ExpireChannel(String channel, long channelId) implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         Channel idle = state.channel(channel);

@@ -5,7 +5,7 @@ import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
 
 /** A session has missed a heartbeat, or has answered again. After too many missed heartbeats in a row it is closed. */
-public record Heartbeat(String clientId, long session, boolean answered) implements Command {
+record Heartbeat(String clientId, long session, boolean answered) implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         ClientSession registered = state.session(clientId);

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param member client ID and options of its last subscriber; without inboxes, because clients create new inboxes
  */
-public record ImportDurable(
+record ImportDurable(
         String channel, ConsumerName name, SubscriptionRecord member, long lastSent, SequenceRanges pending)
         implements Command {
-    public static ImportDurable from(ImportDurableProto proto) {
+    static ImportDurable from(ImportDurableProto proto) {
         SubscriptionRecord member = SubscriptionRecord.newBuilder()
                 .setClientId(proto.getClientId())
                 .setMaxInFlight(proto.getMaxInFlight())
@@ -39,7 +39,7 @@ public record ImportDurable(
                 SequenceRanges.fromPairs(proto.getPendingList()));
     }
 
-    public static String check(ImportDurableProto proto) {
+    static String check(ImportDurableProto proto) {
         if (proto.getDurableName().isEmpty() || proto.getLastSent() < 0) {
             return "an imported durable without a name or with an impossible position";
         }

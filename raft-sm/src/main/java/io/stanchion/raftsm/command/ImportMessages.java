@@ -25,7 +25,7 @@ import java.util.List;
  * @param deletedBefore the first message that the other store still has, if the earlier ones are to be deleted here
  *     too; otherwise 0
  */
-public record ImportMessages(
+record ImportMessages(
         String channel,
         long firstSequence,
         long previousTimestampNanos,
@@ -33,7 +33,7 @@ public record ImportMessages(
         ByteString records,
         long deletedBefore)
         implements Command, AppendLarge.Message {
-    public static ImportMessages from(ImportMessagesProto proto) {
+    static ImportMessages from(ImportMessagesProto proto) {
         return new ImportMessages(
                 proto.getChannel(),
                 proto.getFirstSequence(),
@@ -43,7 +43,7 @@ public record ImportMessages(
                 proto.getDeletedBefore());
     }
 
-    public static String check(ImportMessagesProto proto) {
+    static String check(ImportMessagesProto proto) {
         if (proto.getChannel().isEmpty()) {
             return "imported messages without a channel";
         }

@@ -3,7 +3,6 @@ package io.stanchion.raftsm.command;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.stream.MoveConsumerProto;
 import io.stanchion.proto.stream.StreamReply;
-import io.stanchion.raftsm.model.ConsumerSeek;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.JetStreamMember;
 import io.stanchion.raftsm.model.JetStreamMembers;
@@ -36,7 +35,7 @@ record MoveConsumer(String account, String name, MoveConsumerProto move) impleme
                 .build();
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         if (member.isShared()) {
-            new ConsumerSeek(state, out).seek(member.consumer(), StartPosition.after(next - 1));
+            state.subscriptions().seek(member.consumer(), StartPosition.after(next - 1), out);
         } else {
             members.move(member, next - 1, out);
         }

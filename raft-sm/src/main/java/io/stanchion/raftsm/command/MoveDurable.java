@@ -7,7 +7,6 @@ import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.Consumer;
 import io.stanchion.raftsm.model.ConsumerName;
-import io.stanchion.raftsm.model.ConsumerSeek;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.StartPosition;
@@ -20,10 +19,9 @@ import io.stanchion.raftsm.model.StartPosition;
  * @param position a start position as for a new subscription
  * @param timeNanos Unix nanoseconds, if that position is a time
  */
-public record MoveDurable(
-        String channel, ConsumerName name, long consumerId, int position, long sequence, long timeNanos)
+record MoveDurable(String channel, ConsumerName name, long consumerId, int position, long sequence, long timeNanos)
         implements Command {
-    public static MoveDurable from(MoveDurableProto proto) {
+    static MoveDurable from(MoveDurableProto proto) {
         return new MoveDurable(
                 proto.getChannel(),
                 new ConsumerName(proto.getClientId(), proto.getDurableName(), proto.getQueueGroup()),
@@ -33,7 +31,7 @@ public record MoveDurable(
                 proto.getTimeNanos());
     }
 
-    public static String check(MoveDurableProto proto) {
+    static String check(MoveDurableProto proto) {
         return StartPosition.isPosition(proto.getPosition()) && proto.getTimeNanos() >= 0
                 ? ""
                 : "a durable that is moved to an impossible position";
@@ -54,7 +52,7 @@ public record MoveDurable(
         long formerSequence =
                 Math.max(consumer.deliveredUntil() + 1, known.source().first());
         StartPosition start = new StartPosition(position, sequence, context.timeNanos() - timeNanos);
-        Consumer moved = new ConsumerSeek(state, out).seek(consumer, start);
+        Consumer moved = state.subscriptions().seek(consumer, start, out);
         MoveReply reply = MoveReply.newBuilder()
                 .setNextSequence(moved.lastSent() + 1)
                 .setFormerSequence(formerSequence)

@@ -17,7 +17,7 @@ import io.stanchion.raftsm.model.MachineState;
  *
  * @param session without a number
  */
-public record OpenSession(SessionRecord session, long replaces) implements Command {
+record OpenSession(SessionRecord session, long replaces) implements Command {
     /** Every node has all sessions in memory, and one connection can open any number of them. */
     static final int SESSIONS_MAX = 100_000;
 

@@ -12,7 +12,7 @@ import io.stanchion.raftsm.model.MachineState;
  * A client asks whether it is still registered. If the client has missed heartbeats, the leader sends it a heartbeat at
  * once.
  */
-public record PingSession(ByteString connId, Login login) implements Command {
+record PingSession(ByteString connId, Login login) implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         ClientSession session = state.session(connId, login);

@@ -16,7 +16,7 @@ import io.stanchion.raftsm.model.ProtocolBridge;
  * @param ageNanos only messages that are at least this old
  * @param channelId protects a newer channel of the same name; 0 for the current channel
  */
-public record PurgeChannel(String channel, long last, long ageNanos, long channelId) implements Command {
+record PurgeChannel(String channel, long last, long ageNanos, long channelId) implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         Channel known = state.channel(channel, channelId);

@@ -25,8 +25,8 @@ import java.util.List;
  *     newer state
  * @param consumers the consumers that have changed. A consumer that was deleted meanwhile is ignored
  */
-public record ReportProgress(long term, List<ConsumerProgress> consumers) implements Command {
-    public static String check(ReportProgressProto proto) {
+record ReportProgress(long term, List<ConsumerProgress> consumers) implements Command {
+    static String check(ReportProgressProto proto) {
         for (ConsumerProgress consumer : proto.getConsumersList()) {
             String problem = check(consumer);
             if (!problem.isEmpty()) {

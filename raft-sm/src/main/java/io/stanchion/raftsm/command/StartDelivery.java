@@ -10,7 +10,7 @@ import io.stanchion.raftsm.model.Subscription;
  * @param ackInbox from that response. A durable keeps its ID when another client resumes it, and that client may have
  *     no response yet. Empty if the leader starts the subscription after a timeout
  */
-public record StartDelivery(long subscription, String ackInbox) implements Command {
+record StartDelivery(long subscription, String ackInbox) implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         Subscription answered = state.subscription(subscription);

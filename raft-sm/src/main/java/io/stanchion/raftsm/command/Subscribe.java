@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param replaces the ack inbox of an online durable whose client is known to be gone: that durable is resumed; empty
  *     at first
  */
-public record Subscribe(
+record Subscribe(
         String clientId,
         String channel,
         String queueGroup,

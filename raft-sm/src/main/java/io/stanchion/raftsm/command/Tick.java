@@ -4,7 +4,7 @@ import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
 
 /** Deletes expired messages on a quiet cluster, where no other entry moves the log's clock. */
-public record Tick() implements Command {
+record Tick() implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());

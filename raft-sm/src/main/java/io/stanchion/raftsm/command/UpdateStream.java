@@ -18,7 +18,7 @@ record UpdateStream(String account, StreamConfig config) implements Command {
         if (stream == null) {
             return StreamReplies.NOT_FOUND;
         }
-        ProtocolBridge bridge = new ProtocolBridge(state);
+        ProtocolBridge bridge = state.bridge();
         ApiError error = bridge.check(account, stream, config);
         error = error != null
                 ? error

@@ -3,7 +3,6 @@ package io.stanchion.raftsm.model;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.command.Refusal;
-import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 import java.util.Collection;
 import java.util.TreeMap;
@@ -13,6 +12,12 @@ import org.jspecify.annotations.Nullable;
 public final class Channels {
     /** A reply has a refusal for each message of a batch, and the last replies are a part of the state. */
     private static final int QUOTED_CHARS_MAX = 100;
+
+    /** Below this code point, case mappings are the same in all supported JDKs, with one exception. */
+    private static final int STABLE_CASE_END = 0x2C00;
+
+    /** The exception: Cyrillic Tje, added in Unicode 16. */
+    private static final char CYRILLIC_TJE = '\u1C89';
 
     private final TreeMap<Long, Channel> byId = new TreeMap<>();
     private final TreeMap<String, Channel> byName = new TreeMap<>();
@@ -24,14 +29,14 @@ public final class Channels {
     void add(Channel channel) {
         byId.put(channel.id(), channel);
         byName.put(channel.name(), channel);
-        byFoldedName.put(ChannelNameFolding.fold(channel.name()), channel);
+        byFoldedName.put(fold(channel.name()), channel);
         counts.merge(QualifiedName.of(channel.name()).account(), 1, Integer::sum);
     }
 
     void remove(Channel channel) {
         byId.remove(channel.id());
         byName.remove(channel.name());
-        byFoldedName.remove(ChannelNameFolding.fold(channel.name()));
+        byFoldedName.remove(fold(channel.name()));
         counts.merge(QualifiedName.of(channel.name()).account(), -1, Integer::sum);
     }
 
@@ -70,7 +75,7 @@ public final class Channels {
         } else if (byName.containsKey(name)) {
             return null;
         }
-        Channel clashing = byFoldedName.get(ChannelNameFolding.fold(name));
+        Channel clashing = byFoldedName.get(fold(name));
         QualifiedName wanted = QualifiedName.of(name);
         if (clashing != null) {
             String present = QualifiedName.of(clashing.name()).name();
@@ -81,17 +86,18 @@ public final class Channels {
         return isFull ? Refusals.of(Refusal.Code.TOO_MANY_CHANNELS) : null;
     }
 
-    /** See {@link MachineState#enforceLimits(Collection, EffectCollector)}. */
-    static boolean enforceLimits(Collection<Channel> limited, EffectCollector out) {
-        int runs = Channel.RUNS_DROPPED_MAX;
-        for (Channel channel : limited) {
-            runs = channel.enforce(runs, out);
-            if (runs == 0) {
-                out.add(new TrimUnfinished());
-                return false;
-            }
+    /**
+     * Folds the case equally on every node, whatever the Unicode version of its JDK. The account keeps its case, because accounts may differ in
+     * case only.
+     */
+    private static String fold(String name) {
+        int account = name.indexOf('/') + 1;
+        StringBuilder folded = new StringBuilder(name.length()).append(name, 0, account);
+        for (int i = account; i < name.length(); i++) {
+            char c = name.charAt(i);
+            folded.append(c < STABLE_CASE_END && c != CYRILLIC_TJE ? (char) Character.toLowerCase((int) c) : c);
         }
-        return true;
+        return folded.toString();
     }
 
     private static String shortened(String name) {

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
  * The connection IDs of the sessions that ended last. A partition needs them to tell a session that it has closed from one that it has missed.
  * Apply never reads them, so they are not stored, and may differ between replicas. Written by the apply thread.
  */
-public final class EndedSessions {
+final class EndedSessions {
     private static final int BYTES_MAX = 1 << 20;
 
     /** The heap that an ID takes besides its bytes. */
@@ -35,7 +35,7 @@ public final class EndedSessions {
     }
 
     /** May be called from any thread. */
-    public boolean contains(ByteString connId) {
+    boolean contains(ByteString connId) {
         return connIds.contains(connId);
     }
 }

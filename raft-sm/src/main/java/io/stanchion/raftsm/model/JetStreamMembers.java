@@ -170,7 +170,7 @@ public final class JetStreamMembers implements StreamConsumers {
     }
 
     /**
-     * Replaces an ordinary consumer with one that continues after {@code lastSent}. As in {@link ConsumerSeek}, the new ID makes all that is in
+     * Replaces an ordinary consumer with one that continues after {@code lastSent}. As in {@link Subscriptions#seek}, the new ID makes all that is in
      * flight obsolete. Earlier messages count as acknowledged, and the deliver policy selects nothing any more.
      */
     public void move(JetStreamMember former, long lastSent, EffectCollector out) {

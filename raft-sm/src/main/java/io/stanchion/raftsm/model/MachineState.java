@@ -13,6 +13,7 @@ import io.stanchion.raftsm.effect.Effect.ChannelCreated;
 import io.stanchion.raftsm.effect.Effect.ChannelDeleted;
 import io.stanchion.raftsm.effect.Effect.MessagesExpire;
 import io.stanchion.raftsm.effect.Effect.SessionClosed;
+import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.QualifiedPattern;
@@ -20,11 +21,14 @@ import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.Digest;
+import io.stanchion.raftsm.model.row.Fingerprint;
 import io.stanchion.raftsm.model.row.IndexStore;
 import io.stanchion.raftsm.model.row.LargeMessages;
+import io.stanchion.raftsm.model.row.RollingDigest;
 import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.model.row.StoreTotals;
 import io.stanchion.raftsm.model.row.StoredRow;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
@@ -48,6 +52,7 @@ public final class MachineState {
     private final Streams streams;
     private final TreeMap<String, ProducerState> gateways = new TreeMap<>();
     private final DigestComparison comparison;
+    private final ProtocolBridge bridge = new ProtocolBridge(this);
 
     MachineState(RunIndex runs, IndexStore index) {
         this.runs = runs;
@@ -108,12 +113,34 @@ public final class MachineState {
 
     /** Computes the digest from all rows. Slow; used to check {@link DigestComparison#digest}, which is updated with each change. */
     public Digest digest() {
-        return StateRows.digestOf(this);
+        RollingDigest all = new RollingDigest(new Fingerprint());
+        storedRows().forEach(part -> all.replace(part.comparableRow(), 0));
+        return new Digest(Digest.VERSION, header.digestsSince, all.tables());
     }
 
     /** All rows of the present state. */
     public List<Changes.Row> rows() {
-        return StateRows.of(this).stream().map(StoredRow::row).toList();
+        return storedRows().stream().map(StoredRow::row).toList();
+    }
+
+    List<StoredRow> storedRows() {
+        changeLog.index().commit();
+        List<StoredRow> all = new ArrayList<>();
+        all.add(header);
+        channels.all().forEach(channel -> addRows(channel, all));
+        streams.ownChannels().forEach(channel -> addRows(channel, all));
+        subscriptions.jetStreamMembers().forEach(member -> all.addAll(member.rows()));
+        all.addAll(sessions.all());
+        all.addAll(gateways.values());
+        all.addAll(largeMessages().all());
+        return all;
+    }
+
+    private static void addRows(Channel channel, List<StoredRow> all) {
+        all.add(channel);
+        all.addAll(channel.subscriptions());
+        channel.subscriptions().forEach(member -> all.addAll(member.pendingBlocks()));
+        channel.consumers().stream().filter(StoredRow::hasRow).forEach(all::add);
     }
 
     /** The totals of NATS Streaming. Cheap: they are updated with each change. */
@@ -242,7 +269,15 @@ public final class MachineState {
      * everything. Returns whether nothing is left.
      */
     public boolean enforceLimits(Collection<Channel> limited, EffectCollector out) {
-        return Channels.enforceLimits(limited, out);
+        int runs = Channel.RUNS_DROPPED_MAX;
+        for (Channel channel : limited) {
+            runs = channel.enforce(runs, out);
+            if (runs == 0) {
+                out.add(new TrimUnfinished());
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Lets the leader of this term deliver, and returns effects with all the state that it needs. */
@@ -354,7 +389,7 @@ public final class MachineState {
      */
     public @Nullable Refusal channelRefusal(String name, BudgetOwner creator) {
         Refusal refusal = channels.refusal(name, header.settings);
-        refusal = refusal != null ? refusal : new ProtocolBridge(this).refusal(name);
+        refusal = refusal != null ? refusal : bridge.refusal(name);
         return refusal != null || channels.byName(name) != null
                 ? refusal
                 : budget().refusal(creator, MemoryCost.ofChannel(name, creator.user()));
@@ -363,7 +398,7 @@ public final class MachineState {
     /** As {@link #channelRefusal}, for an import or a dead letter, which a view cannot take. */
     public @Nullable Refusal refusalToStore(String name, BudgetOwner creator) {
         Refusal refusal = channelRefusal(name, creator);
-        return refusal != null ? refusal : new ProtocolBridge(this).refusalToStore(name);
+        return refusal != null ? refusal : bridge.refusalToStore(name);
     }
 
     /** Finds or creates a channel that is not refused. */
@@ -377,7 +412,7 @@ public final class MachineState {
         created.touch(out.activeNanos());
         channels.add(created);
         out.add(new ChannelCreated(name));
-        new ProtocolBridge(this).onCreated(created, out);
+        bridge.onCreated(created, out);
         inactivityTimers.arm(created, out);
         return created;
     }
@@ -397,7 +432,7 @@ public final class MachineState {
 
     /** Deletes a channel with its messages and subscriptions. */
     public void deleteChannel(Channel channel, EffectCollector out) {
-        new ProtocolBridge(this).hide(channel, out);
+        bridge.hide(channel, out);
         delete(channel);
         channels.remove(channel);
         out.add(new ChannelDeleted(channel.name(), channel.id()));
@@ -420,6 +455,10 @@ public final class MachineState {
     /** The channels of NATS Streaming. */
     public Collection<Channel> channels() {
         return channels.all();
+    }
+
+    public ProtocolBridge bridge() {
+        return bridge;
     }
 
     public Streams streams() {
@@ -481,10 +520,6 @@ public final class MachineState {
 
     public Sessions sessionTable() {
         return sessions;
-    }
-
-    Collection<ProducerState> producerStates() {
-        return gateways.values();
     }
 
     void restored(String gateway, GatewayRecord stored) {

@@ -28,9 +28,15 @@ import org.jspecify.annotations.Nullable;
  * Decides which channels are streams, and which are views of streams. An exposed channel becomes a view if a stream has its subject when the
  * channel is created, and otherwise a stream. Owned by the apply thread.
  */
-public record ProtocolBridge(MachineState state) {
+public final class ProtocolBridge {
     /** The search for a channel within the subjects of a new stream ends after this many comparisons, so that it cannot block apply. */
     private static final int COMPARISONS_MAX = 1_000_000;
+
+    private final MachineState state;
+
+    ProtocolBridge(MachineState state) {
+        this.state = state;
+    }
 
     private Exposure exposure() {
         return state.settings().jetStream().exposure();
@@ -50,7 +56,8 @@ public record ProtocolBridge(MachineState state) {
     // Channels
 
     /** Why clients of NATS Streaming cannot use a channel of this name, whether it exists or not; null if they can. */
-    public @Nullable Refusal refusal(String name) {
+    @Nullable
+    Refusal refusal(String name) {
         Channel known = state.channel(name);
         if (known != null && !known.isView()) {
             return null;
@@ -90,7 +97,8 @@ public record ProtocolBridge(MachineState state) {
     }
 
     /** Why an import or a dead letter cannot be stored in a channel of this name, because it is or would be a view; null if it can. */
-    public @Nullable Refusal refusalToStore(String name) {
+    @Nullable
+    Refusal refusalToStore(String name) {
         Channel known = state.channel(name);
         QualifiedName channel = QualifiedName.of(name);
         Stream viewed =
@@ -145,7 +153,7 @@ public record ProtocolBridge(MachineState state) {
     }
 
     /** Removes the stream of a channel, if it has one. The channel keeps its messages and durables. */
-    public void hide(Channel channel, EffectCollector out) {
+    void hide(Channel channel, EffectCollector out) {
         Stream stream = channel.stream();
         if (stream != null) {
             stream.consumers().onDeleted(out);

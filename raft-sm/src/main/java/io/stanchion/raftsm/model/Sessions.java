@@ -140,8 +140,12 @@ public final class Sessions {
         return Optional.ofNullable(byConnId(connId, Login.ANONYMOUS)).map(ClientSession::connectRequest);
     }
 
-    /** Empty without partitioning. May be called from any thread. */
-    public EndedSessions ended() {
+    /** Whether a session with this connection ID has ended recently. False without partitioning. May be called from any thread. */
+    public boolean hasEnded(ByteString connId) {
+        return ended.contains(connId);
+    }
+
+    EndedSessions ended() {
         return ended;
     }
 

@@ -90,7 +90,7 @@ final class StateLoader {
         });
         jetStreamMembers.forEach(this::restoreJetStreamMember);
         pendingBlocks.keySet().forEach(id -> existing(restored.get(id), "subscription", id));
-        StateRows.of(state).forEach(StoredRow::count); // from what was read, so that changes on the disk are noticed
+        state.storedRows().forEach(StoredRow::count); // from what was read, so that changes on the disk are noticed
         return state;
     }
 

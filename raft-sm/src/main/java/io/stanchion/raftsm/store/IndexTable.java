@@ -22,7 +22,7 @@ import org.rocksdb.Snapshot;
 import org.rocksdb.WriteBatch;
 
 /** The written rows of the index of streams, in RocksDB. Thread-safe; a {@link #readView} belongs to the thread that has opened it. */
-public final class IndexTable implements IndexStore {
+final class IndexTable implements IndexStore {
     private final RocksDB rocks;
     private final ColumnFamilyHandle family;
     private final StorageCodec codec;
@@ -46,7 +46,7 @@ public final class IndexTable implements IndexStore {
     }
 
     /** @param use keeps the database open until the returned lock is unlocked */
-    public IndexTable(RocksDB rocks, ColumnFamilyHandle family, StorageCodec codec, Supplier<Lock> use) {
+    IndexTable(RocksDB rocks, ColumnFamilyHandle family, StorageCodec codec, Supplier<Lock> use) {
         this(rocks, family, codec, use, null);
     }
 

@@ -1,4 +1,4 @@
-/** Tests of the codec, the check and the gateway record. */
+/** Tests that apply commands: single ones, scenarios and simulations. */
 @NullMarked
 package io.stanchion.raftsm.command;
 

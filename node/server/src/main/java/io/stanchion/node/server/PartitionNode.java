@@ -141,7 +141,7 @@ final class PartitionNode implements PartitionClaim.Node {
 
         @Override
         public boolean hasEnded(ByteString connId) {
-            return machine.sessions().ended().contains(connId);
+            return machine.sessions().hasEnded(connId);
         }
     }
 }

@@ -1,4 +1,4 @@
-package io.stanchion.raftsm;
+package io.stanchion.raftsm.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +7,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.CommandProto;
-import io.stanchion.raftsm.command.BatchApplier;
+import io.stanchion.raftsm.MemoryStore;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.testkit.FuzzTarget;

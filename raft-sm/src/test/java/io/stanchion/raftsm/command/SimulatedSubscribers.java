@@ -1,8 +1,9 @@
-package io.stanchion.raftsm;
+package io.stanchion.raftsm.command;
 
 import static java.util.Objects.requireNonNull;
 
 import io.stanchion.proto.SubjectFilter;
+import io.stanchion.raftsm.StreamLog;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.DeliverySink;
 import io.stanchion.raftsm.delivery.Dispatchers;

@@ -1,4 +1,4 @@
-package io.stanchion.raftsm.delivery;
+package io.stanchion.raftsm.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,16 +6,10 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.command.ReportProgressProto;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.raftsm.MemoryStore;
-import io.stanchion.raftsm.command.Ack;
-import io.stanchion.raftsm.command.ApplyContext;
-import io.stanchion.raftsm.command.BeginTerm;
-import io.stanchion.raftsm.command.ChannelAppend;
-import io.stanchion.raftsm.command.CloseSubscription;
-import io.stanchion.raftsm.command.Command;
-import io.stanchion.raftsm.command.OpenSession;
-import io.stanchion.raftsm.command.ReportProgress;
-import io.stanchion.raftsm.command.StartDelivery;
-import io.stanchion.raftsm.command.Subscribe;
+import io.stanchion.raftsm.delivery.Delivery;
+import io.stanchion.raftsm.delivery.DeliverySink;
+import io.stanchion.raftsm.delivery.Dispatchers;
+import io.stanchion.raftsm.delivery.MemberStatus;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.Span;
 import io.stanchion.raftsm.effect.Effect;

@@ -1,6 +1,6 @@
-package io.stanchion.raftsm;
+package io.stanchion.raftsm.command;
 
-import static io.stanchion.raftsm.Oracle.require;
+import static io.stanchion.raftsm.command.Oracle.require;
 
 import io.stanchion.proto.command.DeadLetterReply;
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;

@@ -1,4 +1,4 @@
-package io.stanchion.raftsm;
+package io.stanchion.raftsm.command;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,11 +12,9 @@ import io.stanchion.proto.jetstream.PullRequest;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamCommand;
+import io.stanchion.raftsm.JetStreamLeader;
 import io.stanchion.raftsm.JetStreamLeader.Sent;
-import io.stanchion.raftsm.command.Ack;
-import io.stanchion.raftsm.command.Command;
-import io.stanchion.raftsm.command.DeadLetter;
-import io.stanchion.raftsm.command.StartDelivery;
+import io.stanchion.raftsm.StreamLog;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;

@@ -1,4 +1,4 @@
-package io.stanchion.raftsm;
+package io.stanchion.raftsm.command;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.proto.StanErrors;
@@ -12,11 +12,8 @@ import io.stanchion.proto.command.LimitReply;
 import io.stanchion.proto.command.MoveReply;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.command.ReportProgressProto;
-import io.stanchion.raftsm.command.BatchApplier;
-import io.stanchion.raftsm.command.Command;
-import io.stanchion.raftsm.command.DeadLetter;
-import io.stanchion.raftsm.command.ReportProgress;
-import io.stanchion.raftsm.command.StartDelivery;
+import io.stanchion.raftsm.DispatcherEffects;
+import io.stanchion.raftsm.MemoryStore;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.DeliverySink;
 import io.stanchion.raftsm.delivery.Dispatchers;

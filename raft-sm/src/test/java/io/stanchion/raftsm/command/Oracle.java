@@ -1,16 +1,9 @@
-package io.stanchion.raftsm;
+package io.stanchion.raftsm.command;
 
 import io.stanchion.proto.command.ImportReply;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
-import io.stanchion.raftsm.command.ApplyContext;
-import io.stanchion.raftsm.command.AssignLinks;
-import io.stanchion.raftsm.command.ChannelAppend;
-import io.stanchion.raftsm.command.Command;
-import io.stanchion.raftsm.command.DeadLetter;
-import io.stanchion.raftsm.command.ExpireChannel;
-import io.stanchion.raftsm.command.ImportMessages;
-import io.stanchion.raftsm.command.Outcome;
+import io.stanchion.raftsm.MemoryStore;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.effect.Effect;

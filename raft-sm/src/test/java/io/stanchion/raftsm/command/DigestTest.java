@@ -1,4 +1,4 @@
-package io.stanchion.raftsm.model.row;
+package io.stanchion.raftsm.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,18 +7,7 @@ import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.proto.command.MemberProgress;
 import io.stanchion.proto.record.SessionRecord;
-import io.stanchion.raftsm.Commands;
 import io.stanchion.raftsm.MemoryStore;
-import io.stanchion.raftsm.command.BatchApplier;
-import io.stanchion.raftsm.command.BeginTerm;
-import io.stanchion.raftsm.command.ChannelAppend;
-import io.stanchion.raftsm.command.Command;
-import io.stanchion.raftsm.command.CompareDigests;
-import io.stanchion.raftsm.command.OpenSession;
-import io.stanchion.raftsm.command.ReportDigest;
-import io.stanchion.raftsm.command.ReportProgress;
-import io.stanchion.raftsm.command.StartDelivery;
-import io.stanchion.raftsm.command.Subscribe;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.MachineState;
@@ -27,6 +16,7 @@ import io.stanchion.raftsm.model.ReplicaEvent.DigestTaken;
 import io.stanchion.raftsm.model.StartPosition;
 import io.stanchion.raftsm.model.SubscriptionOptions;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
+import io.stanchion.raftsm.model.row.Digest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -140,20 +130,6 @@ class DigestTest {
         other.state.subscription(1).pending().settle(SequenceRanges.of(2, 2), () -> true);
 
         assertThat(digest().differences(other.digest())).containsExactly("subscriptions");
-    }
-
-    @Test
-    void shouldTellEqualChangesOfTwoRowsFromNone() {
-        Fingerprint fingerprint = new Fingerprint();
-        ByteString old = ByteString.copyFromUtf8("0000");
-        ByteString changed = ByteString.copyFromUtf8("0100");
-        long sum = 0;
-        for (ByteString key : List.of(ByteString.copyFromUtf8("k1"), ByteString.copyFromUtf8("k2"))) {
-            sum ^= fingerprint.of(Changes.Table.SESSIONS, key, old)
-                    ^ fingerprint.of(Changes.Table.SESSIONS, key, changed);
-        }
-
-        assertThat(sum).isNotZero();
     }
 
     @Test

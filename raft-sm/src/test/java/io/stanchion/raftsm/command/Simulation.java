@@ -1,4 +1,4 @@
-package io.stanchion.raftsm;
+package io.stanchion.raftsm.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,13 +7,7 @@ import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.DeadLettersReply;
 import io.stanchion.proto.command.ReplyProto;
-import io.stanchion.raftsm.command.BatchApplier;
-import io.stanchion.raftsm.command.BeginTerm;
-import io.stanchion.raftsm.command.Command;
-import io.stanchion.raftsm.command.DeadLetter;
-import io.stanchion.raftsm.command.Outcome;
-import io.stanchion.raftsm.command.ReportProgress;
-import io.stanchion.raftsm.command.StartDelivery;
+import io.stanchion.raftsm.Replica;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.ReplicaEvent;
 import io.stanchion.raftsm.model.ReplicaEvent.DigestTaken;

@@ -1,4 +1,4 @@
-package io.stanchion.raftsm;
+package io.stanchion.raftsm.command;
 
 import io.stanchion.testkit.Seeds;
 import java.util.concurrent.TimeUnit;

@@ -1,4 +1,4 @@
-package io.stanchion.raftsm;
+package io.stanchion.raftsm.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

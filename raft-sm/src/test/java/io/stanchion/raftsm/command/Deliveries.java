@@ -1,11 +1,10 @@
-package io.stanchion.raftsm;
+package io.stanchion.raftsm.command;
 
-import static io.stanchion.raftsm.Oracle.require;
+import static io.stanchion.raftsm.command.Oracle.require;
 
 import io.stanchion.proto.command.DeadLettersReply;
 import io.stanchion.proto.command.ReportProgressProto;
-import io.stanchion.raftsm.DeliveryChecker.ConsumerModel;
-import io.stanchion.raftsm.command.DeadLetter;
+import io.stanchion.raftsm.command.DeliveryChecker.ConsumerModel;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.Delivery.Prefetch;
 import io.stanchion.raftsm.delivery.DeliverySink;

@@ -1,4 +1,4 @@
-package io.stanchion.raftsm;
+package io.stanchion.raftsm.command;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.JetStreamError;
@@ -30,6 +30,7 @@ import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.proto.stream.UnstoredRecords;
+import io.stanchion.raftsm.StreamLog;
 import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.delivery.jetstream.Destination;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;

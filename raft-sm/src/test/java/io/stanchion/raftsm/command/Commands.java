@@ -1,4 +1,4 @@
-package io.stanchion.raftsm;
+package io.stanchion.raftsm.command;
 
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.command.AppendProto;
@@ -30,44 +30,13 @@ import io.stanchion.proto.command.StartDeliveryProto;
 import io.stanchion.proto.command.SubscribeProto;
 import io.stanchion.proto.command.TickProto;
 import io.stanchion.proto.record.SessionRecord;
-import io.stanchion.raftsm.command.Ack;
-import io.stanchion.raftsm.command.AssignLinks;
-import io.stanchion.raftsm.command.AwaitImport;
-import io.stanchion.raftsm.command.BeginTerm;
-import io.stanchion.raftsm.command.ChannelAppend;
-import io.stanchion.raftsm.command.CloseSession;
-import io.stanchion.raftsm.command.CloseSubscription;
-import io.stanchion.raftsm.command.Command;
-import io.stanchion.raftsm.command.CompareDigests;
-import io.stanchion.raftsm.command.Configure;
-import io.stanchion.raftsm.command.CreateChannel;
-import io.stanchion.raftsm.command.DeadLetter;
-import io.stanchion.raftsm.command.DeleteChannel;
-import io.stanchion.raftsm.command.DeleteDurable;
-import io.stanchion.raftsm.command.EndImport;
-import io.stanchion.raftsm.command.ExpireChannel;
-import io.stanchion.raftsm.command.Heartbeat;
-import io.stanchion.raftsm.command.ImportDurable;
-import io.stanchion.raftsm.command.ImportMessages;
-import io.stanchion.raftsm.command.MoveDurable;
-import io.stanchion.raftsm.command.OpenSession;
-import io.stanchion.raftsm.command.PingSession;
-import io.stanchion.raftsm.command.PurgeChannel;
-import io.stanchion.raftsm.command.RaiseFeatureLevel;
-import io.stanchion.raftsm.command.ReportDigest;
-import io.stanchion.raftsm.command.ReportProgress;
-import io.stanchion.raftsm.command.SetChannelLimits;
-import io.stanchion.raftsm.command.SetPatternLimits;
-import io.stanchion.raftsm.command.StartDelivery;
-import io.stanchion.raftsm.command.Subscribe;
-import io.stanchion.raftsm.command.Tick;
 import io.stanchion.raftsm.model.EndReason;
 
 /** Writes commands as gateways and the leader write them into a log entry. */
-public final class Commands {
+final class Commands {
     private Commands() {}
 
-    public static CommandProto encode(Command command) {
+    static CommandProto encode(Command command) {
         CommandProto.Builder proto = CommandProto.newBuilder();
         if (command instanceof ChannelAppend append) {
             proto.setAppend(encode(append));
