@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For example, {@code orders.*} matches {@code orders.eu}, is covered by {@code orders.>}, and overlaps with {@code *.eu}.
  *
+ * <p>The pattern {@code a.>.b} is malformed. The methods for {@code byte[]} serve permissions and channel limits, and read it as {@code a.>}, so
+ * that it cannot evade a deny rule. The others serve streams, where this {@code >} is an ordinary token.
+ *
  * <p>Apply decides by these rules, so another result needs a new feature level, even for a malformed pattern.
  */
 public final class Wildcards {
@@ -64,7 +67,7 @@ public final class Wildcards {
         return holds(Relation.MATCHES, pattern, at, subject, subjectAt, ends);
     }
 
-    /** Whether the pattern matches every subject that the other one matches. Here, a token {@code >} ends a pattern wherever it stands. */
+    /** Whether the pattern matches every subject that the other one matches. */
     public static boolean covers(byte[] pattern, byte[] other) {
         return holds(Relation.COVERS, pattern, 0, other, 0, null);
     }
@@ -89,10 +92,12 @@ public final class Wildcards {
         int size = 0;
         boolean isLast = false;
         for (int at = 0, otherAt = 0; !isLast; at = tokenEnd(one, at) + 1, otherAt = tokenEnd(other, otherAt) + 1) {
-            boolean isWider = isRest(one, at) || (isOneToken(one, at) && !isRest(other, otherAt));
+            boolean isRest = isToken(REST, one, at);
+            boolean isOtherRest = isToken(REST, other, otherAt);
+            boolean isWider = isRest || (isToken(ONE_TOKEN, one, at) && !isOtherRest);
             byte[] narrower = isWider ? other : one;
             int from = isWider ? otherAt : at;
-            int to = isRest(one, at) || isRest(other, otherAt) ? narrower.length : tokenEnd(narrower, from);
+            int to = isRest || isOtherRest ? narrower.length : tokenEnd(narrower, from);
             System.arraycopy(narrower, from, common, size, to - from);
             size += to - from;
             common[size++] = SEPARATOR;
@@ -114,12 +119,12 @@ public final class Wildcards {
         for (; at <= size && otherAt <= otherSize; at++, otherAt++) {
             byte own = byteAt(pattern, size, at);
             byte its = byteAt(other, otherSize, otherAt);
-            if (own == REST && (at + 1 == size || (relation == Relation.COVERS && isToken(REST, pattern, at)))) {
+            if (own == REST && (at + 1 == size || endsEarly(pattern, at))) {
                 return true;
-            } else if (its == REST && relation == Relation.OVERLAPS && otherAt + 1 == otherSize) {
-                return true;
-            } else if (its == REST && relation == Relation.COVERS && isToken(REST, other, otherAt)) {
-                return false;
+            } else if (its == REST
+                    && relation != Relation.MATCHES
+                    && (otherAt + 1 == otherSize || endsEarly(other, otherAt))) {
+                return relation == Relation.OVERLAPS;
             } else if (own == ONE_TOKEN && byteAt(pattern, size, at + 1) == SEPARATOR) {
                 at++;
                 otherAt = skipToken(other, otherAt, otherEnds);
@@ -201,12 +206,17 @@ public final class Wildcards {
         return end;
     }
 
-    static boolean isOneToken(Object text, int at) {
+    static boolean isOneToken(ByteString text, int at) {
         return isToken(ONE_TOKEN, text, at);
     }
 
-    static boolean isRest(Object text, int at) {
-        return at + 1 == sizeOf(text) && isToken(REST, text, at);
+    static boolean isRest(ByteString text, int at) {
+        return at + 1 == text.size() && isToken(REST, text, at);
+    }
+
+    /** Whether a token {@code >} that is not the last one ends the pattern. */
+    private static boolean endsEarly(Object text, int at) {
+        return text instanceof byte[] && isToken(REST, text, at);
     }
 
     private static boolean isToken(byte wildcard, Object text, int at) {

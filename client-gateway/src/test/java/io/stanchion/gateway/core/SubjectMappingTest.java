@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.stanchion.testkit.SeededTest;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -71,5 +72,12 @@ class SubjectMappingTest {
             text.append('.').append(tokens.get(random.nextInt(tokens.size())));
         }
         return Subject.of(text.toString());
+    }
+
+    @Test
+    void shouldNotLetAMalformedPatternEvadeADenyRule() {
+        SubjectRules rules = new SubjectRules(null, List.of(SubjectRules.Entry.parse("a.x.b")));
+
+        assertThat(rules.deniesAnyOf(Subject.of("a.>.b"), null)).isTrue();
     }
 }
