@@ -98,6 +98,7 @@ public final class LinkDirectory {
                 in.messages.get(),
                 in.bytes.get(),
                 in.oversized.get(),
+                in.dropped.get(),
                 out.messages.get(),
                 out.bytes.get(),
                 out.oversized.get());

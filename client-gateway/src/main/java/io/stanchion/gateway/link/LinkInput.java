@@ -7,6 +7,7 @@ import io.stanchion.gateway.connection.DecodingQueue;
 import io.stanchion.gateway.connection.GatewayState;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.connection.status.SingleWriterCounter;
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.Job;
 import io.stanchion.gateway.core.flow.LoopAccount;
@@ -16,6 +17,7 @@ import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.link.wire.LinkParser;
 import io.stanchion.gateway.link.wire.LinkSink;
 import io.stanchion.gateway.link.wire.MessageFrame;
+import io.stanchion.gateway.service.RateLimitedLog;
 import io.stanchion.gateway.wire.NatsWriter;
 import java.util.EnumSet;
 import java.util.Set;
@@ -30,6 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LinkInput implements LinkSink {
     private static final Logger log = LoggerFactory.getLogger(LinkInput.class);
+    private static final RateLimitedLog overloads = new RateLimitedLog(log::warn);
 
     /** The answers to more could fill the memory for output, for which nobody is charged yet. */
     private static final int HANDSHAKE_OPERATIONS_MAX = 64;
@@ -40,6 +43,7 @@ final class LinkInput implements LinkSink {
     final SingleWriterCounter messages = new SingleWriterCounter();
     final SingleWriterCounter bytes = new SingleWriterCounter();
     final SingleWriterCounter oversized = new SingleWriterCounter();
+    final SingleWriterCounter dropped = new SingleWriterCounter();
 
     /** Size of the buffers that hold an incomplete operation or TLS record. */
     final SingleWriterCounter incompleteBytes = new SingleWriterCounter();
@@ -52,6 +56,7 @@ final class LinkInput implements LinkSink {
     private final int lineMaxBytes;
     private final Set<Pause> pauses = EnumSet.noneOf(Pause.class);
     private final Job job;
+    private final LoadShedder shedder;
 
     /** Null unless this is an accepted leaf link with TLS. */
     private final @Nullable DecodingQueue decoding;
@@ -64,6 +69,12 @@ final class LinkInput implements LinkSink {
     private boolean hasLoggedOversized;
     private boolean hasEnded;
 
+    /** Whether the last read has filled its buffer. The socket then has more input, which waits for the event loop and not for the network. */
+    private boolean wasReadFull;
+
+    /** Whether the other server is a Stanchion node, which pauses the publishers of a flooding account itself. */
+    private boolean peerHasSendWindows;
+
     /** Why the socket has failed or closed; null while it works. */
     private volatile @Nullable CloseReason lostReason;
 
@@ -73,6 +84,37 @@ final class LinkInput implements LinkSink {
         LARGE_TRANSFER,
         /** The {@link Job} waits for its turn, or for a backlog. */
         JOB
+    }
+
+    /** What the shedder sees of the link. */
+    private final class SharedLink implements LoadShedder.Source {
+        @Override
+        public boolean isTenant(Subject account) {
+            LinkBinding binding = link.binding(account);
+            return binding != null
+                    && !binding.accountLink()
+                            .account()
+                            .equals(gateway.accounts().system());
+        }
+
+        @Override
+        public long roundTripNanos() {
+            return link.roundTripNanos();
+        }
+
+        @Override
+        public void ping(Runnable onPong) {
+            link.pings().ping(onPong);
+        }
+
+        @Override
+        public void onDroppingStarted(Subject account) {
+            overloads.write(
+                    "{} - dropping messages of account {}, which arrive faster than this node delivers them and delay other accounts;"
+                            + " slow its publishers down, or carry the account over a leaf node connection",
+                    link,
+                    account);
+        }
     }
 
     LinkInput(Link link, Channel socket, GatewayState gateway, ConnectionLimits limits) {
@@ -87,6 +129,7 @@ final class LinkInput implements LinkSink {
                 link.loopContext().beforeLogin().input(),
                 link.protocol().namesAccount() ? Backpressure.Policy.SHARED_LINK : Backpressure.Policy.SERVER,
                 this::onTurn);
+        this.shedder = new LoadShedder(new SharedLink(), gateway::nanoTime);
         this.decoding = DecodingQueue.takeOver(socket, this::updateReading);
     }
 
@@ -119,7 +162,13 @@ final class LinkInput implements LinkSink {
     void read(ByteBuf input) {
         if (!link.wasEstablished() || link.isClosed()) {
             parser.feed(input, this);
-        } else if (job.tryBegin()) {
+            return;
+        }
+        if (!isPaused() && !wasReadFull) {
+            shedder.onIdleEnded();
+        }
+        wasReadFull = !input.isWritable();
+        if (job.tryBegin()) {
             try {
                 parser.feed(input, this);
             } finally {
@@ -129,6 +178,7 @@ final class LinkInput implements LinkSink {
             pause(Pause.JOB);
             parser.feed(input, this);
         }
+        shedder.onParsed();
     }
 
     private void afterTraffic() {
@@ -199,6 +249,9 @@ final class LinkInput implements LinkSink {
             return;
         }
         parser.resume(this);
+        if (link.wasEstablished()) {
+            shedder.onParsed();
+        }
         onReadComplete();
         updateReading();
         if (hasEnded) {
@@ -262,6 +315,7 @@ final class LinkInput implements LinkSink {
         if (!link.isDialled() && !hasReadConnect) {
             onViolation(Violation.NOT_LOGGED_IN, "INFO before CONNECT");
         } else if (checkHandshakeLength() && checkClusterName(info)) {
+            peerHasSendWindows |= !hasReadInfo && info.text("go").equals("java");
             hasReadInfo = true;
             link.dialect().onInfo(info);
         }
@@ -291,8 +345,19 @@ final class LinkInput implements LinkSink {
     @Override
     public void onInterest(InterestLine line) {
         hasNewTraffic = true;
+        shedder.onInterest();
         link.dialect().onInterest(line);
         afterTraffic();
+    }
+
+    @Override
+    public boolean admits(Subject account) {
+        if (peerHasSendWindows || shedder.admits(account)) {
+            return true;
+        }
+        hasNewTraffic = true;
+        dropped.add(1);
+        return false;
     }
 
     @Override

@@ -10,8 +10,8 @@ import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The PINGs of one link: those of its {@link PingTimer}, and those for {@link Link#roundTrip}. PONGs come in the order of the PINGs. Owned by
- * the link's event loop.
+ * The PINGs of one link: those of its {@link PingTimer} and {@link LoadShedder}, and those for {@link Link#roundTrip}. PONGs come in the order
+ * of the PINGs. Owned by the link's event loop.
  */
 final class LinkPings implements PingTimer.Target {
     /** The heap that is charged for a PING without a PONG, with the work that waits for it. */
@@ -37,6 +37,12 @@ final class LinkPings implements PingTimer.Target {
     /** Any thread: the time since the last interest or message of the other server. */
     long idleNanos() {
         return gateway.nanoTime() - timer.lastActivityNanos();
+    }
+
+    void ping(Runnable onPong) {
+        CompletableFuture<Void> answer = new CompletableFuture<>();
+        var unused = answer.thenRun(onPong);
+        ping(answer);
     }
 
     void ping(CompletableFuture<Void> answer) {
@@ -80,9 +86,7 @@ final class LinkPings implements PingTimer.Target {
 
     @Override
     public void sendPing() {
-        CompletableFuture<Void> answer = new CompletableFuture<>();
-        var unused = answer.thenRun(timer::onPong);
-        ping(answer);
+        ping(timer::onPong);
     }
 
     @Override

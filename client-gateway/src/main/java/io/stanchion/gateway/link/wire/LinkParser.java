@@ -192,7 +192,15 @@ public final class LinkParser extends IncrementalParser<LinkSink> {
         line.split(verb);
         boolean isOfSpoke = protocol == LinkProtocol.ROUTE && verb == LinkVerb.LMSG;
         int prefixCount = (isOfSpoke ? 1 : 0) + (protocol.namesAccount() ? 1 : 0);
-        if (!frame.readLine(line, prefixCount, isOfSpoke || verb == LinkVerb.HMSG ? 2 : 1)) {
+        int sizeCount = isOfSpoke || verb == LinkVerb.HMSG ? 2 : 1;
+        if (!frame.readAccountAndSizes(line, prefixCount, sizeCount)) {
+            failArguments(verb, sink);
+            return;
+        }
+        Subject account = frame.account();
+        if (account != null && !sink.admits(account)) {
+            skipPayload();
+        } else if (!frame.readSubjects(line, prefixCount, sizeCount)) {
             failArguments(verb, sink);
         } else if (frame.contentLength() > sink.payloadMaxBytes()) {
             skipPayload();

@@ -1,5 +1,7 @@
 package io.stanchion.gateway.link.wire;
 
+import io.stanchion.gateway.core.Subject;
+
 /** Receives the operations of another server from the {@link LinkParser}, in the order in which that server has sent them. */
 public interface LinkSink {
     /** An error after which the parser stops. */
@@ -19,6 +21,9 @@ public interface LinkSink {
     void onConnect(LinkJson connect);
 
     void onInterest(InterestLine line);
+
+    /** Asked once for each message that names an account. After false, the parser skips the message without reading its subject. */
+    boolean admits(Subject account);
 
     /** The frame is valid only during this call. */
     void onMessage(MessageFrame frame);

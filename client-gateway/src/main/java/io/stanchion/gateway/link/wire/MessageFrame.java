@@ -69,12 +69,12 @@ public final class MessageFrame {
     }
 
     /**
-     * Reads {@code [[spokeCluster] account] subject TARGET [headerSize] size}. Returns false if the line has another form.
+     * Begins to read {@code [[spokeCluster] account] subject TARGET [headerSize] size}. Returns false if the line has another form.
      *
      * @param prefixCount the number of arguments before the subject
      * @param sizeCount the number of sizes at the end
      */
-    boolean readLine(LinkLine line, int prefixCount, int sizeCount) {
+    boolean readAccountAndSizes(LinkLine line, int prefixCount, int sizeCount) {
         int sizesAt = line.count() - sizeCount;
         if (sizesAt <= prefixCount) {
             return false;
@@ -84,10 +84,15 @@ public final class MessageFrame {
         if (headerBytes == LinkLine.NO_NUMBER || contentLength < headerBytes) {
             return false;
         }
-        spokeCluster = prefixCount == 2 ? line.subject(0, spokeCluster) : null;
         account = prefixCount > 0 ? line.subject(prefixCount - 1, account) : null;
+        return true;
+    }
+
+    /** Reads the rest of the line, after {@link #readAccountAndSizes} with the same arguments. */
+    boolean readSubjects(LinkLine line, int prefixCount, int sizeCount) {
+        spokeCluster = prefixCount == 2 ? line.subject(0, spokeCluster) : null;
         subject = line.subject(prefixCount, subject);
-        return readTarget(line, prefixCount + 1, sizesAt);
+        return readTarget(line, prefixCount + 1, line.count() - sizeCount);
     }
 
     /** TARGET is nothing, {@code reply}, {@code | queue...} or {@code + reply queue...}. */

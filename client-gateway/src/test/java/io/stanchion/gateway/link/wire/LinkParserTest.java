@@ -85,6 +85,13 @@ class LinkParserTest {
     }
 
     @Test
+    void shouldSkipOnlyTheMessagesOfAnAccountThatIsNotAdmitted() {
+        String skipped = "RMSG DROPPED a r 6~PING~~HMSG DROPPED a 12 12~NATS/1.0~~~LMSG EDGE DROPPED a 0 0~~";
+        assertThat(parse(LinkProtocol.ROUTE, skipped + "RS+ DROPPED a~RMSG A b 1~x~"))
+                .containsExactly(lines("RS+ DROPPED a~"), lines("RMSG A b 1~x~"));
+    }
+
+    @Test
     void shouldReadLongLinesUpToTheLimit() {
         String longest = "LMSG " + "a".repeat(RecordedOperations.LINE_MAX_BYTES - 9) + " 1~x~";
         assertThat(parse(LinkProtocol.LEAF, longest)).containsExactly(lines(longest));

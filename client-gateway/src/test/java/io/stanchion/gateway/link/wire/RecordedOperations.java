@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Subject;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -84,6 +85,11 @@ final class RecordedOperations implements LinkSink {
 
     private String written() {
         return new String(writer.array(), 0, writer.length(), ISO_8859_1);
+    }
+
+    @Override
+    public boolean admits(Subject account) {
+        return !account.equals(Subject.of("DROPPED"));
     }
 
     @Override

@@ -52,6 +52,10 @@ final class LinkMetrics {
                 "Skipped because of max_payload or the memory of this node",
                 LinkTraffic::inOversized);
         traffic(
+                "in_dropped_messages",
+                "Dropped because their account has delayed the other accounts on the link",
+                LinkTraffic::inDropped);
+        traffic(
                 "out_oversized_messages",
                 "Skipped because of max_payload or max_control_line of the other server",
                 LinkTraffic::outOversized);

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 class NetworkPagesTest {
     private static final Instant START = Instant.parse("2024-05-01T10:00:00Z");
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final LinkTraffic TRAFFIC = new LinkTraffic(1, 10, 0, 2, 20, 3);
+    private static final LinkTraffic TRAFFIC = new LinkTraffic(1, 10, 0, 4, 2, 20, 3);
 
     private static NatsServer gateway;
     private static Pages pages;
@@ -158,6 +158,7 @@ class NetworkPagesTest {
                 .contains(
                         "stanchion_link_connections{kind=\"leaf\"} 1.0",
                         "stanchion_link_rivals{kind=\"leaf\"} 0.0",
+                        "stanchion_link_in_dropped_messages_total{kind=\"route\"} 4.0",
                         "stanchion_link_out_oversized_messages_total{kind=\"route\"} 3.0",
                         "stanchion_link_closed_total{kind=\"leaf\",reason=\"slow_consumer_write_deadline\"} 4.0",
                         "stanchion_link_remote_connected{kind=\"leaf\",remote=\"$G hub:7422\"} 0.0",

@@ -1,0 +1,118 @@
+package io.stanchion.gateway.link.supercluster;
+
+import static io.stanchion.gateway.link.supercluster.TestNode.named;
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nats.client.Connection;
+import io.nats.client.Subscription;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Scope;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.link.Resources;
+import io.stanchion.gateway.link.Traffic;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.ReferenceServer;
+import io.stanchion.testkit.ReferenceServer.Version;
+import io.stanchion.testkit.Suite;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Account A of another cluster sends a burst of messages. Each takes this node a millisecond, as a large fan-out would. */
+@InSuite(Suite.LINKS)
+class InboundFloodTest {
+    private static final int MESSAGES = 2000;
+
+    @RegisterExtension
+    private final Resources resources = new Resources();
+
+    private final int farPort = LoopbackPorts.free(1);
+    private final AtomicInteger delivered = new AtomicInteger();
+
+    @ParameterizedTest
+    @EnumSource(Version.class)
+    void shouldDropTheFloodBeforeAnotherAccountHasWaitedForASecond(Version version) throws Exception {
+        ReferenceServer far = startFar(version);
+        TestNode near = named("near").dialling("far", farPort).start(resources);
+
+        floodAheadOfAnotherAccount(far.port(), near);
+
+        assertThat(delivered).hasValueBetween(1, 1000);
+        assertThat(near.links().stream()
+                        .mapToLong(link -> link.traffic().inDropped())
+                        .sum())
+                .isEqualTo(MESSAGES - delivered.get());
+        Traffic.sync(resources.connect(far.port(), "A"), resources.connect(near.clientPort(), "A"));
+    }
+
+    @Test
+    void shouldDropNothingIfNoOtherAccountUsesTheLink() throws Exception {
+        ReferenceServer far = startFar(Version.LATEST);
+        TestNode near = named("near").dialling("far", farPort).start(resources);
+
+        Traffic.sync(flood(far.port(), near), resources.connect(near.clientPort(), "A"));
+
+        assertThat(delivered).hasValue(MESSAGES);
+    }
+
+    @Test
+    void shouldDropNothingFromAnotherStanchionCluster() throws Exception {
+        TestNode far = named("far").start(resources);
+        TestNode near = named("near").dialling("far", far.port()).start(resources);
+
+        floodAheadOfAnotherAccount(far.clientPort(), near);
+
+        assertThat(delivered).hasValue(MESSAGES);
+    }
+
+    private ReferenceServer startFar(Version version) throws Exception {
+        return resources.add(ReferenceServer.start(version, "far-1", """
+                no_auth_user: A
+                accounts { A { users: [{ user: A, password: p }] }, B { users: [{ user: B, password: p }] } }
+                gateway { name: far, listen: "127.0.0.1:%d" }
+                """.formatted(farPort)));
+    }
+
+    private void floodAheadOfAnotherAccount(int farClientPort, TestNode near) throws Exception {
+        Connection from = resources.connect(farClientPort, "B");
+        Connection to = resources.connect(near.clientPort(), "B");
+        Subscription news = to.subscribe("news");
+        Traffic.sync(from, to);
+
+        flood(farClientPort, near).flush(TIMEOUT);
+
+        List<String> sent = Traffic.publish(from, "news", to);
+        assertThat(Traffic.take(news)).isEqualTo(sent);
+    }
+
+    /** Returns the publisher. */
+    private Connection flood(int farClientPort, TestNode near) throws Exception {
+        Connection from = resources.connect(farClientPort, "A");
+        Connection to = resources.connect(near.clientPort(), "A");
+        near.server
+                .accounts()
+                .named("A")
+                .router()
+                .subscribe(Subject.of("flood"), null, Scope.CLUSTER, this::deliverSlowly);
+        Traffic.sync(from, to);
+        for (int i = 0; i < MESSAGES; i++) {
+            from.publish("flood", null);
+        }
+        return from;
+    }
+
+    private boolean deliverSlowly(Message unused) {
+        long beganNanos = System.nanoTime();
+        while (System.nanoTime() - beganNanos < TimeUnit.MILLISECONDS.toNanos(1)) {
+            Thread.onSpinWait();
+        }
+        delivered.incrementAndGet();
+        return true;
+    }
+}
