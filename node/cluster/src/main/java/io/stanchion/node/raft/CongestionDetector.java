@@ -5,8 +5,8 @@ package io.stanchion.node.raft;
  * for {@link BatchingProposer}.
  *
  * <p>A lasting rise of the network's latency looks the same. So after a minute of uninterrupted congestion, the shortest round trip of that minute
- * becomes the base. Like BBR, this class thus raises the base only to a value that was measured with little in flight. A plain windowed minimum
- * would follow this node's own queue upwards.
+ * becomes the base. During that minute, this node had few large messages in flight, so the base does not follow their queue upwards. An overload
+ * from another source does raise the base, until the next short round trip.
  */
 final class CongestionDetector {
     private static final long QUEUEING_NANOS_MAX = 100_000_000L;
