@@ -1,9 +1,8 @@
 package io.stanchion.proto;
 
+import io.stanchion.platform.Platform;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -111,10 +110,6 @@ public final class BridgeNames {
     }
 
     private static String hash(String channel) {
-        try {
-            return HEX.formatHex(MessageDigest.getInstance("SHA-256").digest(channel.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return HEX.formatHex(Platform.sha256().digest(channel.getBytes(StandardCharsets.UTF_8)));
     }
 }

@@ -1,7 +1,6 @@
 package io.stanchion.gateway.core;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.stanchion.proto.Wildcards;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -139,11 +138,6 @@ public final class Subject {
     /** Copies the bytes to {@code target}, which must have {@link #length} bytes of space from {@code offset}. */
     public void writeTo(byte[] target, int offset) {
         System.arraycopy(bytes, 0, target, offset, bytes.length);
-    }
-
-    /** A read-only view, no copy. */
-    ByteBuf asByteBuf() {
-        return Unpooled.wrappedBuffer(bytes).asReadOnly();
     }
 
     /** End of the token that starts at {@code from}: the index of the next dot, or the length. */

@@ -2,11 +2,10 @@ package io.stanchion.gateway.stan;
 
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.platform.Platform;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.QualifiedName;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
 
@@ -82,13 +81,8 @@ public record StanSubjects(String clusterId, String discoverPrefix, String accou
 
     /** The suffix of the ack inboxes of a user. It is a hash, because user names may contain characters that subjects may not. */
     static String ownerMark(Login owner) {
-        try {
-            byte[] hash =
-                    MessageDigest.getInstance("SHA-256").digest(owner.user().getBytes(StandardCharsets.UTF_8));
-            return OWNER + Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(hash, OWNER_BYTES));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        byte[] hash = Platform.sha256().digest(owner.user().getBytes(StandardCharsets.UTF_8));
+        return OWNER + Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(hash, OWNER_BYTES));
     }
 
     /** The client ID in an ack inbox. Empty if the name is too short, which happens only if a client has made it up. */

@@ -45,10 +45,6 @@ final class TableKeys {
         return ByteBuffer.wrap(runKey).getLong(Long.BYTES);
     }
 
-    static long channelId(ByteString channelRowKey) {
-        return channelRowKey.asReadOnlyByteBuffer().getLong();
-    }
-
     static boolean isOwn(Table table, ByteString key) {
         return table == Table.META && OWN.contains(key);
     }

@@ -1,9 +1,8 @@
 package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.platform.Platform;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
@@ -83,19 +82,11 @@ public final class ReplyPrefix {
     }
 
     private static String hash(String name) {
-        byte[] digest = sha256().digest(name.getBytes(StandardCharsets.UTF_8));
+        byte[] digest = Platform.sha256().digest(name.getBytes(StandardCharsets.UTF_8));
         StringBuilder hash = new StringBuilder(HASH_BYTES);
         for (int i = 0; i < HASH_BYTES; i++) {
             hash.append(DIGITS.charAt(Byte.toUnsignedInt(digest[i]) % DIGITS.length()));
         }
         return hash.toString();
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has SHA-256", e);
-        }
     }
 }

@@ -1,10 +1,10 @@
 package io.stanchion.gateway.security.tls;
 
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
+import io.stanchion.platform.Platform;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
@@ -213,12 +213,8 @@ public final class ServerTls {
     }
 
     private static String fingerprint(X509Certificate client) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            return HexFormat.of().formatHex(digest.digest(client.getPublicKey().getEncoded()));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        return HexFormat.of()
+                .formatHex(Platform.sha256().digest(client.getPublicKey().getEncoded()));
     }
 
     @Override

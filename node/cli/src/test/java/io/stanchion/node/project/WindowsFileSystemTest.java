@@ -61,7 +61,7 @@ class WindowsFileSystemTest {
         try (DirectoryLock lock = DirectoryLock.take(data)) {
             DurableFile.replace(data.resolve("identity"), "old");
             DurableFile.replace(data.resolve("identity"), "new");
-            DurableFile.syncDirectory(data);
+            FileOperations.syncDirectory(data);
         }
 
         assertThat(Files.readString(data.resolve("identity"))).isEqualTo("new");

@@ -74,8 +74,7 @@ public final class LinkAssigner {
     /** Any thread. A node without links takes part, too: it may become the leader of nodes that have some. */
     public void start(ScheduledExecutorService timers) {
         serving.distrustAssignmentsIf(() -> System.nanoTime() - leaderSeenNanos > LEADERLESS_NANOS_MAX);
-        var unused = timers.scheduleWithFixedDelay(
-                new PeriodicTask("assigning the links", this::poll), 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        PeriodicTask.schedule(timers, "assigning the links", this::poll, 0, POLL_MILLIS);
     }
 
     /** Any thread. Blocks until other nodes serve the links of this stopping node, as far as they have these links; two seconds at most. */

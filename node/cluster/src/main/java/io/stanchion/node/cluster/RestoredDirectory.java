@@ -7,7 +7,6 @@ import io.stanchion.node.raft.RaftSettings;
 import io.stanchion.node.raft.RestoredLog;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DirectoryLock;
-import io.stanchion.node.storage.DurableFile;
 import io.stanchion.node.storage.PrivateDirectory;
 import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.cipher.Encryption;
@@ -57,18 +56,13 @@ public final class RestoredDirectory {
         PrivateDirectory.create(root);
         PrivateDirectory.restrict(root, IGNORED::contains);
         try (DirectoryLock lock = DirectoryLock.take(root)) {
-            return createLocked(lastTerm, filler);
+            refuseExistingData();
+            Path work = root.resolve(WORK);
+            Directories.delete(work); // of an interrupted attempt
+            DatabaseCopy.Content content = build(work, lastTerm, filler);
+            moveIn(work);
+            return content;
         }
-    }
-
-    /** As {@link #create}, for a caller that holds the {@link DirectoryLock}. */
-    public DatabaseCopy.Content createLocked(long lastTerm, Filler filler) throws IOException, InterruptedException {
-        refuseExistingData();
-        Path work = root.resolve(WORK);
-        Directories.delete(work); // of an interrupted attempt
-        DatabaseCopy.Content content = build(work, lastTerm, filler);
-        moveIn(work);
-        return content;
     }
 
     private DatabaseCopy.Content build(Path work, long lastTerm, Filler filler)
@@ -131,9 +125,9 @@ public final class RestoredDirectory {
         for (Path part : parts) {
             FileOperations.rename(part, root.resolve(part.getFileName()));
         }
-        DurableFile.syncDirectory(root);
+        FileOperations.syncDirectory(root);
         FileOperations.rename(work.resolve(IDENTITY), root.resolve(IDENTITY));
-        DurableFile.syncDirectory(root);
+        FileOperations.syncDirectory(root);
         Directories.delete(work);
     }
 }

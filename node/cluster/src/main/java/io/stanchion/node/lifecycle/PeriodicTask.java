@@ -1,5 +1,7 @@
 package io.stanchion.node.lifecycle;
 
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +19,18 @@ public final class PeriodicTask implements Runnable {
     public PeriodicTask(String name, Runnable task) {
         this.name = name;
         this.task = task;
+    }
+
+    /** Repeats a task until the timer is shut down. The period counts from the end of a run. */
+    public static void schedule(
+            ScheduledExecutorService timer, String name, Runnable task, long delayMillis, long periodMillis) {
+        var unused = timer.scheduleWithFixedDelay(
+                new PeriodicTask(name, task), delayMillis, periodMillis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Runs a task at once, and then every day. */
+    public static void daily(ScheduledExecutorService timer, String name, Runnable task) {
+        schedule(timer, name, task, 0, TimeUnit.DAYS.toMillis(1));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.stanchion.node.storage;
 
+import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.cipher.Encryption;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -40,7 +41,7 @@ final class CipherFile {
             }
             out.force(true);
         }
-        DurableFile.syncDirectory(root);
+        FileOperations.syncDirectory(root);
     }
 
     /** For a directory with an identity. Writes nothing. */

@@ -82,7 +82,7 @@ public final class DirectoryLock implements AutoCloseable {
         return key == null ? path.toRealPath() : key;
     }
 
-    private static @Nullable FileLock tryLock(FileChannel file) throws IOException {
+    static @Nullable FileLock tryLock(FileChannel file) throws IOException {
         try {
             return file.tryLock();
         } catch (OverlappingFileLockException e) {

@@ -29,9 +29,4 @@ public final class DurableFile {
         FileOperations.rename(next, file);
         FileOperations.syncName(file);
     }
-
-    /** Makes created, renamed and deleted files of this directory survive a crash. */
-    public static void syncDirectory(Path directory) throws IOException {
-        FileOperations.syncDirectory(directory);
-    }
 }

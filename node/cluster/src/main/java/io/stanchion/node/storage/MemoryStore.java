@@ -7,7 +7,6 @@ import io.stanchion.raftsm.store.Directories;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -147,21 +146,13 @@ public final class MemoryStore implements AutoCloseable {
 
     private static void deleteIfDead(Path lockPath) {
         try (FileChannel file = FileChannel.open(lockPath, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
-            if (tryLock(file) != null) {
+            if (DirectoryLock.tryLock(file) != null) {
                 String name = String.valueOf(lockPath.getFileName());
                 Directories.delete(lockPath.resolveSibling(name.substring(0, name.length() - LOCK.length())));
                 Files.deleteIfExists(lockPath);
             }
         } catch (IOException e) {
             // another process is deleting it, or it belongs to another user
-        }
-    }
-
-    private static @Nullable FileLock tryLock(FileChannel file) throws IOException {
-        try {
-            return file.tryLock();
-        } catch (OverlappingFileLockException e) {
-            return null; // held through another class loader
         }
     }
 

@@ -113,7 +113,7 @@ public final class QuarantineDirectory {
 
     void clearMark() throws IOException {
         if (Files.deleteIfExists(root.resolve(MARK))) {
-            DurableFile.syncDirectory(root);
+            FileOperations.syncDirectory(root);
         }
     }
 
@@ -149,10 +149,10 @@ public final class QuarantineDirectory {
                 FileOperations.rename(root.resolve(part), directory.resolve(part));
             }
         }
-        DurableFile.syncDirectory(directory);
-        DurableFile.syncDirectory(root);
+        FileOperations.syncDirectory(directory);
+        FileOperations.syncDirectory(root);
         FileOperations.rename(root.resolve(MARK), directory.resolve(REASON));
-        DurableFile.syncDirectory(root);
+        FileOperations.syncDirectory(root);
         if (Files.exists(root.resolve(ALARM))) {
             log.error("keep {}: it may hold the last copy of acknowledged messages", directory);
         } else {
@@ -173,7 +173,7 @@ public final class QuarantineDirectory {
         }
         DurableFile.replace(data.resolve(REASON), TIME.format(now) + "\n" + reason + "\n");
         FileOperations.rename(data, directory);
-        DurableFile.syncDirectory(directory.resolveSibling("."));
+        FileOperations.syncDirectory(directory.resolveSibling("."));
         return directory;
     }
 

@@ -135,7 +135,7 @@ public final class SharedDirectoryLock implements StoreLock {
                 continue;
             }
             FileOperations.rename(copy, segment.path());
-            DurableFile.syncDirectory(segment.path().resolveSibling("."));
+            FileOperations.syncDirectory(segment.path().resolveSibling("."));
         }
     }
 

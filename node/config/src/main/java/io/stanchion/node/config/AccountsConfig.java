@@ -18,9 +18,4 @@ public record AccountsConfig(
         String system,
         String streaming,
         Set<String> moreStreaming,
-        ResolverConfig resolver) {
-    /** Accounts that are in the configuration, one of them with streaming. */
-    AccountsConfig(Map<String, AccountRules> rules, String system, String streaming) {
-        this(rules, system, streaming, Set.of(), ResolverConfig.MEMORY);
-    }
-}
+        ResolverConfig resolver) {}

@@ -73,11 +73,8 @@ final class ClaimRequests implements AccountResolver {
         endpoints.serve("$SYS.REQ.CLAIMS.DELETE", (subject, body, reply) -> delete(body, reply));
         endpoints.subscribe(PACK, RESPONDERS, this::acceptPack);
         endpoints.subscribe(inbox, null, message -> endpoints.accept(message, this::merge));
-        var unused = timers.scheduleWithFixedDelay(
-                new PeriodicTask("comparing accounts", this::compareInTime),
-                FIRST_RETRY_MILLIS,
-                FIRST_RETRY_MILLIS,
-                TimeUnit.MILLISECONDS);
+        PeriodicTask.schedule(
+                timers, "comparing accounts", this::compareInTime, FIRST_RETRY_MILLIS, FIRST_RETRY_MILLIS);
     }
 
     /** The router tries the next node if this one has asked itself. */

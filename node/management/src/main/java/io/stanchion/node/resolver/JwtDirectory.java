@@ -10,6 +10,7 @@ import io.stanchion.node.config.ResolverConfig.Deletion;
 import io.stanchion.node.config.io.IoErrors;
 import io.stanchion.node.storage.DurableFile;
 import io.stanchion.node.storage.PrivateDirectory;
+import io.stanchion.platform.FileOperations;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -198,7 +199,7 @@ final class JwtDirectory {
         } else if (Files.exists(file)) {
             Files.move(file, directory.resolve(file.getFileName() + DELETED), StandardCopyOption.REPLACE_EXISTING);
         }
-        DurableFile.syncDirectory(directory);
+        FileOperations.syncDirectory(directory);
         jwtAuthenticator.accounts().remove(key);
     }
 }

@@ -22,7 +22,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -82,11 +81,12 @@ final class UrlResolver implements AccountResolver {
         jwts.jwtAuthenticator().fetchFrom(fetches);
         updates.serveEachAccount();
         endpoints.serve(FETCHED.toString(), (subject, token, reply) -> onFetchedByPeer(token));
-        refreshThread.scheduleWithFixedDelay(
-                new PeriodicTask("refreshing accounts", this::refreshIfDue),
+        PeriodicTask.schedule(
+                refreshThread,
+                "refreshing accounts",
+                this::refreshIfDue,
                 0,
-                Math.min(refreshInterval.toMillis(), RETRY_INTERVAL.toMillis()),
-                TimeUnit.MILLISECONDS);
+                Math.min(refreshInterval.toMillis(), RETRY_INTERVAL.toMillis()));
     }
 
     @Override

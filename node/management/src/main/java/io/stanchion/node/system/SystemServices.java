@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -99,7 +98,7 @@ public final class SystemServices implements AutoCloseable {
     }
 
     private static void repeat(ScheduledExecutorService timers, String name, Runnable task, long seconds) {
-        var unused = timers.scheduleWithFixedDelay(new PeriodicTask(name, task), seconds, seconds, TimeUnit.SECONDS);
+        PeriodicTask.schedule(timers, name, task, seconds * 1_000, seconds * 1_000);
     }
 
     /** Serves the clients of an account. */

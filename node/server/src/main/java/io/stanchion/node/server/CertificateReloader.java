@@ -13,7 +13,6 @@ import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,8 +61,7 @@ final class CertificateReloader implements AutoCloseable {
                 resolverFiles.poll(resolverConfig.tlsFiles(), resolver::renewCertificates);
             }
         };
-        var unused = poller.scheduleWithFixedDelay(
-                new PeriodicTask("reloading certificates", poll), POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        PeriodicTask.schedule(poller, "reloading certificates", poll, POLL_MILLIS, POLL_MILLIS);
     }
 
     private static void poll(WatchedFiles files, ClientPort port) {

@@ -17,7 +17,6 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the accounts of the gateway up to date: from the configuration, or in operator mode from their JWTs. */
@@ -52,11 +51,12 @@ final class ClientAccounts {
         if (resolver != null) {
             closeStack.add("requests for accounts", resolver).start(timers);
         }
-        var unused = timers.scheduleWithFixedDelay(
-                new PeriodicTask("ending expired imports", () -> imports.expireActivations(Instant.now())),
+        PeriodicTask.schedule(
+                timers,
+                "ending expired imports",
+                () -> imports.expireActivations(Instant.now()),
                 IMPORTS_POLL_MILLIS,
-                IMPORTS_POLL_MILLIS,
-                TimeUnit.MILLISECONDS);
+                IMPORTS_POLL_MILLIS);
     }
 
     /** Applies new settings to the gateway and to its accounts. Accounts that were removed remain, without clients. Any thread. */

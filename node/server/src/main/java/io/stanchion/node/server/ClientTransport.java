@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,13 +98,8 @@ final class ClientTransport {
 
     void start() {
         node.closeStack().add("gateway", gateway);
-        var unused = node.scheduler()
-                .scheduleWithFixedDelay(
-                        new PeriodicTask(
-                                "watching the certificates for clients", () -> gateway.warnOfExpiry(Instant.now())),
-                        0,
-                        1,
-                        TimeUnit.DAYS);
+        PeriodicTask.daily(
+                node.scheduler(), "watching the certificates for clients", () -> gateway.warnOfExpiry(Instant.now()));
     }
 
     /** Loads the classes behind the client port in the background. */

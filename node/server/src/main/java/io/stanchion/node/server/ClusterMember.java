@@ -154,8 +154,7 @@ final class ClusterMember {
         discovery.open();
         links.start(newRequestHandler(healthCheck, admin));
         if (discovery.isOn()) {
-            var unused = timers.scheduleWithFixedDelay(
-                    new PeriodicTask("discovery", discovery::poll), 0, Discovery.POLL_MILLIS, TimeUnit.MILLISECONDS);
+            PeriodicTask.schedule(timers, "discovery", discovery::poll, 0, Discovery.POLL_MILLIS);
         }
     }
 
@@ -232,18 +231,10 @@ final class ClusterMember {
                 unlessClosing(healthCheck::checkReplicaRunning)); // the replica is not expected to run then
         everySecond("watching the space of the group", space::poll);
         everySecond("watching the members", newQuorumMonitor());
-        var unusedLevels = timers.scheduleWithFixedDelay(
-                new PeriodicTask("watching the versions of the members", level::poll),
-                0,
-                LEVEL_POLL_MILLIS,
-                TimeUnit.MILLISECONDS);
+        PeriodicTask.schedule(timers, "watching the versions of the members", level::poll, 0, LEVEL_POLL_MILLIS);
         everySecond("broadcasting the time", links::broadcastTime);
         everySecond("comparing replicas", comparison::tick);
-        var unused = timers.scheduleWithFixedDelay(
-                new PeriodicTask("watching certificates", () -> links.tls().warnOfExpiry(Instant.now())),
-                0,
-                1,
-                TimeUnit.DAYS);
+        PeriodicTask.daily(timers, "watching certificates", () -> links.tls().warnOfExpiry(Instant.now()));
     }
 
     private Runnable newQuorumMonitor() {
@@ -283,7 +274,7 @@ final class ClusterMember {
     }
 
     private void everySecond(String name, Runnable task) {
-        var unused = timers.scheduleWithFixedDelay(new PeriodicTask(name, task), 1, 1, TimeUnit.SECONDS);
+        PeriodicTask.schedule(timers, name, task, 1_000, 1_000);
     }
 
     /**

@@ -10,7 +10,6 @@ import io.stanchion.node.delivery.LeaderSettings;
 import io.stanchion.node.delivery.Leadership;
 import io.stanchion.node.delivery.UncommittedAcks;
 import io.stanchion.node.lifecycle.PeriodicTask;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /**
@@ -60,12 +59,8 @@ final class DeliveryServices {
 
     void start() {
         node.closeStack().add("last acks", acks());
-        var unused = node.scheduler()
-                .scheduleWithFixedDelay(
-                        new PeriodicTask("sending acks again", acks()::resendOverdue),
-                        ACKS_POLL_MILLIS,
-                        ACKS_POLL_MILLIS,
-                        TimeUnit.MILLISECONDS);
+        PeriodicTask.schedule(
+                node.scheduler(), "sending acks again", acks()::resendOverdue, ACKS_POLL_MILLIS, ACKS_POLL_MILLIS);
     }
 
     /** Applies new leader settings. Every node needs the dead-letter rules, because permissions depend on them. Any thread. */

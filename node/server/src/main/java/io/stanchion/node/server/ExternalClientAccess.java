@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -154,11 +153,7 @@ final class ExternalClientAccess implements ClientAccess {
             claim.start(() -> leads, this::adjustService);
         }
         if (!config.cluster().isStandalone()) {
-            var unused = timers.scheduleWithFixedDelay(
-                    new PeriodicTask("the check of NATS and the followers", this::poll),
-                    POLL_MILLIS,
-                    POLL_MILLIS,
-                    TimeUnit.MILLISECONDS);
+            PeriodicTask.schedule(timers, "the check of NATS and the followers", this::poll, POLL_MILLIS, POLL_MILLIS);
         }
     }
 

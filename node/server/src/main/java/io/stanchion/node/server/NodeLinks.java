@@ -18,7 +18,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -165,8 +164,7 @@ final class NodeLinks implements AutoCloseable {
     /** Logs a warning now and each day for each certificate that expires soon. */
     void watchExpiry(ScheduledExecutorService timers) {
         Runnable warn = () -> certificates().expiryWarnings(Instant.now()).forEach(log::warn);
-        var unused = timers.scheduleWithFixedDelay(
-                new PeriodicTask("watching the certificates for links", warn), 0, 1, TimeUnit.DAYS);
+        PeriodicTask.daily(timers, "watching the certificates for links", warn);
     }
 
     NetworkStatus status() {

@@ -156,8 +156,8 @@ final class PartitionClaim implements AutoCloseable {
      * @param onServable called when {@link #isServable} may have changed
      */
     void start(BooleanSupplier leads, Runnable onServable) {
-        PeriodicTask poll = new PeriodicTask("the overlap check", () -> poll(leads.getAsBoolean(), onServable));
-        var unused = thread.scheduleWithFixedDelay(poll, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        PeriodicTask.schedule(
+                thread, "the overlap check", () -> poll(leads.getAsBoolean(), onServable), 0, POLL_MILLIS);
     }
 
     /** Whether this node may serve clients if it leads. */

@@ -242,11 +242,7 @@ final class StandbyActivation {
     private void startProbing() {
         ScheduledExecutorService timer = Threads.newScheduler("ft-probe");
         closeStack.add("timer of the probe", timer::shutdownNow);
-        var unused = timer.scheduleWithFixedDelay(
-                new PeriodicTask("the probe for rivals", this::probeAsActive),
-                0,
-                ACTIVE_PROBE_MILLIS,
-                TimeUnit.MILLISECONDS);
+        PeriodicTask.schedule(timer, "the probe for rivals", this::probeAsActive, 0, ACTIVE_PROBE_MILLIS);
     }
 
     private void probeAsActive() {

@@ -1,11 +1,11 @@
 package io.stanchion.node.oldstore;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.platform.Platform;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import javax.crypto.Cipher;
@@ -40,7 +40,7 @@ public final class PayloadCipher {
 
     /** The operations in a Raft log are encrypted in the same way as payloads. */
     public static PayloadCipher ofRaftLog(String passphrase) {
-        return new PayloadCipher(sha256(passphrase.getBytes(StandardCharsets.UTF_8)));
+        return new PayloadCipher(Platform.sha256().digest(passphrase.getBytes(StandardCharsets.UTF_8)));
     }
 
     /**
@@ -48,22 +48,14 @@ public final class PayloadCipher {
      * appends to a buffer that it has already given its full length.
      */
     private static byte[] keyOf(String passphrase, String channel) {
-        byte[] master = sha256(passphrase.getBytes(StandardCharsets.UTF_8));
+        byte[] master = Platform.sha256().digest(passphrase.getBytes(StandardCharsets.UTF_8));
         byte[] name = channel.getBytes(StandardCharsets.UTF_8);
         int length = master.length + 1 + name.length;
         byte[] hashed = new byte[2 * length];
         System.arraycopy(master, 0, hashed, length, master.length);
         hashed[length + master.length] = '.';
         System.arraycopy(name, 0, hashed, length + master.length + 1, name.length);
-        return sha256(hashed);
-    }
-
-    private static byte[] sha256(byte[] bytes) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(bytes);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e); // every JVM supports it
-        }
+        return Platform.sha256().digest(hashed);
     }
 
     /** Whether a payload may be encrypted. Others are certainly not. */

@@ -51,17 +51,7 @@ public final class DirectoryLoader {
      */
     public DatabaseCopy.Content load(SqlSource source, String passphrase, List<Command> afterwards)
             throws IOException, InterruptedException {
-        return directory.create(0, filler(source, passphrase, afterwards));
-    }
-
-    /** As {@link #load}, for a caller that holds the lock of the directory. */
-    DatabaseCopy.Content loadLocked(SqlSource source, String passphrase, List<Command> afterwards)
-            throws IOException, InterruptedException {
-        return directory.createLocked(0, filler(source, passphrase, afterwards));
-    }
-
-    private RestoredDirectory.Filler filler(SqlSource source, String passphrase, List<Command> afterwards) {
-        return (root, encryption) -> {
+        return directory.create(0, (root, encryption) -> {
             try (SqlReader reader = SqlReader.open(source);
                     OfflineReplica replica = new OfflineReplica(root, encryption, timeNanos(reader))) {
                 load(reader, passphrase, replica);
@@ -70,7 +60,7 @@ public final class DirectoryLoader {
             } catch (SQLException e) {
                 throw new IOException("cannot load " + source + ": " + SqlSource.reason(e), e);
             }
-        };
+        });
     }
 
     private static long timeNanos(SqlReader reader) throws SQLException {

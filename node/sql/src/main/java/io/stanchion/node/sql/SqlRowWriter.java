@@ -150,14 +150,6 @@ public final class SqlRowWriter implements AutoCloseable {
         batches.add("DELETE FROM Messages WHERE id = ? AND seq >= ? AND seq <= ?", channelId, first, last);
     }
 
-    void deleteMessagesBefore(int channelId, long first) throws SQLException {
-        batches.add("DELETE FROM Messages WHERE id = ? AND seq < ?", channelId, first);
-    }
-
-    void deleteMessagesAfter(int channelId, long last) throws SQLException {
-        batches.add("DELETE FROM Messages WHERE id = ? AND seq > ?", channelId, last);
-    }
-
     // Subscriptions
 
     /** Adds or replaces subscriptions with different IDs, and their pending messages. */

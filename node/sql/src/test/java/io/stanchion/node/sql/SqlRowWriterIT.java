@@ -42,8 +42,8 @@ class SqlRowWriterIT {
             for (int sequence = 1; sequence <= 5_000; sequence++) {
                 writer.addMessage(ORDERS, sequence, sequence, record(10));
             }
-            writer.deleteMessagesBefore(1, 11);
-            writer.deleteMessagesAfter(1, 4_990);
+            writer.deleteMessages(1, 1, 10);
+            writer.deleteMessages(1, 4_991, 5_000);
             writer.flush();
             assertThat(database.count("Channels")).isZero();
             connection.commit();

@@ -2,6 +2,7 @@ package io.stanchion.node.cli.backup;
 
 import io.stanchion.node.storage.DurableFile;
 import io.stanchion.node.storage.PrivateDirectory;
+import io.stanchion.platform.FileOperations;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -221,7 +222,7 @@ public final class BackupDirectory implements AutoCloseable {
 
     /** From now on the backup exists. All its files must be here. */
     void add(Manifest made) throws IOException {
-        DurableFile.syncDirectory(root.resolve(FILES));
+        FileOperations.syncDirectory(root.resolve(FILES));
         DurableFile.replace(manifest(made.time()), made.text());
         Files.deleteIfExists(unfinished());
     }
@@ -243,7 +244,7 @@ public final class BackupDirectory implements AutoCloseable {
         for (Manifest old : dropped) {
             Files.delete(manifest(old.time()));
         }
-        DurableFile.syncDirectory(root.resolve(BACKUPS));
+        FileOperations.syncDirectory(root.resolve(BACKUPS));
         sweep();
         return dropped;
     }

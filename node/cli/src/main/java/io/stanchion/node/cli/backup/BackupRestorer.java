@@ -5,7 +5,7 @@ import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.node.peer.PeerTls;
-import io.stanchion.node.storage.DurableFile;
+import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.store.DatabaseCopy;
@@ -54,7 +54,7 @@ public final class BackupRestorer {
             for (StoredFile file : backup.files()) {
                 copy(directory.file(file.sha256()), file, database, onRead);
             }
-            DurableFile.syncDirectory(database);
+            FileOperations.syncDirectory(database);
             progress.begin("opening the database", 0);
             DatabaseCopy.Content content = inspect(database, encryption);
             markRestored(root, encryption);

@@ -4,6 +4,7 @@ import static io.stanchion.node.admin.HumanFormat.count;
 
 import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.platform.FileOperations;
+import io.stanchion.platform.Platform;
 import io.stanchion.proto.peer.CheckpointChunk;
 import io.stanchion.proto.peer.CheckpointEnd;
 import io.stanchion.proto.peer.CheckpointFile;
@@ -45,7 +46,7 @@ final class BackupWriter implements AdminCalls.ChunkReader, AutoCloseable {
     private final class Incoming implements AutoCloseable {
         private final CheckpointFile announced;
         private final Path path = directory.incoming();
-        private final MessageDigest digest = Sha256.begin();
+        private final MessageDigest digest = Platform.sha256();
         private final FileChannel out;
         private long missing;
 

@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.backup;
 
+import io.stanchion.platform.Platform;
 import io.stanchion.raftsm.store.DatabaseCopy;
 import io.stanchion.raftsm.store.LogPosition;
 import java.io.IOException;
@@ -131,6 +132,6 @@ public record Manifest(Source source, Instant time, LogPosition position, Totals
     }
 
     private static String checksum(String content) {
-        return Sha256.hex(Sha256.begin().digest(content.getBytes(StandardCharsets.UTF_8)));
+        return Sha256.hex(Platform.sha256().digest(content.getBytes(StandardCharsets.UTF_8)));
     }
 }

@@ -1,12 +1,12 @@
 package io.stanchion.node.cli.backup;
 
+import io.stanchion.platform.Platform;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.function.LongConsumer;
 
@@ -16,14 +16,6 @@ final class Sha256 {
 
     private Sha256() {}
 
-    static MessageDigest begin() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every JVM supports it
-        }
-    }
-
     /**
      * Copies a file, and returns its checksum in hexadecimal digits.
      *
@@ -31,7 +23,7 @@ final class Sha256 {
      */
     static String copy(Path file, OutputStream target, LongConsumer onRead) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            MessageDigest digest = begin();
+            MessageDigest digest = Platform.sha256();
             byte[] buffer = new byte[BUFFER_BYTES];
             for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
                 digest.update(buffer, 0, read);

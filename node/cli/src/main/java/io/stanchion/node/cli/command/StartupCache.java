@@ -1,6 +1,7 @@
 package io.stanchion.node.cli.command;
 
 import io.stanchion.platform.FileOperations;
+import io.stanchion.raftsm.store.Directories;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
@@ -9,10 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /** Records a training run in a second JVM: as a class data sharing archive, or as an AOT cache from Java 25 on. */
 final class StartupCache {
@@ -38,11 +37,7 @@ final class StartupCache {
             }
             FileOperations.rename(recorded, file);
         } finally {
-            try (Stream<Path> files = Files.walk(work)) {
-                for (Path leftover : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(leftover);
-                }
-            }
+            Directories.delete(work);
         }
     }
 

@@ -27,7 +27,6 @@ import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -138,11 +137,7 @@ public final class JetStreamNode implements AutoCloseable {
                 catalog.add(account);
             }
         });
-        var unused = timers.scheduleWithFixedDelay(
-                new PeriodicTask("following the settings of JetStream", this::poll),
-                0,
-                POLL_MILLIS,
-                TimeUnit.MILLISECONDS);
+        PeriodicTask.schedule(timers, "following the settings of JetStream", this::poll, 0, POLL_MILLIS);
     }
 
     private void poll() {
