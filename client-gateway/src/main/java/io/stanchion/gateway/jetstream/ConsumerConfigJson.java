@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The configuration of a consumer. The components after {@code metadata} are only read, to refuse what this server does not support. */
-public record ConsumerConfigJson(
+record ConsumerConfigJson(
         String durableName,
         String name,
         String description,
@@ -101,7 +101,7 @@ public record ConsumerConfigJson(
         refuseIf(sourcing, NOT_SUPPORTED, "sourcing");
     }
 
-    public static ConsumerConfigJson of(ConsumerConfig config) {
+    static ConsumerConfigJson of(ConsumerConfig config) {
         return new ConsumerConfigJson(
                 config.getDurableName(),
                 config.getName(),

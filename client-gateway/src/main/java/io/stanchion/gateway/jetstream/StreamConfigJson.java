@@ -16,7 +16,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The configuration of a stream, with the fields of nats-server 2.10. */
-public record StreamConfigJson(
+record StreamConfigJson(
         @JsonInclude String name,
         String description,
         List<String> subjects,
@@ -151,7 +151,7 @@ public record StreamConfigJson(
     }
 
     /** Reads a request. The result is not validated, and has no defaults. */
-    public static StreamConfig.Builder read(byte[] json) throws ApiException {
+    static StreamConfig.Builder read(byte[] json) throws ApiException {
         StreamConfigJson config = ApiJson.read(json, StreamConfigJson.class);
         ApiJson.read(json, LaterFields.class).refuse();
         return config.withObjects(config.scalars());
@@ -211,7 +211,7 @@ public record StreamConfigJson(
         return config.setConsumerLimits(limits);
     }
 
-    public static StreamConfigJson of(StreamConfig config) {
+    static StreamConfigJson of(StreamConfig config) {
         Placement placement = config.getPlacement();
         ConsumerLimits limits = config.getConsumerLimits();
         return new StreamConfigJson(

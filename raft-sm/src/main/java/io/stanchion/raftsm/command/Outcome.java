@@ -8,27 +8,27 @@ import io.stanchion.raftsm.model.EffectCollector;
 import java.util.List;
 
 /** The result of a command: the reply to its proposer, and the effects for the leader. */
-public record Outcome(ReplyProto reply, List<Effect> effects) {
-    public static final Outcome NOTHING = new Outcome(ReplyProto.getDefaultInstance(), List.of());
+record Outcome(ReplyProto reply, List<Effect> effects) {
+    static final Outcome NOTHING = new Outcome(ReplyProto.getDefaultInstance(), List.of());
 
-    public static Outcome refused(Refusal.Code code) {
+    static Outcome refused(Refusal.Code code) {
         return refused(Refusals.of(code));
     }
 
-    public static Outcome refused(Refusal refusal) {
+    static Outcome refused(Refusal refusal) {
         return refused(ReplyProto.newBuilder().setRefusal(refusal).build());
     }
 
     /** For a reply that has details besides the refusal. */
-    public static Outcome refused(ReplyProto reply) {
+    static Outcome refused(ReplyProto reply) {
         return new Outcome(reply, List.of());
     }
 
-    public static Outcome of(EffectCollector out) {
+    static Outcome of(EffectCollector out) {
         return of(ReplyProto.getDefaultInstance(), out);
     }
 
-    public static Outcome of(ReplyProto reply, EffectCollector out) {
+    static Outcome of(ReplyProto reply, EffectCollector out) {
         return new Outcome(reply, out.effects());
     }
 }

@@ -1,7 +1,7 @@
 package io.stanchion.node.cluster;
 
 /** This node's role in the group, according to its own Raft log. */
-public interface GroupRole {
+interface GroupRole {
     boolean isMember();
 
     /** Whether there is a leader, as far as this node knows. */

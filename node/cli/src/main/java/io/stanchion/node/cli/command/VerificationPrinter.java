@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /** Shows on a terminal how the channels of an old server compare with those of the cluster, each as soon as it is known. */
-public final class VerificationPrinter implements Consumer<ImportVerifier.Result> {
+final class VerificationPrinter implements Consumer<ImportVerifier.Result> {
     private final PrintWriter out;
     private long channels;
     private long different;

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param first {@code last + 1} if the channel has no messages
  */
-public record SourceChannel(String name, long first, long last, long bytes, List<SourceDurable> durables) {
+record SourceChannel(String name, long first, long last, long bytes, List<SourceDurable> durables) {
     static SourceChannel of(JsonNode channel) {
         long first = channel.path("first_seq").asLong();
         long last = channel.path("last_seq").asLong();
