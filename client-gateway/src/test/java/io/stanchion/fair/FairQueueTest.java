@@ -35,7 +35,7 @@ class FairQueueTest {
 
     @Test
     void shouldKeepSlotsForAccountsThatHaveNone() {
-        queue = new FairQueue<>(new Slots(5, 3, 2));
+        queue = new FairQueue<>(new ConcurrencyLimits(5, 3, 2));
 
         add("Ax1", "Ax2", "Ax3");
         assertThat(startAll()).containsExactly("Ax1", "Ax2");
@@ -59,7 +59,7 @@ class FairQueueTest {
     void shouldRunTheOtherTasksWhenOneIsCancelledAndOneFails() {
         Queue<Runnable> thread = new ArrayDeque<>();
         List<String> done = new ArrayList<>();
-        FairExecutor executor = new FairExecutor(thread::add, Slots.of(1), () -> 0);
+        FairExecutor executor = new FairExecutor(thread::add, ConcurrencyLimits.of(1), () -> 0);
         Runnable failing = () -> {
             throw new IllegalStateException();
         };

@@ -26,11 +26,11 @@ public final class FairExecutor implements AutoCloseable {
         boolean isReady();
     }
 
-    public FairExecutor(ThreadFactory threads, Slots slots) {
+    public FairExecutor(ThreadFactory threads, ConcurrencyLimits slots) {
         this(newPool(threads, slots.total()), slots, System::nanoTime);
     }
 
-    public FairExecutor(Executor threads, Slots slots, LongSupplier nanoTime) {
+    public FairExecutor(Executor threads, ConcurrencyLimits slots, LongSupplier nanoTime) {
         this.threads = threads;
         this.tasks = new FairQueue<>(slots);
         this.nanoTime = nanoTime;

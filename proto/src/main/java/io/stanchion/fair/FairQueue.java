@@ -22,17 +22,17 @@ public final class FairQueue<T> {
     /** The time of a turn may include a pause of the process. */
     private static final long DEBT_NANOS_MAX = 500_000_000;
 
-    private final Slots slots;
+    private final ConcurrencyLimits slots;
     private final Ring<Account> accounts = new Ring<>();
     private final Map<T, User> queued = new HashMap<>();
     private int running;
 
     /** For a thread that runs one item at a time. */
     public FairQueue() {
-        this(Slots.of(1));
+        this(ConcurrencyLimits.of(1));
     }
 
-    public FairQueue(Slots slots) {
+    public FairQueue(ConcurrencyLimits slots) {
         this.slots = slots;
     }
 

@@ -11,7 +11,7 @@ import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.PullRequest;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.StreamCommand;
-import io.stanchion.raftsm.delivery.jetstream.Status;
+import io.stanchion.raftsm.delivery.jetstream.StatusMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -27,7 +27,7 @@ abstract class JetStreamConsumerFixture {
 
     /** A message is shown as inbox, stream sequence, deliveries, consumer sequence and pending messages. */
     private void receive(JetStreamLeader.Sent sent) {
-        Status status = sent.status();
+        StatusMessage status = sent.status();
         flowSubject = status == null || status.reply().isEmpty() ? flowSubject : status.reply();
         received.add(sent.inbox() + " "
                 + (status != null

@@ -24,7 +24,7 @@ import io.stanchion.raftsm.delivery.jetstream.JetStreamSink;
 import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
 import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.delivery.jetstream.ScanResult;
-import io.stanchion.raftsm.delivery.jetstream.Status;
+import io.stanchion.raftsm.delivery.jetstream.StatusMessage;
 import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.ConsumerScan;
@@ -76,7 +76,7 @@ public final class JetStreamLeader implements JetStreamSink {
             String inbox,
             String subject,
             List<String> ack,
-            @Nullable Status status) {
+            @Nullable StatusMessage status) {
         public String consumer() {
             return ack.get(3);
         }
@@ -269,7 +269,7 @@ public final class JetStreamLeader implements JetStreamSink {
     }
 
     @Override
-    public void send(long member, Destination destination, Status status) {
+    public void send(long member, Destination destination, StatusMessage status) {
         clients.accept(new Sent(destination.subject().toStringUtf8(), "", List.of(), status));
     }
 

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.proto.record.ChannelRecord;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.Index;
 import io.stanchion.raftsm.model.row.IndexKey;
 import io.stanchion.raftsm.model.row.IndexStore;
@@ -21,16 +21,16 @@ import org.jspecify.annotations.Nullable;
 /** A store that keeps all it is given in memory, and insists on being given it properly. */
 public final class MemoryStore implements RunIndex, IndexStore {
     private final TreeMap<IndexKey, ByteString> index = new TreeMap<>();
-    private final Map<Changes.Table, TreeMap<String, Changes.Row>> tables = new TreeMap<>();
-    private final Map<Long, NavigableMap<Long, Changes.PutRun>> channels = new TreeMap<>();
+    private final Map<ChangeSet.Table, TreeMap<String, ChangeSet.Row>> tables = new TreeMap<>();
+    private final Map<Long, NavigableMap<Long, ChangeSet.PutRun>> channels = new TreeMap<>();
 
     /** By channel, the last run since the last write that came after a gap. */
     private final Map<Long, Long> afterGap = new TreeMap<>();
 
-    public void write(Changes changes) {
+    public void write(ChangeSet changes) {
         changes.runs().forEach(this::put);
         changes.trims().forEach(trim -> {
-            NavigableMap<Long, Changes.PutRun> runs = runs(trim.channelId());
+            NavigableMap<Long, ChangeSet.PutRun> runs = runs(trim.channelId());
             while (!runs.isEmpty() && lastOf(runs.firstEntry().getValue()) < trim.newFirst()) {
                 runs.pollFirstEntry();
             }
@@ -87,8 +87,8 @@ public final class MemoryStore implements RunIndex, IndexStore {
     }
 
     private boolean isMirror(long channelId) {
-        Changes.Row row =
-                tables.getOrDefault(Changes.Table.CHANNELS, new TreeMap<>()).get(hex(RowKeys.of(channelId)));
+        ChangeSet.Row row =
+                tables.getOrDefault(ChangeSet.Table.CHANNELS, new TreeMap<>()).get(hex(RowKeys.of(channelId)));
         try {
             return row != null
                     && ChannelRecord.parseFrom(row.value())
@@ -100,8 +100,8 @@ public final class MemoryStore implements RunIndex, IndexStore {
         }
     }
 
-    public void put(Changes.PutRun run) {
-        NavigableMap<Long, Changes.PutRun> runs = runs(run.channelId());
+    public void put(ChangeSet.PutRun run) {
+        NavigableMap<Long, ChangeSet.PutRun> runs = runs(run.channelId());
         long next = runs.isEmpty() ? run.first() : lastOf(runs.lastEntry().getValue()) + 1;
         if (run.first() < next) {
             throw new AssertionError("run " + run.first() + " begins before the end of run " + runs.lastKey());
@@ -112,8 +112,8 @@ public final class MemoryStore implements RunIndex, IndexStore {
         runs.put(run.first(), run);
     }
 
-    private void put(Changes.Row row) {
-        Map<String, Changes.Row> table = tables.computeIfAbsent(row.table(), t -> new TreeMap<>());
+    private void put(ChangeSet.Row row) {
+        Map<String, ChangeSet.Row> table = tables.computeIfAbsent(row.table(), t -> new TreeMap<>());
         String key = hex(row.key());
         if (row.value() == null) {
             table.remove(key);
@@ -123,7 +123,7 @@ public final class MemoryStore implements RunIndex, IndexStore {
     }
 
     /** Rows by table and key, for comparing. */
-    public static Map<String, ByteString> byKey(Iterable<Changes.Row> rows) {
+    public static Map<String, ByteString> byKey(Iterable<ChangeSet.Row> rows) {
         Map<String, ByteString> byKey = new TreeMap<>();
         rows.forEach(row -> byKey.put(row.table() + " " + hex(row.key()), row.value()));
         return byKey;
@@ -137,8 +137,8 @@ public final class MemoryStore implements RunIndex, IndexStore {
         return hex.toString();
     }
 
-    public List<Changes.Row> rows() {
-        List<Changes.Row> rows = new ArrayList<>();
+    public List<ChangeSet.Row> rows() {
+        List<ChangeSet.Row> rows = new ArrayList<>();
         tables.values().forEach(table -> rows.addAll(table.values()));
         return rows;
     }
@@ -150,7 +150,7 @@ public final class MemoryStore implements RunIndex, IndexStore {
     /** What the messages from {@code first} on weigh, a cut run counted by its part. */
     public long bytesFrom(long channelId, long first) {
         long bytes = 0;
-        for (Changes.PutRun run : runs(channelId).values()) {
+        for (ChangeSet.PutRun run : runs(channelId).values()) {
             if (lastOf(run) >= first) {
                 long size = run.records().size();
                 bytes += size - size * Math.max(0, first - run.first()) / run.count();
@@ -161,8 +161,8 @@ public final class MemoryStore implements RunIndex, IndexStore {
 
     @Override
     public @Nullable Run runAt(long channelId, long sequence) {
-        NavigableMap<Long, Changes.PutRun> runs = runs(channelId);
-        Map.Entry<Long, Changes.PutRun> entry = runs.floorEntry(sequence);
+        NavigableMap<Long, ChangeSet.PutRun> runs = runs(channelId);
+        Map.Entry<Long, ChangeSet.PutRun> entry = runs.floorEntry(sequence);
         if (entry == null || lastOf(entry.getValue()) < sequence) {
             entry = runs.higherEntry(sequence);
         }
@@ -171,7 +171,7 @@ public final class MemoryStore implements RunIndex, IndexStore {
 
     @Override
     public @Nullable Run firstRunSince(long channelId, long fromSequence, long timestampNanos) {
-        for (Changes.PutRun run : runs(channelId).values()) {
+        for (ChangeSet.PutRun run : runs(channelId).values()) {
             if (lastOf(run) >= fromSequence && run.timestampNanos() >= timestampNanos) {
                 return summary(run);
             }
@@ -179,15 +179,15 @@ public final class MemoryStore implements RunIndex, IndexStore {
         return null;
     }
 
-    private NavigableMap<Long, Changes.PutRun> runs(long channelId) {
+    private NavigableMap<Long, ChangeSet.PutRun> runs(long channelId) {
         return channels.computeIfAbsent(channelId, id -> new TreeMap<>());
     }
 
-    private static long lastOf(Changes.PutRun run) {
+    private static long lastOf(ChangeSet.PutRun run) {
         return run.first() + run.count() - 1;
     }
 
-    private static Run summary(Changes.PutRun run) {
+    private static Run summary(ChangeSet.PutRun run) {
         return new Run(
                 run.first(), run.count(), run.timestampNanos(), run.records().size());
     }

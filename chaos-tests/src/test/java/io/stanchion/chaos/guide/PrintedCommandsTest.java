@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.node.cli.command.CommandTree;
 import io.stanchion.node.config.InvalidConfigException;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,7 +87,7 @@ class PrintedCommandsTest {
     private void parse(List<String> words) throws InvalidConfigException {
         if (words.isEmpty() || words.get(0).matches("-.*")) {
             // With -h, the flags are parsed and no file is read.
-            new ConfigLoader(Program.STANCHION)
+            new ConfigLoader(ProgramName.STANCHION)
                     .load(Stream.concat(Stream.of("-h"), words.stream()).toArray(String[]::new));
             return;
         }

@@ -1,7 +1,7 @@
 package io.stanchion.chaos.mutant;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.node.calls.LeaderWork;
+import io.stanchion.node.calls.LeaderRequestHandler;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;
@@ -37,7 +37,8 @@ final class JetStreamMutations {
             queries.setAccessible(true);
             BooleanSupplier never = MethodHandleProxies.asInterfaceInstance(
                     BooleanSupplier.class, MethodHandles.constant(boolean.class, false));
-            QueryReply reply = ((LeaderWork) queries.get(node)).read(request.getAccount(), request.getRead(), never);
+            QueryReply reply =
+                    ((LeaderRequestHandler) queries.get(node)).read(request.getAccount(), request.getRead(), never);
             onReply.accept(LeaderReply.newBuilder().setRead(reply).build());
             return true;
         }

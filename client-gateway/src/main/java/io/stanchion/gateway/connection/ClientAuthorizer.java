@@ -46,20 +46,20 @@ public final class ClientAuthorizer {
 
     private final ChargedMap<Boolean> mayPublish = new ChargedMap<>(DECISIONS_MAX, decision -> 0);
     private final ResponsePermits responsePermits;
-    private final RequestedReplies requestedReplies = new RequestedReplies();
+    private final ExpectedReplies requestedReplies = new ExpectedReplies();
     private final StreamingPrefixes streamingPrefixes = new StreamingPrefixes();
     private Permissions permissions = Permissions.NONE;
     private JwtPrincipal.Limits limits = JwtPrincipal.Limits.NONE;
     private Account account;
 
     /** Read by publishers on any thread. */
-    private volatile StreamingPrivacy privacy;
+    private volatile StreamingTrafficFilter privacy;
 
     /** @param account the account of the client until it has logged in */
     public ClientAuthorizer(Account account, LongSupplier nanoTime) {
         this.account = account;
         this.responsePermits = new ResponsePermits(nanoTime);
-        this.privacy = new StreamingPrivacy(Login.FOREIGN, permissions, account.router());
+        this.privacy = new StreamingTrafficFilter(Login.FOREIGN, permissions, account.router());
     }
 
     /**
@@ -84,7 +84,7 @@ public final class ClientAuthorizer {
     public void change(Account changedAccount, String user, Permissions changed) {
         account = changedAccount;
         permissions = changed;
-        privacy = new StreamingPrivacy(new Login(user, !changed.areAll()), changed, changedAccount.router());
+        privacy = new StreamingTrafficFilter(new Login(user, !changed.areAll()), changed, changedAccount.router());
         mayPublish.clear();
         responsePermits.clear();
     }
@@ -108,7 +108,7 @@ public final class ClientAuthorizer {
     }
 
     /** Any thread. */
-    public StreamingPrivacy privacy() {
+    public StreamingTrafficFilter privacy() {
         return privacy;
     }
 
@@ -171,12 +171,12 @@ public final class ClientAuthorizer {
         return login().isAuthenticated()
                 && group == null
                 && InboxPrefix.of(pattern) != null
-                && !StreamingPrivacy.coversAllInboxes(pattern);
+                && !StreamingTrafficFilter.coversAllInboxes(pattern);
     }
 
     /** Any thread. Whether an inbox may receive a plain message that is no reply to a request of the client. */
     boolean acceptsUnrequested(Message message, Subject pattern) {
-        StreamingPrivacy present = privacy;
+        StreamingTrafficFilter present = privacy;
         String prefix = present.trustsSenderOf(message) ? null : InboxPrefix.of(pattern);
         if (prefix == null) {
             return true;
@@ -196,7 +196,7 @@ public final class ClientAuthorizer {
     private boolean isStreamingInbox(Subject pattern) {
         return permissions.channels() != null
                 && INBOXES.stream().anyMatch(pattern::startsWith)
-                && !StreamingPrivacy.coversAllInboxes(pattern);
+                && !StreamingTrafficFilter.coversAllInboxes(pattern);
     }
 
     /** Whether the client may subscribe to this pattern only to receive messages of the streaming service. */

@@ -40,7 +40,7 @@ final class ClientOperations implements NatsSink {
     private final ConnectionStats stats;
     private final ClientLogin login;
     private final ClientAuthorizer authorizer;
-    private final ConnectionOrder order;
+    private final ReconnectOrderGuard order;
 
     /** The client as the services of this node see it. */
     private final Sender self = new Self();
@@ -76,11 +76,11 @@ final class ClientOperations implements NatsSink {
         this.stats = stats;
         this.login = login;
         this.authorizer = authorizer;
-        this.order = new ConnectionOrder(
+        this.order = new ReconnectOrderGuard(
                 connection, loopContext, gateway.reconnectCoordinator(), gateway.drainingPublishers());
     }
 
-    ConnectionOrder order() {
+    ReconnectOrderGuard order() {
         return order;
     }
 

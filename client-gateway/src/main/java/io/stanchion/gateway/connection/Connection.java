@@ -9,7 +9,7 @@ import io.stanchion.gateway.connection.status.SingleWriterCounter;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.flow.LoopAccount;
+import io.stanchion.gateway.core.flow.AccountTimeShares;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.security.ClientNetwork;
 import io.stanchion.gateway.security.User;
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Owned by its event loop. Other threads may call the methods marked "Any thread".
  */
-public final class Connection implements BufferHolder, LargeInput.Source {
+public final class Connection implements BufferHolder, LargeMessageReader.Source {
     private static final Logger log = LoggerFactory.getLogger(Connection.class);
     private static final long SETTLE_MILLIS = 10;
 
@@ -61,7 +61,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
     private final NatsSink beforeLogin;
     private final ProtocolTrace trace;
     private final ReadThrottle readThrottle;
-    private final LargeInput largeInput;
+    private final LargeMessageReader largeInput;
     private final AtomicBoolean dropped = new AtomicBoolean();
 
     /** Size of the buffers that hold an incomplete operation, WebSocket frame or TLS record. */
@@ -104,7 +104,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
         this.authorizer = new ClientAuthorizer(gateway.accounts().global(), gateway::nanoTime);
         this.subscriptions = new SubscriptionTable(name, gateway, writer, stats, authorizer);
         this.readThrottle = new ReadThrottle(this, socket, loopContext, gateway);
-        this.largeInput = new LargeInput(this, gateway, loopContext);
+        this.largeInput = new LargeMessageReader(this, gateway, loopContext);
         parser.collectWith(largeInput);
         this.pings = PingTimer.ofClient(
                 gateway, port, writer, readThrottle, () -> fail("Stale Connection", CloseReason.STALE_CONNECTION));
@@ -124,7 +124,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
         return port;
     }
 
-    LargeInput largeInput() {
+    LargeMessageReader largeInput() {
         return largeInput;
     }
 
@@ -366,7 +366,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
 
     /** From now on, the connection uses the time of this account. */
     void moveTo(Account account) {
-        LoopAccount shares = loopContext.account(account.name());
+        AccountTimeShares shares = loopContext.account(account.name());
         readThrottle.moveTo(shares);
         outbound.moveTo(shares);
         subscriptions.moveTo(shares);

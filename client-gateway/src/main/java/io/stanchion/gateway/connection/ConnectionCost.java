@@ -8,7 +8,7 @@ import java.util.List;
 
 /** Upper bounds for the heap that a connection takes without its subscriptions. {@code ConnectionCostTest} compares them with the measured heap. */
 public final class ConnectionCost {
-    /** Includes the longest names that CONNECT can set, and the uncharged bytes of two {@code ChargedMap}s and of {@code RequestedReplies}. */
+    /** Includes the longest names that CONNECT can set, and the uncharged bytes of two {@code ChargedMap}s and of {@code ExpectedReplies}. */
     static final int PLAIN_BYTES = 7 << 10;
 
     private static final int WEBSOCKET_BYTES = 1 << 10;

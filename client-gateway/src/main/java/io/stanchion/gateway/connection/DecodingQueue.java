@@ -5,7 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.stanchion.gateway.core.flow.Backpressure;
-import io.stanchion.gateway.core.flow.Job;
+import io.stanchion.gateway.core.flow.ResumableJob;
 import io.stanchion.gateway.core.flow.TimeShare;
 import io.stanchion.gateway.websocket.FrameReader;
 import java.util.ArrayDeque;
@@ -24,7 +24,7 @@ public final class DecodingQueue extends ChannelInboundHandlerAdapter implements
     private final ArrayDeque<Runnable> events = new ArrayDeque<>(2);
     private final AtomicLong queuedBytes = new AtomicLong();
     private final Channel socket;
-    private final Job job;
+    private final ResumableJob job;
     private Runnable onWaitingChanged;
     private volatile boolean isWaiting;
     private boolean isRunning;
@@ -32,7 +32,7 @@ public final class DecodingQueue extends ChannelInboundHandlerAdapter implements
 
     private DecodingQueue(Channel socket, TimeShare share) {
         this.socket = socket;
-        this.job = new Job(share, Backpressure.Policy.NEVER, this::runEvents);
+        this.job = new ResumableJob(share, Backpressure.Policy.NEVER, this::runEvents);
         this.onWaitingChanged = () -> socket.config().setAutoRead(!isWaiting);
     }
 
@@ -58,7 +58,7 @@ public final class DecodingQueue extends ChannelInboundHandlerAdapter implements
         return queue;
     }
 
-    /** See {@link Job#moveTo}. */
+    /** See {@link ResumableJob#moveTo}. */
     public void moveTo(TimeShare share) {
         job.moveTo(share);
     }

@@ -4,7 +4,7 @@ import io.netty.channel.EventLoop;
 import io.stanchion.gateway.connection.status.TrafficCounters;
 import io.stanchion.gateway.core.EventLoopIteration;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.flow.LoopAccount;
+import io.stanchion.gateway.core.flow.AccountTimeShares;
 import io.stanchion.gateway.core.router.MatchCache;
 import io.stanchion.gateway.wire.MessageLine;
 import java.util.LinkedHashSet;
@@ -32,7 +32,7 @@ public final class EventLoopContext {
     private final MessageLine line = new MessageLine();
     private final TrafficCounters traffic = new TrafficCounters();
     private final LongSupplier nanoTime;
-    private final Map<String, LoopAccount> accounts = new ConcurrentHashMap<>();
+    private final Map<String, AccountTimeShares> accounts = new ConcurrentHashMap<>();
     private final Queue<OutboundBuffer> touched = new MpscUnboundedArrayQueue<>(QUEUE_CHUNK);
     private final AtomicBoolean flushScheduled = new AtomicBoolean();
     /** In the order in which they began to wait, so that each gets its turn. */
@@ -46,12 +46,12 @@ public final class EventLoopContext {
         EventLoopIteration.begin(loop);
     }
 
-    public LoopAccount account(String name) {
-        return accounts.computeIfAbsent(name, added -> new LoopAccount(loop, nanoTime));
+    public AccountTimeShares account(String name) {
+        return accounts.computeIfAbsent(name, added -> new AccountTimeShares(loop, nanoTime));
     }
 
     /** All connections that have not logged in count as one account. */
-    public LoopAccount beforeLogin() {
+    public AccountTimeShares beforeLogin() {
         return account("");
     }
 
@@ -75,7 +75,7 @@ public final class EventLoopContext {
     /** Any thread. */
     int queuedDeliveries() {
         return accounts.values().stream()
-                .mapToInt(LoopAccount::queuedDeliveries)
+                .mapToInt(AccountTimeShares::queuedDeliveries)
                 .sum();
     }
 

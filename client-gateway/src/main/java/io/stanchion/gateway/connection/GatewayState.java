@@ -2,8 +2,8 @@ package io.stanchion.gateway.connection;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
-import io.stanchion.fair.Slots;
 import io.stanchion.gateway.connection.status.ConnectionListener;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
@@ -12,8 +12,8 @@ import io.stanchion.gateway.core.account.AccountRules;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
-import io.stanchion.gateway.security.ClientErrorLog;
-import io.stanchion.gateway.security.FailedLoginLog;
+import io.stanchion.gateway.security.ClientErrorLogger;
+import io.stanchion.gateway.security.FailedLoginLogger;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.wire.ServerInfo;
 import io.stanchion.memory.MemoryPlan;
@@ -51,10 +51,10 @@ public final class GatewayState {
     private final ClientMemory clientMemory;
     private final ClientMemory connectionMemory;
     private final LargeMessageMemory largeMessages;
-    private final ClientErrorLog clientErrors = new ClientErrorLog(log::error);
-    private final FailedLoginLog failedLogins = new FailedLoginLog(log::error);
+    private final ClientErrorLogger clientErrors = new ClientErrorLogger(log::error);
+    private final FailedLoginLogger failedLogins = new FailedLoginLogger(log::error);
     private final FairExecutor authExecutor =
-            new FairExecutor(Threads.numberedDaemons("nats-login"), Slots.of(LOGIN_THREADS));
+            new FairExecutor(Threads.numberedDaemons("nats-login"), ConcurrencyLimits.of(LOGIN_THREADS));
     private final AtomicLong lastId = new AtomicLong();
     private final Map<Long, Connection> connections = new ConcurrentHashMap<>();
 
@@ -185,11 +185,11 @@ public final class GatewayState {
         return largeMessages;
     }
 
-    public ClientErrorLog clientErrors() {
+    public ClientErrorLogger clientErrors() {
         return clientErrors;
     }
 
-    public FailedLoginLog failedLogins() {
+    public FailedLoginLogger failedLogins() {
         return failedLogins;
     }
 

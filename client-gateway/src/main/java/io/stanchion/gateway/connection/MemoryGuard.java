@@ -2,8 +2,8 @@ package io.stanchion.gateway.connection;
 
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.internal.PlatformDependent;
-import io.stanchion.gateway.core.memory.LargestHolders;
-import io.stanchion.gateway.core.memory.LargestHolders.Held;
+import io.stanchion.gateway.core.memory.EvictionPolicy;
+import io.stanchion.gateway.core.memory.EvictionPolicy.Held;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import java.util.Collection;
@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 /**
  * Disconnects clients and links when half of the memory for network buffers is in use: slow consumers, and clients that have sent only part of a large
  * message or wait with one. Each such client stays within its own limits, but a few together could exhaust the memory. This node could then
- * not communicate with the other nodes either. The user that holds the most loses connections first, see {@link LargestHolders}.
+ * not communicate with the other nodes either. The user that holds the most loses connections first, see {@link EvictionPolicy}.
  *
  * <p>Must be run several times per second.
  */
@@ -67,7 +67,7 @@ final class MemoryGuard implements Runnable {
         if (used <= maxBytes / 2) {
             return;
         }
-        LargestHolders<BufferHolder> holders = new LargestHolders<>(connections.stream()
+        EvictionPolicy<BufferHolder> holders = new EvictionPolicy<>(connections.stream()
                 .map(connection -> new Held<BufferHolder>(connection.owner(), connection, connection.heldBytes()))
                 .filter(held -> held.bytes() > 0)
                 .toList());

@@ -10,9 +10,9 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.security.tls.TlsErrors;
-import io.stanchion.gateway.websocket.FrameBurst;
 import io.stanchion.gateway.websocket.FrameReader;
 import io.stanchion.gateway.websocket.FrameViolation;
+import io.stanchion.gateway.websocket.InflationBurstEvent;
 import io.stanchion.gateway.websocket.UpgradeRequest;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -91,7 +91,7 @@ public final class NatsSocketHandler extends ChannelInboundHandlerAdapter {
         }
         if (event == ChannelInputShutdownEvent.INSTANCE) {
             connection.onInputEnded();
-        } else if (event == FrameBurst.INSTANCE) {
+        } else if (event == InflationBurstEvent.INSTANCE) {
             connection.pauseBriefly();
         } else if (event instanceof FrameViolation violation) {
             connection.close("websocket: " + violation.reason(), CloseReason.PROTOCOL_VIOLATION);

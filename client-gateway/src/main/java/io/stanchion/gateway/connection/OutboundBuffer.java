@@ -5,10 +5,10 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.flow.AccountTimeShares;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.DeliveryQueue;
-import io.stanchion.gateway.core.flow.Job;
-import io.stanchion.gateway.core.flow.LoopAccount;
+import io.stanchion.gateway.core.flow.ResumableJob;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.wire.MessageLine;
 import java.util.ArrayDeque;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The queue of bytes that wait to be written to one client or link, and the limits on it. Owned by the connection's event loop; other threads
- * reserve space, and queue their deliveries. Writing takes the time of the account, see {@link LoopAccount}.
+ * reserve space, and queue their deliveries. Writing takes the time of the account, see {@link AccountTimeShares}.
  *
  * <p>Protocol lines and short payloads are copied into chunks; long payloads are queued without a copy. Netty gets one batch at a time. So
  * while a client does not read, its messages accumulate here in a few full chunks, and not in Netty in thousands of small buffers.
@@ -63,7 +63,7 @@ public final class OutboundBuffer {
     private final long writeDeadlineMillis;
     private final ArrayDeque<ByteBuf> chunks = new ArrayDeque<>();
     private final DeliveryQueue<QueuedDelivery> deliveries;
-    private final Job job;
+    private final ResumableJob job;
     /** Appended, but not yet written to the socket. */
     private final AtomicLong pendingBytes = new AtomicLong();
     /** Reserved by other threads and not yet appended. */
@@ -103,10 +103,10 @@ public final class OutboundBuffer {
         this.pendingMaxBytes = limits.pendingMaxBytes();
         this.writeDeadlineMillis = limits.writeDeadlineMillis();
         this.deliveries = new DeliveryQueue<>(loopContext.beforeLogin());
-        this.job = new Job(loopContext.beforeLogin().output(), Backpressure.Policy.NEVER, this::writeInTurn);
+        this.job = new ResumableJob(loopContext.beforeLogin().output(), Backpressure.Policy.NEVER, this::writeInTurn);
     }
 
-    public void moveTo(LoopAccount account) {
+    public void moveTo(AccountTimeShares account) {
         deliveries.moveTo(account);
         job.moveTo(account.output());
     }
@@ -160,7 +160,7 @@ public final class OutboundBuffer {
 
     /** Any thread: whether the caller may append a delivery itself. Otherwise it must reserve space, and {@link #enqueue} the delivery. */
     public boolean mayAppend(int bytes) {
-        return loopContext.inEventLoop() && reservedBytes.get() == 0 && Job.hasTimeToCopy(bytes);
+        return loopContext.inEventLoop() && reservedBytes.get() == 0 && ResumableJob.hasTimeToCopy(bytes);
     }
 
     /** Any thread. The delivery must have reserved its space. */
@@ -276,7 +276,7 @@ public final class OutboundBuffer {
 
     private void writeInTurn() {
         touched = true; // the flush follows at once
-        appendQueuedWhile(bytes -> Job.hasTimeToCopy(bytes) || job.mayContinue());
+        appendQueuedWhile(bytes -> ResumableJob.hasTimeToCopy(bytes) || job.mayContinue());
         touched = false;
         writeOn();
         reportDrained();
@@ -330,7 +330,7 @@ public final class OutboundBuffer {
         assert loopContext.inEventLoop();
         long pending = pendingBytes.getPlain() + bytes;
         pendingBytes.setOpaque(pending);
-        if (batchBytes == 0 && pending >= EAGER_FLUSH_BYTES && Job.hasTimeToCopy(EAGER_FLUSH_BYTES)) {
+        if (batchBytes == 0 && pending >= EAGER_FLUSH_BYTES && ResumableJob.hasTimeToCopy(EAGER_FLUSH_BYTES)) {
             writeOn();
         }
         if (!touched) {
@@ -371,7 +371,7 @@ public final class OutboundBuffer {
         writing = true;
         while (canWrite()) {
             writeBatch();
-            if (canWrite() && !Job.hasTimeToCopy(BATCH_MAX_BYTES)) {
+            if (canWrite() && !ResumableJob.hasTimeToCopy(BATCH_MAX_BYTES)) {
                 loopContext.markForFlush(this); // compressing or encrypting a batch can take a whole turn
                 break;
             }

@@ -3,9 +3,9 @@ package io.stanchion.gateway.connection;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.core.flow.AccountTimeShares;
 import io.stanchion.gateway.core.flow.Backpressure;
-import io.stanchion.gateway.core.flow.Job;
-import io.stanchion.gateway.core.flow.LoopAccount;
+import io.stanchion.gateway.core.flow.ResumableJob;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.wire.NatsParser;
@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pauses the reading of a client's socket (back-pressure). The input is a {@link Job}, so it waits for the turn of its account, and
+ * Pauses the reading of a client's socket (back-pressure). The input is a {@link ResumableJob}, so it waits for the turn of its account, and
  * for the queues that it fills. The pause lasts until {@link #release} while a password is checked or the first publish waits.
  *
  * <p>While the streaming service is saturated, a request is admitted only within the allowance of its connection, user and account. So light
@@ -39,7 +39,7 @@ final class ReadThrottle {
     private final Channel socket;
     private final EventLoopContext loopContext;
     private final GatewayState gateway;
-    private final Job job;
+    private final ResumableJob job;
 
     /** Null if the socket has neither TLS nor WebSocket. */
     private final @Nullable DecodingQueue decoding;
@@ -59,11 +59,11 @@ final class ReadThrottle {
         this.socket = socket;
         this.loopContext = loopContext;
         this.gateway = gateway;
-        this.job = new Job(loopContext.beforeLogin().input(), Backpressure.Policy.CLIENT, this::onTurn);
+        this.job = new ResumableJob(loopContext.beforeLogin().input(), Backpressure.Policy.CLIENT, this::onTurn);
         this.decoding = DecodingQueue.takeOver(socket, this::onDecodingChanged);
     }
 
-    void moveTo(LoopAccount account) {
+    void moveTo(AccountTimeShares account) {
         job.moveTo(account.input());
         if (decoding != null) {
             decoding.moveTo(account.decoding());
@@ -80,7 +80,7 @@ final class ReadThrottle {
         apply();
     }
 
-    Job job() {
+    ResumableJob job() {
         return job;
     }
 

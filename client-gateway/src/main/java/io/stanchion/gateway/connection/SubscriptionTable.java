@@ -6,12 +6,12 @@ import io.stanchion.gateway.core.ImportProbation;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Receiver;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.gateway.core.flow.AccountTimeShares;
 import io.stanchion.gateway.core.flow.Backpressure;
-import io.stanchion.gateway.core.flow.LoopAccount;
 import io.stanchion.gateway.core.flow.TaskQueue;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.memory.ShrinkingMap;
@@ -73,7 +73,7 @@ final class SubscriptionTable implements Receiver {
         this.cleanup = new TaskQueue(writer.loopContext().beforeLogin().cleanup(), Backpressure.Policy.NEVER);
     }
 
-    void moveTo(LoopAccount account) {
+    void moveTo(AccountTimeShares account) {
         cleanup.moveTo(account.cleanup());
     }
 
@@ -169,7 +169,7 @@ final class SubscriptionTable implements Receiver {
         lastReserved = null;
         writer.loopContext().traffic().subscriptionsTotal.add(1);
         count(1);
-        Interest interest = authorizer.router().subscribe(pattern, group, Scope.CLUSTER, subscription);
+        Interest interest = authorizer.router().subscribe(pattern, group, SubscriptionScope.CLUSTER, subscription);
         subscription.open(interest);
         subscription.subscribeToImports();
         return true;

@@ -13,7 +13,7 @@ public interface MessageBus {
      *
      * @throws IllegalArgumentException if {@code pattern} is not a {@link Subject#isPattern() valid pattern}
      */
-    Interest subscribe(Subject pattern, @Nullable Subject queueGroup, Scope scope, Subscriber subscriber);
+    Interest subscribe(Subject pattern, @Nullable Subject queueGroup, SubscriptionScope scope, Subscriber subscriber);
 
     /**
      * Sends a message to the subscribers of its subject.

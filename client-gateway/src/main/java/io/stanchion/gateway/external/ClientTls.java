@@ -2,7 +2,7 @@ package io.stanchion.gateway.external;
 
 import io.stanchion.gateway.security.tls.ClientTlsFiles;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
-import io.stanchion.gateway.service.RateLimitedLog;
+import io.stanchion.gateway.service.RateLimitedLogger;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ClientTls {
     private static final Logger log = LoggerFactory.getLogger(ClientTls.class);
-    private static final RateLimitedLog UNUSABLE = new RateLimitedLog(log::warn);
+    private static final RateLimitedLogger UNUSABLE = new RateLimitedLogger(log::warn);
 
     private ClientTls() {}
 

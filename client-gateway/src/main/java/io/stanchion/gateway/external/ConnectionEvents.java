@@ -6,7 +6,7 @@ import io.nats.client.Consumer;
 import io.nats.client.ErrorListener;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.security.tls.TlsErrors;
-import io.stanchion.gateway.service.RateLimitedLog;
+import io.stanchion.gateway.service.RateLimitedLogger;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 final class ConnectionEvents implements ErrorListener {
     private static final Logger log = LoggerFactory.getLogger(ConnectionEvents.class);
 
-    private static final RateLimitedLog warnings = new RateLimitedLog(log::warn);
-    private static final RateLimitedLog errors = new RateLimitedLog(log::error);
+    private static final RateLimitedLogger warnings = new RateLimitedLogger(log::warn);
+    private static final RateLimitedLogger errors = new RateLimitedLogger(log::error);
 
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(10);
 

@@ -13,10 +13,10 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.NoResponders;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.StreamingGuard;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
@@ -159,13 +159,14 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
     }
 
     @Override
-    public Interest subscribe(Subject pattern, @Nullable Subject queueGroup, Scope scope, Subscriber subscriber) {
+    public Interest subscribe(
+            Subject pattern, @Nullable Subject queueGroup, SubscriptionScope scope, Subscriber subscriber) {
         if (!pattern.isPattern()) {
             throw new IllegalArgumentException("not a pattern: " + pattern);
         }
-        Dispatcher dispatcher = scope == Scope.SERVICE ? requests : replies;
-        Subscribed subscribed =
-                new Subscribed(dispatcher, scope == Scope.SERVICE ? request -> serve(request, subscriber) : subscriber);
+        Dispatcher dispatcher = scope == SubscriptionScope.SERVICE ? requests : replies;
+        Subscribed subscribed = new Subscribed(
+                dispatcher, scope == SubscriptionScope.SERVICE ? request -> serve(request, subscriber) : subscriber);
         subscribed.begin(pattern.toString(), queueGroup);
         return subscribed;
     }

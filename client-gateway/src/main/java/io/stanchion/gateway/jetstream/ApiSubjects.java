@@ -5,10 +5,10 @@ import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.JetStreamError;
 import java.util.ArrayList;
@@ -47,7 +47,10 @@ final class ApiSubjects {
 
     List<Interest> subscribe() {
         Interest plain = router.subscribe(
-                patternOf(PREFIX), null, Scope.NODE, request -> onRequest(request, pathOf(request, PREFIX)));
+                patternOf(PREFIX),
+                null,
+                SubscriptionScope.NODE,
+                request -> onRequest(request, pathOf(request, PREFIX)));
         if (context.domain().isEmpty()) {
             return List.of(plain);
         }
@@ -55,8 +58,12 @@ final class ApiSubjects {
         return List.of(
                 plain,
                 router.subscribe(
-                        patternOf(alias), null, Scope.NODE, request -> onAliasRequest(request, pathOf(request, alias))),
-                router.subscribe(patternOf(alias + BUCKETS), null, Scope.STREAM, put -> onAliasPut(put, alias)));
+                        patternOf(alias),
+                        null,
+                        SubscriptionScope.NODE,
+                        request -> onAliasRequest(request, pathOf(request, alias))),
+                router.subscribe(
+                        patternOf(alias + BUCKETS), null, SubscriptionScope.STREAM, put -> onAliasPut(put, alias)));
     }
 
     private static String pathOf(Message request, String prefix) {

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairQueue;
-import io.stanchion.fair.Slots;
 import io.stanchion.gateway.core.memory.ClientMemory.Owner;
 import java.util.function.Consumer;
 
@@ -15,7 +15,7 @@ final class CommandQueue {
     static final int TOTAL_MAX = 64;
 
     private final FairQueue<Consumer<Runnable>> waiting =
-            new FairQueue<>(new Slots(TOTAL_MAX, TOTAL_MAX, PER_USER_MAX));
+            new FairQueue<>(new ConcurrencyLimits(TOTAL_MAX, TOTAL_MAX, PER_USER_MAX));
 
     /** @param append runs now or later. It receives the task that frees its slot, which must run once */
     synchronized void add(Owner user, Consumer<Runnable> append) {

@@ -30,7 +30,7 @@ public record JetStreamContext(
         ExposedChannels exposed,
         JetStreamResources resources) {
 
-    Publishers publishers() {
+    PublisherIds publishers() {
         return resources.publishers(account);
     }
 

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
-import io.stanchion.fair.Slots;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.service.MessageCounters;
@@ -14,13 +14,13 @@ import java.util.concurrent.ConcurrentHashMap;
 /** What the JetStream services of all accounts on a node share: threads for JSON, memory for open requests, and slots in the log. Thread-safe. */
 public final class JetStreamResources implements AutoCloseable {
     /** An account has one thread at a time. So its tasks need no locks, and a long one leaves the other thread to the other accounts. */
-    static final Slots THREADS = new Slots(2, 1, 1);
+    static final ConcurrencyLimits THREADS = new ConcurrencyLimits(2, 1, 1);
 
     private final MemoryPlan plan;
     private final FairExecutor worker;
     private final ClientMemory memory;
     private final CommandQueue commands = new CommandQueue();
-    private final Map<String, Publishers> publishers = new ConcurrentHashMap<>();
+    private final Map<String, PublisherIds> publishers = new ConcurrentHashMap<>();
     private final MessageCounters traffic = new MessageCounters();
 
     public JetStreamResources(MemoryPlan plan) {
@@ -64,8 +64,8 @@ public final class JetStreamResources implements AutoCloseable {
     }
 
     /** Each account has its own, because the log keeps no order between accounts. */
-    Publishers publishers(String account) {
-        return publishers.computeIfAbsent(account, first -> new Publishers());
+    PublisherIds publishers(String account) {
+        return publishers.computeIfAbsent(account, first -> new PublisherIds());
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.jetstream;
 
 import io.stanchion.gateway.core.Interest;
-import io.stanchion.gateway.core.Scope;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.FencedRefusals;
 import io.stanchion.proto.jetstream.Advisory;
@@ -62,7 +62,7 @@ public final class JetStreamService implements AutoCloseable {
         return router.subscribe(
                 ApiSubjects.patternOf(ApiSubjects.PREFIX),
                 null,
-                Scope.NODE,
+                SubscriptionScope.NODE,
                 request -> ApiSubjects.refuse(router, request));
     }
 

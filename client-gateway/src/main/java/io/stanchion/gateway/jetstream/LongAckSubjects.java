@@ -2,9 +2,9 @@ package io.stanchion.gateway.jetstream;
 
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
 import java.util.List;
 import java.util.Objects;
@@ -33,7 +33,8 @@ final class LongAckSubjects {
     static Interest subscribe(
             Router router, String domain, Function<String, @Nullable JetStreamAckRequests> acksOfStream) {
         String pattern = JetStreamAckRequests.ACKS + (domain.isEmpty() ? NO_DOMAIN : domain) + ".*.*.*.*.*.*.*.>";
-        return router.subscribe(Subject.of(pattern), null, Scope.NODE, new LongAckSubjects(acksOfStream)::onAck);
+        return router.subscribe(
+                Subject.of(pattern), null, SubscriptionScope.NODE, new LongAckSubjects(acksOfStream)::onAck);
     }
 
     /** Permissions are written against the positions in the short form, so the user needs the permission for that form too. */

@@ -7,7 +7,7 @@ import io.stanchion.gateway.core.PublishOrder;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.service.Caller;
-import io.stanchion.gateway.service.LinkAllowance;
+import io.stanchion.gateway.service.LinkAdmission;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.proto.JetStreamError;
@@ -35,7 +35,7 @@ final class PendingStreamPublication implements StreamPublication, Runnable {
     private final Subject subject;
     private final @Nullable ReplyAddress ackTo;
     private final PublishConditions.@Nullable Builder conditions;
-    private final Publishers.Publisher publisher;
+    private final PublisherIds.Publisher publisher;
     private final PublishOrder order;
     private final @Nullable LinkAsSender link;
     private final long linkEpoch;
@@ -116,15 +116,15 @@ final class PendingStreamPublication implements StreamPublication, Runnable {
     @Override
     public void run() {
         StreamLog log = stream.context().log();
-        if (link == null || LinkAllowance.admit(link, linkBytes(), log)) {
+        if (link == null || LinkAdmission.admit(link, linkBytes(), log)) {
             log.publish(this);
         } else {
-            onRefused(LinkAllowance.OVERLOADED);
+            onRefused(LinkAdmission.OVERLOADED);
         }
     }
 
     private int linkBytes() {
-        return recordBytes + overheadBytes + LinkAllowance.REQUEST_BYTES;
+        return recordBytes + overheadBytes + LinkAdmission.REQUEST_BYTES;
     }
 
     @Override
@@ -213,7 +213,7 @@ final class PendingStreamPublication implements StreamPublication, Runnable {
         } else if (ackTo != null) {
             stream.context()
                     .refusals()
-                    .send(link, linkEpoch, reason, overheadBytes + LinkAllowance.REQUEST_BYTES, () -> sendError(error));
+                    .send(link, linkEpoch, reason, overheadBytes + LinkAdmission.REQUEST_BYTES, () -> sendError(error));
         }
         end();
     }

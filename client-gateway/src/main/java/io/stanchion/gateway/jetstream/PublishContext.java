@@ -18,7 +18,7 @@ record PublishContext(
         StreamLog log,
         FencedRefusals refusals,
         Responses responses,
-        Publishers publishers,
+        PublisherIds publishers,
         MessageCounters traffic,
         ChannelAccess channelAccess,
         MemoryPlan memory) {}

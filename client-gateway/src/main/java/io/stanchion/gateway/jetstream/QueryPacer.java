@@ -1,7 +1,7 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairQueue;
-import io.stanchion.fair.Slots;
 import io.stanchion.gateway.core.flow.Backlog;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.router.NextHop;
@@ -28,7 +28,7 @@ final class QueryPacer implements Backlog {
     private final JetStreamContext context;
 
     // Guarded by this. The paths take turns, so a congested path holds up only its own queries.
-    private final FairQueue<Waiting> queue = new FairQueue<>(Slots.of(RUNNING_MAX));
+    private final FairQueue<Waiting> queue = new FairQueue<>(ConcurrencyLimits.of(RUNNING_MAX));
     private boolean isPollScheduled;
 
     private record Waiting(NextHop.Path path, Consumer<Runnable> query) {}

@@ -27,12 +27,12 @@ public final class Republication {
 
     private final JetStreamContext context;
     private final StreamConfig config;
-    private final Transform transform;
+    private final StreamSubjectTransform transform;
 
     Republication(JetStreamContext context, StreamConfig config) {
         this.context = context;
         this.config = config;
-        transform = Transform.of(
+        transform = StreamSubjectTransform.of(
                 config.getRepublish().getSrc(), config.getRepublish().getDest());
     }
 

@@ -10,7 +10,7 @@ import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.gateway.service.Replies;
+import io.stanchion.gateway.service.ReplySender;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
@@ -22,11 +22,11 @@ final class Responses {
     static final String API_LEVEL_REQUIRED = "412 Required Api Level";
 
     private final Router router;
-    private final Replies replies;
+    private final ReplySender replies;
 
     Responses(Router router, Timers timers) {
         this.router = router;
-        this.replies = new Replies(router, timers, System::nanoTime);
+        this.replies = new ReplySender(router, timers, System::nanoTime);
     }
 
     /** Sends a small response. It is kept for a while if its client is reconnecting. */

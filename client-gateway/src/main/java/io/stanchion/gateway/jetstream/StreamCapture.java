@@ -27,7 +27,8 @@ final class StreamCapture implements Subscriber {
     private final String fullName;
     private final JetStreamPubAcks acks;
     private volatile boolean noAck;
-    private volatile Transform transform = Transform.of(SubjectTransform.getDefaultInstance());
+    private volatile StreamSubjectTransform transform =
+            StreamSubjectTransform.of(SubjectTransform.getDefaultInstance());
     private volatile boolean hasChangedSubjects;
     private List<String> subjects = List.of();
 
@@ -48,7 +49,7 @@ final class StreamCapture implements Subscriber {
         }
         subjects = config.getSubjectsList();
         noAck = config.getNoAck();
-        transform = Transform.of(config.getSubjectTransform());
+        transform = StreamSubjectTransform.of(config.getSubjectTransform());
     }
 
     PublishContext context() {

@@ -88,7 +88,7 @@ final class StreamConfigRules {
         completeDurations(config);
         checkPolicies(config);
         completeSubjects(config);
-        CopyRules.check(config.build(), user);
+        StreamSourceRules.check(config.build(), user);
         checkPlacement(config.getNumReplicas(), config.getPlacement());
         return config.build();
     }

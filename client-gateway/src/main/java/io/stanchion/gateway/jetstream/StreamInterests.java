@@ -1,8 +1,8 @@
 package io.stanchion.gateway.jetstream;
 
 import io.stanchion.gateway.core.Interest;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.jetstream.StreamConfig;
 import java.util.HashMap;
@@ -28,11 +28,12 @@ final class StreamInterests {
         this.capture = capture;
         this.acks = acks;
         this.consumers = List.of(
-                router.subscribe(Subject.of(JetStreamAckRequests.ACKS + name + ".>"), null, Scope.NODE, acks::onAck),
+                router.subscribe(
+                        Subject.of(JetStreamAckRequests.ACKS + name + ".>"), null, SubscriptionScope.NODE, acks::onAck),
                 router.subscribe(
                         Subject.of(JetStreamAckRequests.FLOW_CONTROL + name + ".*.*"),
                         null,
-                        Scope.NODE,
+                        SubscriptionScope.NODE,
                         acks::onFlowControl));
     }
 
@@ -45,7 +46,7 @@ final class StreamInterests {
         capture.configure(config);
         for (String subject : config.getSubjectsList()) {
             bySubject.computeIfAbsent(
-                    subject, added -> router.subscribe(Subject.of(added), null, Scope.STREAM, capture));
+                    subject, added -> router.subscribe(Subject.of(added), null, SubscriptionScope.STREAM, capture));
         }
         Set<String> removed = new HashSet<>(bySubject.keySet());
         config.getSubjectsList().forEach(removed::remove);

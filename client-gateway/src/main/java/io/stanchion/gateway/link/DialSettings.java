@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link Dialler} dials, and how.
+ * What a {@link LinkDialler} dials, and how.
  *
  * @param name the other side, for the log
  * @param urls alternatives, of which one is connected at a time

@@ -4,7 +4,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.memory.MemoryCharge;
-import io.stanchion.gateway.service.RateLimitedLog;
+import io.stanchion.gateway.service.RateLimitedLogger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +23,7 @@ public final class LearnedAccounts {
 
     private static final ClientMemory.Owner OWNER = new ClientMemory.Owner("", "accounts of links", 0);
 
-    private final RateLimitedLog refusals = new RateLimitedLog(log::warn);
+    private final RateLimitedLogger refusals = new RateLimitedLogger(log::warn);
     private final Accounts accounts;
 
     /** A quarter of the memory for links: less than the share of an owner, because this memory is never released. */

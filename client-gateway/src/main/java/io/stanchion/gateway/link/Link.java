@@ -10,7 +10,7 @@ import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.flow.LoopAccount;
+import io.stanchion.gateway.core.flow.AccountTimeShares;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.router.Hop;
 import io.stanchion.gateway.link.status.LinkIdentity;
@@ -68,7 +68,6 @@ public final class Link {
     private final long id;
     private final String ip;
     private final int port;
-    private final String localIp;
     private final Instant start = Instant.now();
     private final EventLoopContext loopContext;
     private final LingeringClose lingeringClose;
@@ -94,7 +93,6 @@ public final class Link {
         this.id = gateway.newId();
         this.ip = ipOf(socket.remoteAddress());
         this.port = socket.remoteAddress() instanceof InetSocketAddress remote ? remote.getPort() : 0;
-        this.localIp = ipOf(socket.localAddress());
         this.memory = new LinkMemory(this, context);
         this.loopContext = gateway.loopContextOf(socket.eventLoop());
         this.lingeringClose = new LingeringClose(socket);
@@ -152,10 +150,6 @@ public final class Link {
 
     public int port() {
         return port;
-    }
-
-    String localIp() {
-        return localIp;
     }
 
     /** Runs a task on the link's event loop, never at once, and only if the link is still open then. */
@@ -236,7 +230,7 @@ public final class Link {
             return false;
         }
         wasEstablished = true;
-        LoopAccount shares = loopContext.account(protocol.namesAccount() ? SHARED_LINKS : charged.account());
+        AccountTimeShares shares = loopContext.account(protocol.namesAccount() ? SHARED_LINKS : charged.account());
         input.moveTo(shares);
         output.buffer().moveTo(shares);
         input.parser().acceptTraffic();

@@ -1,8 +1,8 @@
 package io.stanchion.gateway.link;
 
 import io.netty.channel.EventLoop;
+import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
-import io.stanchion.fair.Slots;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.ConnectionSlots;
 import io.stanchion.gateway.connection.GatewayState;
@@ -31,21 +31,21 @@ public final class LinkContext {
     private static final int LOOKUP_THREADS_MAX = 4;
 
     private final NatsServer server;
-    private final NodeFacts facts;
+    private final NodeMetadata facts;
     private final LearnedAccounts learnedAccounts;
     private final Supplier<String> clusterName;
     private final Supplier<String> clusterIdentity;
     private final EventLoop control;
-    private final LinkServing serving;
+    private final ServedLinks serving;
     private final ClientMemory memory;
     private final LinkDirectory links = new LinkDirectory();
     private final ConnectionSlots loginSlots;
     private final FairExecutor lookups =
-            new FairExecutor(Threads.numberedDaemons("link-dns"), Slots.of(LOOKUP_THREADS_MAX));
+            new FairExecutor(Threads.numberedDaemons("link-dns"), ConcurrencyLimits.of(LOOKUP_THREADS_MAX));
 
     /** The two names may come from the replicated log, so nobody asks for them before {@link LinkService#open}. */
     public LinkContext(
-            NatsServer server, NodeFacts facts, Supplier<String> clusterName, Supplier<String> clusterIdentity) {
+            NatsServer server, NodeMetadata facts, Supplier<String> clusterName, Supplier<String> clusterIdentity) {
         this.server = server;
         this.facts = facts;
         MemoryPlan plan = server.accounts().memoryPlan();
@@ -55,7 +55,7 @@ public final class LinkContext {
         this.clusterName = clusterName;
         this.clusterIdentity = clusterIdentity;
         this.control = server.eventLoops().next();
-        this.serving = new LinkServing(facts, Timers.of(control), server.state()::clusterNanos);
+        this.serving = new ServedLinks(facts, Timers.of(control), server.state()::clusterNanos);
     }
 
     public NatsServer server() {
@@ -79,7 +79,7 @@ public final class LinkContext {
         return server.limits();
     }
 
-    public NodeFacts facts() {
+    public NodeMetadata facts() {
         return facts;
     }
 
@@ -146,7 +146,7 @@ public final class LinkContext {
         return learnedAccounts;
     }
 
-    public LinkServing serving() {
+    public ServedLinks serving() {
         return serving;
     }
 
@@ -165,8 +165,8 @@ public final class LinkContext {
     }
 
     /** Begins to dial. {@code dialects} is called on the event loop of each new link. */
-    public Dialler dial(DialSettings settings, Function<Link, LinkDialect> dialects) {
-        Dialler dialler = new Dialler(this, settings, dialects);
+    public LinkDialler dial(DialSettings settings, Function<Link, LinkDialect> dialects) {
+        LinkDialler dialler = new LinkDialler(this, settings, dialects);
         dialler.start();
         return dialler;
     }

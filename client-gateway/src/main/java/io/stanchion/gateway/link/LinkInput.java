@@ -8,16 +8,16 @@ import io.stanchion.gateway.connection.GatewayState;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.connection.status.SingleWriterCounter;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.flow.AccountTimeShares;
 import io.stanchion.gateway.core.flow.Backpressure;
-import io.stanchion.gateway.core.flow.Job;
-import io.stanchion.gateway.core.flow.LoopAccount;
+import io.stanchion.gateway.core.flow.ResumableJob;
 import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.link.wire.LinkParser;
 import io.stanchion.gateway.link.wire.LinkSink;
 import io.stanchion.gateway.link.wire.MessageFrame;
-import io.stanchion.gateway.service.RateLimitedLog;
+import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.gateway.wire.NatsWriter;
 import java.util.EnumSet;
 import java.util.Set;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LinkInput implements LinkSink {
     private static final Logger log = LoggerFactory.getLogger(LinkInput.class);
-    private static final RateLimitedLog overloads = new RateLimitedLog(log::warn);
+    private static final RateLimitedLogger overloads = new RateLimitedLogger(log::warn);
 
     /** The answers to more could fill the memory for output, for which nobody is charged yet. */
     private static final int HANDSHAKE_OPERATIONS_MAX = 64;
@@ -52,10 +52,10 @@ final class LinkInput implements LinkSink {
     private final Channel socket;
     private final GatewayState gateway;
 
-    private final LargeLinkInput largeInput;
+    private final LargeLinkMessageReader largeInput;
     private final int lineMaxBytes;
     private final Set<Pause> pauses = EnumSet.noneOf(Pause.class);
-    private final Job job;
+    private final ResumableJob job;
     private final LoadShedder shedder;
 
     /** Null unless this is an accepted leaf link with TLS. */
@@ -82,7 +82,7 @@ final class LinkInput implements LinkSink {
         DIALECT,
         LARGE_MEMORY,
         LARGE_TRANSFER,
-        /** The {@link Job} waits for its turn, or for a backlog. */
+        /** The {@link ResumableJob} waits for its turn, or for a backlog. */
         JOB
     }
 
@@ -122,10 +122,10 @@ final class LinkInput implements LinkSink {
         this.socket = socket;
         this.gateway = gateway;
 
-        this.largeInput = new LargeLinkInput(link, gateway, limits.writeDeadlineMillis());
+        this.largeInput = new LargeLinkMessageReader(link, gateway, limits.writeDeadlineMillis());
         this.lineMaxBytes = LinkParser.lineMaxBytes(limits.controlLineMaxBytes());
         this.parser = newParser();
-        this.job = new Job(
+        this.job = new ResumableJob(
                 link.loopContext().beforeLogin().input(),
                 link.protocol().namesAccount() ? Backpressure.Policy.SHARED_LINK : Backpressure.Policy.SERVER,
                 this::onTurn);
@@ -133,7 +133,7 @@ final class LinkInput implements LinkSink {
         this.decoding = DecodingQueue.takeOver(socket, this::updateReading);
     }
 
-    void moveTo(LoopAccount account) {
+    void moveTo(AccountTimeShares account) {
         job.moveTo(account.input());
         if (decoding != null) {
             decoding.moveTo(account.decoding());

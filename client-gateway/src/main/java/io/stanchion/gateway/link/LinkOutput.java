@@ -16,7 +16,7 @@ import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.link.wire.LinkParser;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.link.wire.LinkWriter;
-import io.stanchion.gateway.service.RateLimitedLog;
+import io.stanchion.gateway.service.RateLimitedLogger;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 final class LinkOutput {
     private static final Logger log = LoggerFactory.getLogger(LinkOutput.class);
 
-    private static final RateLimitedLog skipped = new RateLimitedLog(log::warn);
+    private static final RateLimitedLogger skipped = new RateLimitedLogger(log::warn);
 
     /** Divisors of {@code max_pending}. On a shared link, other accounts wait behind each window. */
     private static final int SHARED_WINDOW_PART = 64;

@@ -90,7 +90,7 @@ final class LoadShedder {
 
     /** A message begins. Returns false if it must be dropped. */
     boolean admits(Subject account) {
-        if (!account.equals(currentAccount)) {
+        if (currentAccount == null || !account.equals(currentAccount)) {
             chargeCurrent();
             currentAccount = account;
             current = tenants.get(account);

@@ -2,7 +2,7 @@ package io.stanchion.gateway.link;
 
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Decides when a {@link Dialler} tries again. Called on {@link LinkContext#control}. */
+/** Decides when a {@link LinkDialler} tries again. Called on {@link LinkContext#control}. */
 @FunctionalInterface
 public interface RetryPolicy {
     long GIVE_UP = -1;

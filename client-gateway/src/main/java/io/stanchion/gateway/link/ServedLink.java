@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * were sent for other interest, such as a subscriber to {@code >}, and the former serving node may have stored them.
  */
 public final class ServedLink {
-    private final LinkServing serving;
+    private final ServedLinks serving;
     private final Link link;
     private final Hop kind;
     private final LinkGroup group;
@@ -69,14 +69,14 @@ public final class ServedLink {
         }
     }
 
-    ServedLink(LinkServing serving, Link link, Hop kind, LinkGroup group, String serverName, long connectedNanos) {
+    ServedLink(ServedLinks serving, Link link, Hop kind, LinkGroup group, String serverName, long connectedNanos) {
         this.serving = serving;
         this.link = link;
         this.kind = kind;
         this.group = group;
         this.serverName = serverName;
         // With a serving node, the epoch keeps the order.
-        this.publishOrder = group.hasServingNode() ? PublishOrder.UNKNOWN : new LinkOrder(link, connectedNanos);
+        this.publishOrder = group.hasServingNode() ? PublishOrder.UNKNOWN : new LinkOrderGuard(link, connectedNanos);
     }
 
     /**

@@ -7,8 +7,8 @@ import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.memory.ClientMemory;
-import io.stanchion.gateway.core.memory.LargestHolders;
-import io.stanchion.gateway.core.memory.LargestHolders.Held;
+import io.stanchion.gateway.core.memory.EvictionPolicy;
+import io.stanchion.gateway.core.memory.EvictionPolicy.Held;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.Recipient;
 import java.util.ArrayDeque;
@@ -122,7 +122,7 @@ final class PendingReplies {
     /** Frees an eighth, so that the inboxes are not sorted for each response. The newest responses of an inbox are dropped first. */
     private void evict() {
         long targetBytes = BYTES_MAX / 8 * 7;
-        LargestHolders<Inbox> holders = new LargestHolders<>(
+        EvictionPolicy<Inbox> holders = new EvictionPolicy<>(
                 inboxes.values().stream().map(Inbox::sample).toList());
         while (bytes > targetBytes) {
             Inbox inbox = holders.removeLargest().item();

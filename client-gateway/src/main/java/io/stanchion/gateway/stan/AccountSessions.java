@@ -12,7 +12,7 @@ import io.stanchion.proto.QualifiedName;
 record AccountSessions(String account, SessionView all) implements SessionView {
     @Override
     public Health health(ByteString connId, Login login) {
-        return all.health(AccountLog.fullConnId(account, connId), login);
+        return all.health(AccountScopedLog.fullConnId(account, connId), login);
     }
 
     @Override

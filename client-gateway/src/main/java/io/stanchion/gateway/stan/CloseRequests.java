@@ -4,7 +4,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.service.AckSink;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.gateway.service.ReplicatedLog;
-import io.stanchion.gateway.service.Replies;
+import io.stanchion.gateway.service.ReplySender;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.command.AckProto;
@@ -29,20 +29,20 @@ final class CloseRequests {
 
     private final ChannelOwner owner;
     private final ReplicatedLog log;
-    private final RequestLog requests;
+    private final RequestAppender requests;
     private final SessionView sessions;
-    private final Replies replies;
+    private final ReplySender replies;
     private final AckSink acks;
-    private final RefusalLog refusals;
+    private final RefusalLogger refusals;
 
     CloseRequests(
             ChannelOwner owner,
-            Replies replies,
+            ReplySender replies,
             ReplicatedLog log,
-            RequestLog requests,
+            RequestAppender requests,
             AckSink acks,
             SessionView sessions,
-            RefusalLog refusals) {
+            RefusalLogger refusals) {
         this.owner = owner;
         this.refusals = refusals;
         this.acks = acks;
@@ -79,7 +79,7 @@ final class CloseRequests {
         CommandProto command = caller.newCommand().setCloseSession(close).build();
         requests.append(caller, ReplicatedLog.NO_CHANNEL, command, reply -> {
             if (!reply.hasRefusal()) {
-                SessionLog.closed(
+                SessionLogger.closed(
                         refusals.fullName(request.getClientId()),
                         reply.getCloseSession().getHeartbeatInbox());
                 answerClose(caller, "");
@@ -149,7 +149,7 @@ final class CloseRequests {
         CommandProto command = caller.newCommand().setCloseSubscription(close).build();
         requests.append(caller, request.getSubject(), command, reply -> {
             if (!reply.hasRefusal()) {
-                SessionLog.ended(refusals.fullName(request.getClientId()), request, reply.getCloseSubscription());
+                SessionLogger.ended(refusals.fullName(request.getClientId()), request, reply.getCloseSubscription());
             }
             onReply.accept(reply);
         });

@@ -7,7 +7,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.gateway.service.ReplicatedLog;
-import io.stanchion.gateway.service.Replies;
+import io.stanchion.gateway.service.ReplySender;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.command.CommandProto;
@@ -43,11 +43,11 @@ final class ConnectRequests implements Subscriber {
     private final StanSubjects subjects;
     private final ChannelOwner owner;
     private final ReplicatedLog raftLog;
-    private final RequestLog requests;
-    private final Replies replies;
+    private final RequestAppender requests;
+    private final ReplySender replies;
     private final LivenessProbe livenessProbe;
-    private final NewSessions newSessions;
-    private final RefusalLog refusals;
+    private final NewSessionBarrier newSessions;
+    private final RefusalLogger refusals;
     private final Set<String> checking = ConcurrentHashMap.newKeySet();
 
     /** @param mayTakeOver whether the client may replace a dead session of another user although it is restricted */
@@ -63,12 +63,12 @@ final class ConnectRequests implements Subscriber {
     ConnectRequests(
             StanSubjects subjects,
             ChannelOwner owner,
-            Replies replies,
+            ReplySender replies,
             ReplicatedLog raftLog,
-            RequestLog requests,
+            RequestAppender requests,
             LivenessProbe livenessProbe,
-            NewSessions newSessions,
-            RefusalLog refusals) {
+            NewSessionBarrier newSessions,
+            RefusalLogger refusals) {
         this.newSessions = newSessions;
         this.refusals = refusals;
         this.subjects = subjects;

@@ -5,11 +5,11 @@ import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.FencedRefusals;
-import io.stanchion.gateway.service.LinkAllowance;
+import io.stanchion.gateway.service.LinkAdmission;
 import io.stanchion.proto.command.Refusal;
 import org.jspecify.annotations.Nullable;
 
-/** A publish that came through a link, see {@link RequestLog}. Owned by the log, one thread at a time. */
+/** A publish that came through a link, see {@link RequestAppender}. Owned by the log, one thread at a time. */
 final class LinkPublication implements ChannelPublication {
     private final PendingChannelPublication publication;
     private final LinkAsSender link;
@@ -24,7 +24,7 @@ final class LinkPublication implements ChannelPublication {
     }
 
     int pendingBytes() {
-        return recordBytes() + answerBytes() + LinkAllowance.REQUEST_BYTES;
+        return recordBytes() + answerBytes() + LinkAdmission.REQUEST_BYTES;
     }
 
     @Override
@@ -52,7 +52,7 @@ final class LinkPublication implements ChannelPublication {
         link.addPendingBytes(-pendingBytes());
         publication.releaseContent();
         refusals.send(
-                link, epoch, reason, answerBytes() + LinkAllowance.REQUEST_BYTES, () -> publication.onRefused(reason));
+                link, epoch, reason, answerBytes() + LinkAdmission.REQUEST_BYTES, () -> publication.onRefused(reason));
     }
 
     @Override

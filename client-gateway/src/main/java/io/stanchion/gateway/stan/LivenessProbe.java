@@ -1,8 +1,8 @@
 package io.stanchion.gateway.stan;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.Requests;
-import io.stanchion.gateway.core.Requests.Outcome;
+import io.stanchion.gateway.core.RequestClient;
+import io.stanchion.gateway.core.RequestClient.Outcome;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.proto.Login;
@@ -19,13 +19,13 @@ final class LivenessProbe implements AutoCloseable {
     /** Time within which new interest reaches all connected nodes. */
     static final long INTEREST_MILLIS = 100;
 
-    private final Requests requests;
+    private final RequestClient requests;
     private final Timers timers;
     private final BooleanSupplier allNodesInTouch;
     private final long waitMillis;
     private volatile boolean closed;
 
-    LivenessProbe(Requests requests, Timers timers, BooleanSupplier allNodesInTouch, long waitMillis) {
+    LivenessProbe(RequestClient requests, Timers timers, BooleanSupplier allNodesInTouch, long waitMillis) {
         this.requests = requests;
         this.timers = timers;
         this.allNodesInTouch = allNodesInTouch;

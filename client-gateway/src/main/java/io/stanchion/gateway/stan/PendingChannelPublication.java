@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.PublishOrder;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.service.ChannelPublication;
-import io.stanchion.gateway.service.Replies;
+import io.stanchion.gateway.service.ReplySender;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.Varints;
@@ -25,9 +25,9 @@ final class PendingChannelPublication implements ChannelPublication {
     private static final byte REPLY_TAG = 3 << 3 | 2;
     private static final byte DATA_TAG = 4 << 3 | 2;
 
-    private final Replies replies;
+    private final ReplySender replies;
     private final StanCounters counters;
-    private final RefusalLog refusals;
+    private final RefusalLogger refusals;
     private final PublishOrder order;
     private final long arrivedNanos = System.nanoTime();
     private final @Nullable Subject ackTo;
@@ -51,9 +51,9 @@ final class PendingChannelPublication implements ChannelPublication {
     private @Nullable ByteBuf largeData;
 
     PendingChannelPublication(
-            Replies replies,
+            ReplySender replies,
             StanCounters counters,
-            RefusalLog refusals,
+            RefusalLogger refusals,
             PublishOrder order,
             @Nullable Subject ackTo,
             Login login,

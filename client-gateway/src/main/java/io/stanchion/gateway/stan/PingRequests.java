@@ -4,7 +4,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.gateway.service.ReplicatedLog;
-import io.stanchion.gateway.service.Replies;
+import io.stanchion.gateway.service.ReplySender;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.PingSessionProto;
@@ -17,11 +17,11 @@ import io.stanchion.proto.stan.PingResponse;
  * leader must know about sessions with missed heartbeats.
  */
 final class PingRequests implements Subscriber {
-    private final RequestLog log;
+    private final RequestAppender log;
     private final SessionView sessions;
-    private final Replies replies;
+    private final ReplySender replies;
 
-    PingRequests(Replies replies, RequestLog log, SessionView sessions) {
+    PingRequests(ReplySender replies, RequestAppender log, SessionView sessions) {
         this.replies = replies;
         this.log = log;
         this.sessions = sessions;

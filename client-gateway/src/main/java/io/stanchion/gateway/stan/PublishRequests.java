@@ -11,7 +11,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.service.BytesCache;
 import io.stanchion.gateway.service.Caller;
-import io.stanchion.gateway.service.Replies;
+import io.stanchion.gateway.service.ReplySender;
 import io.stanchion.gateway.service.WireReader;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.LargeRecord;
@@ -31,22 +31,22 @@ final class PublishRequests implements Subscriber {
     private final String subjectPrefix;
     private final MessageBus bus;
     private final MemoryPlan memory;
-    private final RequestLog log;
-    private final Replies replies;
+    private final RequestAppender log;
+    private final ReplySender replies;
     private final StanCounters counters;
     private final StanAuthorizer authorizer;
-    private final RefusalLog refusals;
+    private final RefusalLogger refusals;
     private final BytesCache<Channel> channels;
     private final BytesCache<Client> clients;
     private final BytesCache<ByteString> connIds;
 
     PublishRequests(
             StanContext context,
-            RequestLog log,
-            Replies replies,
+            RequestAppender log,
+            ReplySender replies,
             StanCounters counters,
             StanAuthorizer authorizer,
-            RefusalLog refusals,
+            RefusalLogger refusals,
             StanSubjects subjects) {
         String account = subjects.account();
         this.subjectPrefix = subjects.publishes() + ".";
@@ -59,7 +59,8 @@ final class PublishRequests implements Subscriber {
         this.refusals = refusals;
         this.channels = new BytesCache<>(NAMES, bytes -> Channel.of(account, subjectPrefix, bytes));
         this.clients = new BytesCache<>(NAMES, bytes -> Client.of(account, bytes));
-        this.connIds = new BytesCache<>(NAMES, bytes -> AccountLog.fullConnId(account, ByteString.copyFrom(bytes)));
+        this.connIds =
+                new BytesCache<>(NAMES, bytes -> AccountScopedLog.fullConnId(account, ByteString.copyFrom(bytes)));
     }
 
     @Override

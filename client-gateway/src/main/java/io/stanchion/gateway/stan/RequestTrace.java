@@ -59,7 +59,7 @@ final class RequestTrace implements Subscriber {
         return served.receiver();
     }
 
-    static Subscriber connects(Subscriber served, RefusalLog names) {
+    static Subscriber connects(Subscriber served, RefusalLogger names) {
         return new RequestTrace(served, message -> {
             ConnectRequest request = StanRequestDecoder.connect(message);
             if (request != null) {
@@ -72,7 +72,7 @@ final class RequestTrace implements Subscriber {
         });
     }
 
-    static Subscriber publishes(Subscriber served, RefusalLog names) {
+    static Subscriber publishes(Subscriber served, RefusalLogger names) {
         return new RequestTrace(served, message -> {
             PubMsg.Builder request = PubMsg.newBuilder();
             WireReader in = WireReader.of(message);
@@ -107,7 +107,7 @@ final class RequestTrace implements Subscriber {
     }
 
     /** @param ack the PubAck, which starts with the guid of the message */
-    static void stored(RefusalLog names, String clientId, String channel, byte[] ack) {
+    static void stored(RefusalLogger names, String clientId, String channel, byte[] ack) {
         if (log.isTraceEnabled()) {
             log.trace(
                     "[Client:{}] Acking Publisher subj={} guid={}",
@@ -117,7 +117,7 @@ final class RequestTrace implements Subscriber {
         }
     }
 
-    static Subscriber subscribes(Subscriber served, RefusalLog names) {
+    static Subscriber subscribes(Subscriber served, RefusalLogger names) {
         return new RequestTrace(served, message -> {
             SubscriptionRequest request = StanRequestDecoder.subscribe(message);
             if (request != null) {
@@ -134,7 +134,7 @@ final class RequestTrace implements Subscriber {
     }
 
     /** @param how the subscription ends */
-    static Subscriber ends(String how, Subscriber served, RefusalLog names) {
+    static Subscriber ends(String how, Subscriber served, RefusalLogger names) {
         return new RequestTrace(served, message -> {
             UnsubscribeRequest request = StanRequestDecoder.unsubscribe(message);
             if (request != null) {

@@ -19,7 +19,7 @@ final class StanAckRequests implements Subscriber {
     private static final int CACHED_LENGTH_MAX = 512;
 
     private final AckSink acks;
-    private final RefusalLog refusals;
+    private final RefusalLogger refusals;
 
     /** A lock-free cache of recently used inboxes. After a race, an entry is simply created again. */
     private final @Nullable Inbox[] inboxes = new Inbox[INBOXES];
@@ -30,7 +30,7 @@ final class StanAckRequests implements Subscriber {
      */
     private record Inbox(Subject subject, String text, String owner) {}
 
-    StanAckRequests(AckSink acks, RefusalLog refusals) {
+    StanAckRequests(AckSink acks, RefusalLogger refusals) {
         this.acks = acks;
         this.refusals = refusals;
     }

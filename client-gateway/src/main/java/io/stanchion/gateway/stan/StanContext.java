@@ -1,7 +1,7 @@
 package io.stanchion.gateway.stan;
 
 import io.stanchion.gateway.core.MessageBus;
-import io.stanchion.gateway.core.Requests;
+import io.stanchion.gateway.core.RequestClient;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.service.AckSink;
 import io.stanchion.gateway.service.ExposedChannels;
@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
  */
 public record StanContext(
         MessageBus bus,
-        Requests requests,
+        RequestClient requests,
         Timers timers,
         ReplicatedLog log,
         AckSink acks,
@@ -44,7 +44,7 @@ public record StanContext(
                 bus,
                 requests,
                 timers,
-                new AccountLog(account, log),
+                new AccountScopedLog(account, log),
                 acks,
                 new AccountSessions(account, sessions),
                 names,

@@ -3,11 +3,11 @@ package io.stanchion.gateway.stan;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.service.Caller;
-import io.stanchion.gateway.service.Replies;
+import io.stanchion.gateway.service.ReplySender;
 import io.stanchion.proto.Login;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,8 +27,8 @@ public final class StanService implements AutoCloseable {
     private final MessageBus bus;
     private final SubscriptionNames names;
     private final LivenessProbe livenessProbe;
-    private final Replies replies;
-    private final RefusalLog refusals;
+    private final ReplySender replies;
+    private final RefusalLogger refusals;
     private final ConnectRequests connects;
     private final PingRequests pings;
     private final PublishRequests publishes;
@@ -45,7 +45,7 @@ public final class StanService implements AutoCloseable {
 
     /** The only service with its cluster ID. */
     public StanService(StanSubjects subjects, StanContext all, StanCounters counters) {
-        this(subjects, all, counters, new SoleOwner(subjects, all.bus()));
+        this(subjects, all, counters, new SoleChannelOwner(subjects, all.bus()));
     }
 
     public StanService(StanSubjects subjects, StanContext all, StanCounters counters, ChannelOwner owner) {
@@ -56,9 +56,9 @@ public final class StanService implements AutoCloseable {
         this.names = context.names();
         this.livenessProbe = new LivenessProbe(
                 context.requests(), context.timers(), context.allNodesConnected(), DUPLICATE_CHECK_MILLIS);
-        this.replies = new Replies(bus, context.timers(), System::nanoTime);
-        this.refusals = new RefusalLog(subjects.account());
-        RequestLog requests = new RequestLog(context.log());
+        this.replies = new ReplySender(bus, context.timers(), System::nanoTime);
+        this.refusals = new RefusalLogger(subjects.account());
+        RequestAppender requests = new RequestAppender(context.log());
         this.connects = new ConnectRequests(
                 subjects,
                 owner,
@@ -66,7 +66,7 @@ public final class StanService implements AutoCloseable {
                 context.log(),
                 requests,
                 livenessProbe,
-                new NewSessions(context.sessions(), context.timers()),
+                new NewSessionBarrier(context.sessions(), context.timers()),
                 refusals);
         this.pings = new PingRequests(replies, requests, context.sessions());
         StanAuthorizer authorizer = new StanAuthorizer(subjects, context.deadLetters(), context.exposed());
@@ -75,7 +75,7 @@ public final class StanService implements AutoCloseable {
         this.subscribes = new SubscribeRequests(subjects, owner, replies, requests, authorizer, refusals, context);
         this.closes = new CloseRequests(
                 owner, replies, context.log(), requests, context.acks(), context.sessions(), refusals);
-        bus.guardWith(new ServiceGuard(subjects, owner, authorizer, closes, context.sessions()));
+        bus.guardWith(new DeliveryAuthorizer(subjects, owner, authorizer, closes, context.sessions()));
     }
 
     public void start() {
@@ -108,7 +108,7 @@ public final class StanService implements AutoCloseable {
     }
 
     private void serve(String pattern, Subscriber subscriber) {
-        interests.add(bus.subscribe(Subject.of(pattern), null, Scope.SERVICE, checked(subscriber)));
+        interests.add(bus.subscribe(Subject.of(pattern), null, SubscriptionScope.SERVICE, checked(subscriber)));
     }
 
     private Subscriber checked(Subscriber subscriber) {

@@ -5,15 +5,15 @@ import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Requests;
-import io.stanchion.gateway.core.Requests.Outcome;
+import io.stanchion.gateway.core.RequestClient;
+import io.stanchion.gateway.core.RequestClient.Outcome;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.service.AckSink;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.gateway.service.ReplicatedLog;
-import io.stanchion.gateway.service.Replies;
+import io.stanchion.gateway.service.ReplySender;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.SubscribeCheck;
@@ -41,23 +41,23 @@ final class SubscribeRequests implements Subscriber {
     private final ChannelOwner owner;
     private final MessageBus bus;
     private final ReplicatedLog raftLog;
-    private final RequestLog requests;
-    private final Requests heartbeats;
+    private final RequestAppender requests;
+    private final RequestClient heartbeats;
     private final AckSink acks;
     private final SessionView sessions;
     private final Timers timers;
     private final BooleanSupplier allNodesInTouch;
-    private final Replies replies;
+    private final ReplySender replies;
     private final StanAuthorizer authorizer;
-    private final RefusalLog refusals;
+    private final RefusalLogger refusals;
 
     SubscribeRequests(
             StanSubjects subjects,
             ChannelOwner owner,
-            Replies replies,
-            RequestLog requests,
+            ReplySender replies,
+            RequestAppender requests,
             StanAuthorizer authorizer,
-            RefusalLog refusals,
+            RefusalLogger refusals,
             StanContext context) {
         this.refusals = refusals;
         this.authorizer = authorizer;
@@ -204,7 +204,7 @@ final class SubscribeRequests implements Subscriber {
             refuse(request, caller, StanErrors.of(reply.getRefusal()));
             return;
         }
-        SessionLog.subscribed(refusals.fullName(request.getClientId()), request, reply.getSubscribe());
+        SessionLogger.subscribed(refusals.fullName(request.getClientId()), request, reply.getSubscribe());
         boolean isSent = replies.send(
                 caller, SubscriptionResponse.newBuilder().setAckInbox(ackInbox).build());
         LinkAsSender link = caller.link();

@@ -199,7 +199,7 @@ public final class FrameReader extends ByteToMessageDecoder {
         endFrameIfRead();
         if (burst > BURST_BYTES) {
             burst = 0;
-            context.fireUserEventTriggered(FrameBurst.INSTANCE);
+            context.fireUserEventTriggered(InflationBurstEvent.INSTANCE);
         }
     }
 

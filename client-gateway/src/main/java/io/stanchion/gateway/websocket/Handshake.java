@@ -22,7 +22,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.NetUtil;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
-import io.stanchion.gateway.security.ClientErrorLog;
+import io.stanchion.gateway.security.ClientErrorLogger;
 import io.stanchion.gateway.security.tls.TlsErrors;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -48,7 +48,7 @@ public final class Handshake extends ChannelInboundHandlerAdapter {
     private final HandshakeRules rules;
     private final boolean isSecure;
     private final long timeoutMillis;
-    private final ClientErrorLog clientErrors;
+    private final ClientErrorLogger clientErrors;
     private final Function<UpgradeRequest, ChannelHandler> newClient;
 
     private @Nullable HttpRequest request;
@@ -61,7 +61,7 @@ public final class Handshake extends ChannelInboundHandlerAdapter {
             HandshakeRules rules,
             boolean isSecure,
             long timeoutMillis,
-            ClientErrorLog clientErrors,
+            ClientErrorLogger clientErrors,
             Function<UpgradeRequest, ChannelHandler> newClient) {
         this.rules = rules;
         this.isSecure = isSecure;
@@ -80,7 +80,7 @@ public final class Handshake extends ChannelInboundHandlerAdapter {
             ChannelPipeline pipeline,
             HandshakeRules rules,
             long tlsMillis,
-            ClientErrorLog clientErrors,
+            ClientErrorLogger clientErrors,
             Function<UpgradeRequest, ChannelHandler> newClient) {
         pipeline.addLast(new UpgradeRequestDecoder(LARGE_REQUESTS));
         pipeline.addLast(new HttpResponseEncoder());

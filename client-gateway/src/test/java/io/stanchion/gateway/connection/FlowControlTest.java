@@ -9,8 +9,8 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.stanchion.gateway.connection.status.CloseReason;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.AccountRules;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.flow.TimeShare;
@@ -61,11 +61,11 @@ class FlowControlTest {
 
     private User userOf(String account) {
         Router router = accounts.named(account).router();
-        router.subscribe(Subject.of("far.*"), null, Scope.CLUSTER, message -> {
+        router.subscribe(Subject.of("far.*"), null, SubscriptionScope.CLUSTER, message -> {
             windows.of(account).plain().add(message.content().readableBytes());
             return published.add(message.subject().toString());
         });
-        router.subscribe(Subject.of("slow.*"), null, Scope.CLUSTER, message -> {
+        router.subscribe(Subject.of("slow.*"), null, SubscriptionScope.CLUSTER, message -> {
             nanos += TimeShare.TURN_NANOS;
             return published.add(message.subject().toString());
         });
@@ -189,7 +189,7 @@ class FlowControlTest {
 
     @Test
     void shouldReleaseAResetConnectionWhoseWaitingInputFails() {
-        accounts.named("eve").router().subscribe(Subject.of("bad"), null, Scope.CLUSTER, message -> {
+        accounts.named("eve").router().subscribe(Subject.of("bad"), null, SubscriptionScope.CLUSTER, message -> {
             throw new IllegalStateException("expected by the test");
         });
         EmbeddedChannel eve = connect("eve");

@@ -7,8 +7,8 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.stanchion.gateway.connection.status.CloseReason;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.router.SendWindows;
 import io.stanchion.gateway.security.Authenticator;
@@ -50,7 +50,7 @@ class ReadThrottleTest {
                 List.of(User.withPassword("ann", Password.of("pw")), User.withPassword("eve", Password.of("pw"))),
                 "",
                 Timeouts.TIMEOUT.toMillis()));
-        accounts.global().router().subscribe(Subject.of("service.*"), null, Scope.SERVICE, message -> {
+        accounts.global().router().subscribe(Subject.of("service.*"), null, SubscriptionScope.SERVICE, message -> {
             isSaturated = true;
             return served.add(message.subject().toString().substring("service.".length()));
         });
@@ -121,7 +121,11 @@ class ReadThrottleTest {
     void shouldPauseAHeavyPublisherOfAStream() {
         accounts.global()
                 .router()
-                .subscribe(Subject.of("service.of.stream"), null, Scope.STREAM, message -> served.add("stored"));
+                .subscribe(
+                        Subject.of("service.of.stream"),
+                        null,
+                        SubscriptionScope.STREAM,
+                        message -> served.add("stored"));
         EmbeddedChannel ann = connect("ann");
 
         write(ann, request("of.stream", 1) + request("of.stream", LARGE_BYTES));
@@ -164,7 +168,7 @@ class ReadThrottleTest {
     @Test
     void shouldKeepDrainingAClientWhileABacklogPausesIt() {
         SendWindows windows = new SendWindows(64L * MEGABYTE, MEGABYTE, () -> false);
-        accounts.global().router().subscribe(Subject.of("far"), null, Scope.CLUSTER, message -> {
+        accounts.global().router().subscribe(Subject.of("far"), null, SubscriptionScope.CLUSTER, message -> {
             windows.of("").plain().add(MEGABYTE);
             return true;
         });

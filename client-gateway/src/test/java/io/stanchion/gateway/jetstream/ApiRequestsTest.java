@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.StubSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.Recipient;
 import io.stanchion.proto.command.ReplyProto;
@@ -245,7 +245,10 @@ class ApiRequestsTest {
     @CsvSource({"'', '', false", "g, g, false", "g, '', true", "g, other, true"})
     void shouldChangeADeliverSubjectOnlyWithoutAListenerInItsGroup(String group, String listener, boolean isChanged) {
         js.router.subscribe(
-                Subject.of("old"), listener.isEmpty() ? null : Subject.of(listener), Scope.CLUSTER, message -> true);
+                Subject.of("old"),
+                listener.isEmpty() ? null : Subject.of(listener),
+                SubscriptionScope.CLUSTER,
+                message -> true);
         js.ask("$JS.API.CONSUMER.CREATE.S.C", "{'stream_name':'S','config':{'deliver_subject':'new'}}");
 
         js.applied(ReplyProto.newBuilder()
@@ -281,7 +284,7 @@ class ApiRequestsTest {
 
     @Test
     void shouldNotLetAChainOfCopiesLengthenASubjectWithoutEnd() {
-        Transform transform = Transform.of(">", "x".repeat(3_999) + ".>");
+        StreamSubjectTransform transform = StreamSubjectTransform.of(">", "x".repeat(3_999) + ".>");
         Subject subject = Subject.of("a");
         for (int i = 0; i < 10; i++) {
             subject = transform.applyToCopy(subject);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.proto.BridgeNames;
 import io.stanchion.proto.BridgeNames.Durable;
-import io.stanchion.proto.Exposure;
+import io.stanchion.proto.ChannelExposure;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.command.JetStreamSettings;
 import java.util.List;
@@ -55,7 +55,7 @@ class BridgeNamesTest {
 
     @Test
     void shouldExposeChannelsByAccountButNeverInboxesOrServices() {
-        Exposure exposure = new Exposure(JetStreamSettings.newBuilder()
+        ChannelExposure exposure = new ChannelExposure(JetStreamSettings.newBuilder()
                 .setHomeAccount("SHOP")
                 .addExpose(">")
                 .addExpose("LAB/a.*")

@@ -6,11 +6,11 @@ import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.StubSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.ExposedChannels;
@@ -83,7 +83,7 @@ final class JetStreamFixture implements StreamLog, LeaderCalls {
                 ExposedChannels.NONE,
                 resources));
         service.start();
-        router.subscribe(Subject.of(INBOX), null, Scope.CLUSTER, message -> {
+        router.subscribe(Subject.of(INBOX), null, SubscriptionScope.CLUSTER, message -> {
             recipients.add(message.recipient());
             return answers.add(
                     message.content().toString(StandardCharsets.UTF_8).replace('"', '\''));

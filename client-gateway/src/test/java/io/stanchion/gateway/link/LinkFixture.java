@@ -45,7 +45,7 @@ final class LinkFixture implements AutoCloseable {
                 .limits(limits)
                 .build();
         server = NatsServer.start(config, new Accounts(), () -> false, () -> true);
-        context = new LinkContext(server, new NodeFacts(), () -> "cluster", () -> "identity");
+        context = new LinkContext(server, new NodeMetadata(), () -> "cluster", () -> "identity");
         router = server.accounts().global().router();
     }
 
@@ -58,11 +58,11 @@ final class LinkFixture implements AutoCloseable {
         return listener;
     }
 
-    Dialler dial(DialTls tls, boolean isTlsFirst, RetryPolicy retries, String... urls) {
+    LinkDialler dial(DialTls tls, boolean isTlsFirst, RetryPolicy retries, String... urls) {
         List<LinkUrl> parsed = List.of(urls).stream()
                 .map(url -> LinkUrl.parse(url, 0).orElseThrow())
                 .toList();
-        Dialler dialler = context.dial(
+        LinkDialler dialler = context.dial(
                 new DialSettings(
                         LinkProtocol.LEAF,
                         "test",

@@ -12,8 +12,8 @@ import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.flow.TimeShare;
 import io.stanchion.gateway.core.router.SendWindows;
 import io.stanchion.gateway.link.wire.InterestLine;
@@ -139,7 +139,7 @@ class LinkTest {
         MinimalDialect dialect = node.nextAccepted();
         SendWindows windows = new SendWindows(1 << 20, 1, () -> false);
         AtomicInteger received = new AtomicInteger();
-        node.router.subscribe(Subject.of("a"), null, Scope.CLUSTER, message -> {
+        node.router.subscribe(Subject.of("a"), null, SubscriptionScope.CLUSTER, message -> {
             windows.of("").plain().add(100_000);
             if (received.incrementAndGet() == 1) {
                 dialect.link.execute(() -> dialect.link.abort(CloseReason.WRITE_ERROR));
@@ -387,7 +387,7 @@ class LinkTest {
         RawPeer peer = subscriber("{}", ">");
         String tooLong = "x".repeat(1600);
 
-        var unused = node.router.subscribe(Subject.of(tooLong), null, Scope.CLUSTER, message -> true);
+        var unused = node.router.subscribe(Subject.of(tooLong), null, SubscriptionScope.CLUSTER, message -> true);
         node.router.publish(message(tooLong, "first"));
         node.router.publish(message("a", "second"));
 

@@ -11,8 +11,8 @@ import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.TestKeys;
@@ -280,7 +280,7 @@ class GatewayTlsTest {
                 .subscribe(
                         Subject.of("late"),
                         null,
-                        Scope.CLUSTER,
+                        SubscriptionScope.CLUSTER,
                         message -> received.add(message.subject().toString()));
 
         try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), server.port())) {

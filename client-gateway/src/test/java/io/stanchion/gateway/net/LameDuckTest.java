@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.router.Router;
 import java.io.IOException;
@@ -88,7 +88,8 @@ class LameDuckTest {
     @Test
     void shouldTakeWhatAClientPublishesUntilItHasSeenTheEnd() throws Exception {
         AtomicInteger published = new AtomicInteger();
-        router.subscribe(Subject.of("_STAN.>"), null, Scope.SERVICE, message -> published.incrementAndGet() > 0);
+        router.subscribe(
+                Subject.of("_STAN.>"), null, SubscriptionScope.SERVICE, message -> published.incrementAndGet() > 0);
         NatsServer server = start();
         RawClient client = open(RawClient.connected(server.port()));
 

@@ -9,8 +9,8 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.testkit.SeededTest;
@@ -182,7 +182,8 @@ class NatsServerTest {
     @Test
     void shouldReadNobodyWhoFloodsASaturatedService() throws Exception {
         AtomicInteger served = new AtomicInteger();
-        router.subscribe(Subject.of("_STAN.>"), null, Scope.SERVICE, message -> served.incrementAndGet() > 0);
+        router.subscribe(
+                Subject.of("_STAN.>"), null, SubscriptionScope.SERVICE, message -> served.incrementAndGet() > 0);
         NatsServer server = start(config());
         RawClient client = open(RawClient.connected(server.port()));
 
@@ -287,7 +288,7 @@ class NatsServerTest {
         NatsServer server = start(config());
         RawClient client = open(RawClient.connected(server.port()));
         Semaphore blocker = new Semaphore(0);
-        router.subscribe(Subject.of("block"), null, Scope.CLUSTER, message -> {
+        router.subscribe(Subject.of("block"), null, SubscriptionScope.CLUSTER, message -> {
             blocker.acquireUninterruptibly();
             return true;
         });

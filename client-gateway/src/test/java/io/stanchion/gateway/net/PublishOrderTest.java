@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.stanchion.gateway.connection.ReconnectCoordinator;
 import io.stanchion.gateway.core.PublishOrder;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Accounts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +34,7 @@ class PublishOrderTest implements ReconnectCoordinator {
     @BeforeEach
     void start() throws IOException {
         Accounts accounts = new Accounts();
-        accounts.global().router().subscribe(Subject.of("_STAN.>"), null, Scope.SERVICE, message -> {
+        accounts.global().router().subscribe(Subject.of("_STAN.>"), null, SubscriptionScope.SERVICE, message -> {
             String text = message.content().toString(StandardCharsets.US_ASCII);
             PublishOrder order = message.sender().publishOrder();
             order.submit(() -> submitted.add(text));

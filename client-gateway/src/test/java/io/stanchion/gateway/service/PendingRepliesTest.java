@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.router.Origin;
 import io.stanchion.gateway.core.router.Peer;
@@ -31,7 +31,7 @@ class PendingRepliesTest {
         lastDelayMillis = delayMillis;
         return () -> timers.remove(task);
     };
-    private final Replies replies = new Replies(router, byHand, () -> nanos);
+    private final ReplySender replies = new ReplySender(router, byHand, () -> nanos);
 
     @Test
     void shouldKeepAnAnswerUntilTheClientListensAgain() {
@@ -159,7 +159,7 @@ class PendingRepliesTest {
         router.subscribe(
                 pattern,
                 null,
-                Scope.CLUSTER,
+                SubscriptionScope.CLUSTER,
                 message -> heard.add(new String(ServiceFixture.bytes(message), StandardCharsets.UTF_8)));
     }
 

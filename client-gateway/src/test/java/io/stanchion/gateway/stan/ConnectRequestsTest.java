@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.command.OpenSessionProto;
 import io.stanchion.proto.command.OpenSessionReply;
 import io.stanchion.proto.command.Refusal;
@@ -129,7 +129,7 @@ class ConnectRequestsTest {
 
     @Test
     void shouldRefuseWhileTheOldSessionAnswers() throws Exception {
-        stan.router.subscribe(Subject.of(OLD_INBOX), null, Scope.CLUSTER, message -> {
+        stan.router.subscribe(Subject.of(OLD_INBOX), null, SubscriptionScope.CLUSTER, message -> {
             stan.router.publish(new Message(message.reply(), null, 0, Unpooled.EMPTY_BUFFER));
             return true;
         });
@@ -156,7 +156,7 @@ class ConnectRequestsTest {
 
     @Test
     void shouldTakeOverWhenTheOldSessionDoesNotAnswerInTime() throws Exception {
-        stan.router.subscribe(Subject.of(OLD_INBOX), null, Scope.CLUSTER, message -> true);
+        stan.router.subscribe(Subject.of(OLD_INBOX), null, SubscriptionScope.CLUSTER, message -> true);
         stan.ask(DISCOVER, REQUEST);
         stan.log.answer(TAKEN);
         assertThat(stan.log.commands).hasSize(1);
@@ -171,7 +171,7 @@ class ConnectRequestsTest {
         stan.ask(DISCOVER, REQUEST);
         stan.log.answer(TAKEN);
         assertThat(stan.log.commands).hasSize(1);
-        stan.router.subscribe(Subject.of(OLD_INBOX), null, Scope.CLUSTER, message -> {
+        stan.router.subscribe(Subject.of(OLD_INBOX), null, SubscriptionScope.CLUSTER, message -> {
             stan.router.publish(new Message(message.reply(), null, 0, Unpooled.EMPTY_BUFFER));
             return true;
         });
@@ -184,7 +184,7 @@ class ConnectRequestsTest {
     void shouldKeepASessionWhoseInterestArrivesAMomentLater() throws Exception {
         stan.ask(DISCOVER, REQUEST);
         stan.log.answer(TAKEN);
-        stan.router.subscribe(Subject.of(OLD_INBOX), null, Scope.CLUSTER, message -> {
+        stan.router.subscribe(Subject.of(OLD_INBOX), null, SubscriptionScope.CLUSTER, message -> {
             stan.router.publish(new Message(message.reply(), null, 0, Unpooled.EMPTY_BUFFER));
             return true;
         });
@@ -218,7 +218,7 @@ class ConnectRequestsTest {
 
     @Test
     void shouldLetOneOfManyWinAndFailTheOthersFast() throws Exception {
-        stan.router.subscribe(Subject.of(OLD_INBOX), null, Scope.CLUSTER, message -> true);
+        stan.router.subscribe(Subject.of(OLD_INBOX), null, SubscriptionScope.CLUSTER, message -> true);
         for (int i = 0; i < 4; i++) {
             stan.ask(DISCOVER, REQUEST);
         }
@@ -267,7 +267,7 @@ class ConnectRequestsTest {
 
     @Test
     void shouldReplaceNobodyOnceItIsClosed() {
-        stan.router.subscribe(Subject.of(OLD_INBOX), null, Scope.CLUSTER, message -> true);
+        stan.router.subscribe(Subject.of(OLD_INBOX), null, SubscriptionScope.CLUSTER, message -> true);
         stan.ask(DISCOVER, REQUEST);
         stan.log.answer(TAKEN);
         stan.service.close();

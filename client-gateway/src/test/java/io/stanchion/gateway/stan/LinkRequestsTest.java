@@ -7,11 +7,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishOrder;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.FencedRefusals;
-import io.stanchion.gateway.service.LinkAllowance;
+import io.stanchion.gateway.service.LinkAdmission;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.StanErrors;
@@ -145,7 +145,7 @@ class LinkRequestsTest {
 
     @Test
     void shouldBoundTheRefusalsThatWaitForAConfirmation() {
-        int fitting = (int) (FencedRefusals.BYTES_MAX / LinkAllowance.REQUEST_BYTES);
+        int fitting = (int) (FencedRefusals.BYTES_MAX / LinkAdmission.REQUEST_BYTES);
         for (int i = 0; i < fitting; i++) {
             refusePublish();
         }
@@ -165,7 +165,7 @@ class LinkRequestsTest {
     void shouldRefusePublishesBeyondTheAllowanceOnlyWhileTheLogIsSaturated() throws Exception {
         StubLink leaf = new StubLink(0, 1);
         PubMsg large = PUBLISH.toBuilder()
-                .setData(ByteString.copyFrom(new byte[LinkAllowance.BYTES_MAX]))
+                .setData(ByteString.copyFrom(new byte[LinkAdmission.BYTES_MAX]))
                 .build();
         stan.ask(PUB, large, leaf);
         stan.ask(PUB, large, leaf);
@@ -235,7 +235,7 @@ class LinkRequestsTest {
         stan.router.subscribe(
                 Subject.of(CONNECT.getHeartbeatInbox()),
                 null,
-                Scope.CLUSTER,
+                SubscriptionScope.CLUSTER,
                 heartbeat -> !stan.answers.isEmpty() && replySubjects.add(String.valueOf(heartbeat.reply())));
         return replySubjects;
     }
@@ -301,7 +301,7 @@ class LinkRequestsTest {
     @Test
     void shouldNotTakeADurableFromAnInboxWhoseInterestIsLate() {
         refuseDurableInUse();
-        var unused = stan.router.subscribe(Subject.of("_INBOX.far"), null, Scope.CLUSTER, message -> true);
+        var unused = stan.router.subscribe(Subject.of("_INBOX.far"), null, SubscriptionScope.CLUSTER, message -> true);
 
         stan.runTimers();
 

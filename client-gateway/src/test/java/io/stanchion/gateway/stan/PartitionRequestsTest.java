@@ -6,8 +6,8 @@ import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.stan.partition.Partition;
 import io.stanchion.gateway.stan.partition.PartitionPatterns;
@@ -256,7 +256,7 @@ class PartitionRequestsTest {
         fixture.router.subscribe(
                 Subject.of(subject),
                 null,
-                Scope.CLUSTER,
+                SubscriptionScope.CLUSTER,
                 request ->
                         fixture.router.publish(new Message(request.reply(), null, 0, Unpooled.wrappedBuffer(payload))));
     }

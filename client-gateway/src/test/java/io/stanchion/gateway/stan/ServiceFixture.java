@@ -10,13 +10,13 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Requests;
-import io.stanchion.gateway.core.Scope;
+import io.stanchion.gateway.core.RequestClient;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.StreamingGuard;
 import io.stanchion.gateway.core.StubSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.ExposedChannels;
@@ -79,7 +79,7 @@ public final class ServiceFixture {
                 new StanSubjects("test-cluster", StanSubjects.DISCOVER_PREFIX, account),
                 new StanContext(
                         new Bus(),
-                        new Requests(router, byHand, requestsMax),
+                        new RequestClient(router, byHand, requestsMax),
                         byHand,
                         log,
                         log,
@@ -91,13 +91,14 @@ public final class ServiceFixture {
                         MemoryPlan.ofWholeHeap()),
                 counters);
         service.start();
-        router.subscribe(Subject.of(INBOX), null, Scope.CLUSTER, message -> answers.add(bytes(message)));
+        router.subscribe(Subject.of(INBOX), null, SubscriptionScope.CLUSTER, message -> answers.add(bytes(message)));
     }
 
     /** The router, or an external NATS server, whose interest is unknown. */
     private final class Bus implements MessageBus {
         @Override
-        public Interest subscribe(Subject pattern, @Nullable Subject queueGroup, Scope scope, Subscriber subscriber) {
+        public Interest subscribe(
+                Subject pattern, @Nullable Subject queueGroup, SubscriptionScope scope, Subscriber subscriber) {
             return router.subscribe(pattern, queueGroup, scope, subscriber);
         }
 

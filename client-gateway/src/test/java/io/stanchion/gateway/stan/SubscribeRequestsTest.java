@@ -2,8 +2,8 @@ package io.stanchion.gateway.stan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
@@ -69,7 +69,7 @@ class SubscribeRequestsTest {
         stan.router.subscribe(
                 Subject.of(ServiceFixture.INBOX),
                 null,
-                Scope.CLUSTER,
+                SubscriptionScope.CLUSTER,
                 message -> commandsAtAnswer.add(stan.log.commands.size()));
         stan.ask(SUB, REQUEST);
         assertThat(stan.answers).isEmpty();
@@ -140,7 +140,7 @@ class SubscribeRequestsTest {
         assertThat(response().getError()).isEqualTo("stan: duplicate durable registration");
 
         stan.allNodesInTouch = true;
-        stan.router.subscribe(Subject.of("old.inbox"), null, Scope.CLUSTER, message -> true);
+        stan.router.subscribe(Subject.of("old.inbox"), null, SubscriptionScope.CLUSTER, message -> true);
         stan.ask(SUB, REQUEST);
         stan.log.answer(IN_THE_WAY);
         assertThat(stan.answers).hasSize(2);
@@ -163,7 +163,7 @@ class SubscribeRequestsTest {
     void shouldKeepADurableWhoseInterestArrivesAMomentLater() throws Exception {
         stan.ask(SUB, REQUEST);
         stan.log.answer(IN_THE_WAY);
-        stan.router.subscribe(Subject.of("old.inbox"), null, Scope.CLUSTER, message -> true);
+        stan.router.subscribe(Subject.of("old.inbox"), null, SubscriptionScope.CLUSTER, message -> true);
         stan.runTimers();
 
         assertThat(response().getError()).isEqualTo("stan: duplicate durable registration");

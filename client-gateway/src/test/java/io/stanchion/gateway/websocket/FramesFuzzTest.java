@@ -48,7 +48,7 @@ class FramesFuzzTest extends FuzzTarget {
             return new Outcome(
                     client.received(),
                     client.events().stream()
-                            .filter(event -> event != FrameBurst.INSTANCE)
+                            .filter(event -> event != InflationBurstEvent.INSTANCE)
                             .toList());
         }
     }

@@ -201,7 +201,8 @@ class FramesTest {
             client.hear();
             assertThat(client.received()).hasSize(4 << 20);
             assertThat(client.events())
-                    .contains(FrameBurst.INSTANCE) // so that the connection pauses, and other clients are served
+                    .contains(
+                            InflationBurstEvent.INSTANCE) // so that the connection pauses, and other clients are served
                     .endsWith(ChannelInputShutdownEvent.INSTANCE);
         }
     }

@@ -5,7 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.stanchion.gateway.security.ClientErrorLog;
+import io.stanchion.gateway.security.ClientErrorLogger;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ final class WebSocketClient implements AutoCloseable {
     WebSocketClient(HandshakeRules rules) throws Exception {
         socket.register();
         socket.freezeTime(); // before the handshake starts its timer
-        Handshake.addTo(socket.pipeline(), rules, 0, new ClientErrorLog(mistake -> {}), known -> {
+        Handshake.addTo(socket.pipeline(), rules, 0, new ClientErrorLogger(mistake -> {}), known -> {
             upgradeRequest = known;
             return new Receiver();
         });

@@ -3,7 +3,7 @@ package io.stanchion.embedded;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,7 +20,7 @@ record EmbeddedConfig(List<String> defaults, Path file, String text, List<String
 
     NodeConfig load() {
         try {
-            return new ConfigLoader(Program.STANCHION)
+            return new ConfigLoader(ProgramName.STANCHION)
                     .loadText(defaults, file, text, overrides)
                     .with(memory);
         } catch (InvalidConfigException e) {

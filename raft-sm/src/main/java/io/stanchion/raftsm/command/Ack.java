@@ -13,7 +13,7 @@ import io.stanchion.raftsm.model.Subscription;
  */
 record Ack(String ackInbox, SequenceRanges done) implements Command {
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         Subscription subscription = state.subscriptionByAckInbox(ackInbox);
         if (subscription != null && done.ranges() > 0) { // otherwise it was closed while the ack was in flight
             subscription.consumer().settle(subscription, done, context.timeNanos());
@@ -21,6 +21,6 @@ record Ack(String ackInbox, SequenceRanges done) implements Command {
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         out.add(new Acknowledged(
                 ackInbox, done)); // the leader may receive the original ack only after the subscriber has left
-        return Outcome.of(out);
+        return CommandResult.of(out);
     }
 }

@@ -20,13 +20,13 @@ record AppendChunk(long upload, int offset, ByteString data) implements Command 
     }
 
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         ChunkedData target = offset == 0
                 ? state.largeMessages().beginUpload(upload, state.newDataId(), context.timeNanos())
                 : state.largeMessages().upload(upload);
         if (target != null && target.bytes() == offset) {
             target.append(data, context.timeNanos());
         }
-        return Outcome.NOTHING;
+        return CommandResult.NOTHING;
     }
 }

@@ -18,7 +18,7 @@ import io.stanchion.raftsm.model.row.ChunkedData;
  */
 record AppendLarge(UploadProto upload, Message message) implements Command {
     /** A command that can store a large message. */
-    sealed interface Message permits ChannelAppend, Copy, ImportMessages, StreamAppend {
+    sealed interface Message permits ChannelAppend, CopyMessages, ImportMessages, StreamAppend {
         ByteString records();
 
         /** The same command with other records. */
@@ -38,21 +38,22 @@ record AppendLarge(UploadProto upload, Message message) implements Command {
     }
 
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
-        Outcome outcome = store(context, state);
+    public CommandResult apply(ApplyContext context, MachineState state) {
+        CommandResult outcome = store(context, state);
         state.largeMessages().endUpload(upload.getNumber());
         return outcome;
     }
 
-    private Outcome store(ApplyContext context, MachineState state) {
+    private CommandResult store(ApplyContext context, MachineState state) {
         ChunkedData data = state.largeMessages().upload(upload.getNumber());
         if (data == null || data.bytes() != upload.getBytes()) {
-            return Outcome.refused(Refusal.Code.OVERLOADED); // the proposer gave up on a chunk that had waited too long
+            return CommandResult.refused(
+                    Refusal.Code.OVERLOADED); // the proposer gave up on a chunk that had waited too long
         }
         BudgetOwner owner = message.owner(state);
         Refusal refusal = state.budget().refusal(owner, MemoryCost.ofLargeMessage(owner.user()));
         if (refusal != null) {
-            return Outcome.refused(refusal);
+            return CommandResult.refused(refusal);
         }
         data.chargeTo(owner);
         LargeRecord record = new LargeRecord(data.id(), data.bytes(), Records.first(message.records()));

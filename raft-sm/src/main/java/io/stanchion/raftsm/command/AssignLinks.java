@@ -36,11 +36,11 @@ public record AssignLinks(String name, String nodeId, long incarnation, long rep
     }
 
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         if (state.linkAssignments().epochOf(name) != replaces) {
-            return Outcome.refused(Refusal.Code.LINK_REASSIGNED);
+            return CommandResult.refused(Refusal.Code.LINK_REASSIGNED);
         }
         state.linkAssignments().assign(name, nodeId, incarnation);
-        return Outcome.NOTHING;
+        return CommandResult.NOTHING;
     }
 }

@@ -7,8 +7,8 @@ import io.stanchion.raftsm.model.MachineState;
  */
 record AwaitImport() implements Command {
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         state.awaitImport();
-        return Outcome.NOTHING;
+        return CommandResult.NOTHING;
     }
 }

@@ -57,7 +57,7 @@ public final class BatchApplier {
         List<Effect> effects = new ArrayList<>();
         for (CommandProto proto : batch.getCommandsList()) {
             Command command = CommandCodec.decode(proto);
-            Outcome outcome = applyUnlessStale(proto, command, batch, context, state);
+            CommandResult outcome = applyUnlessStale(proto, command, batch, context, state);
             state.changeLog().index().commit();
             if (command.mayChange()) {
                 state.comparison().changed();
@@ -69,10 +69,10 @@ public final class BatchApplier {
         return new Result(replies.build().toByteString(), effects);
     }
 
-    private static Outcome applyUnlessStale(
+    private static CommandResult applyUnlessStale(
             CommandProto proto, Command command, Batch batch, ApplyContext context, MachineState state) {
         if (!state.linkAssignments().admits(proto.getLinkEpoch())) {
-            return Outcome.refused(Refusal.Code.LINK_REASSIGNED);
+            return CommandResult.refused(Refusal.Code.LINK_REASSIGNED);
         }
         return StaleRequestFilter.isForReplacedSession(proto, batch.getLate(), state)
                 ? StaleRequestFilter.refuse()

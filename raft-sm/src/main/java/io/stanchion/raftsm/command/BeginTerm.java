@@ -9,10 +9,10 @@ import io.stanchion.raftsm.model.MachineState;
  */
 record BeginTerm(long term) implements Command {
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         if (!context.isOfTerm(term)) {
-            return Outcome.NOTHING;
+            return CommandResult.NOTHING;
         }
-        return Outcome.of(state.beginTerm(context.term(), context.timeNanos()));
+        return CommandResult.of(state.beginTerm(context.term(), context.timeNanos()));
     }
 }

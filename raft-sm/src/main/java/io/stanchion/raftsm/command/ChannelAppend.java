@@ -67,7 +67,7 @@ record ChannelAppend(String channel, List<Publisher> publishers, ByteString reco
     }
 
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         Channel target = state.settings().serves(channel) ? state.channel(channel) : null;
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         AppendReply.Builder refused = AppendReply.newBuilder();
@@ -96,8 +96,8 @@ record ChannelAppend(String channel, List<Publisher> publishers, ByteString reco
             }
         }
         return refused.getRefusedCount() == 0
-                ? Outcome.of(out)
-                : Outcome.of(ReplyProto.newBuilder().setAppend(refused).build(), out);
+                ? CommandResult.of(out)
+                : CommandResult.of(ReplyProto.newBuilder().setAppend(refused).build(), out);
     }
 
     @Override

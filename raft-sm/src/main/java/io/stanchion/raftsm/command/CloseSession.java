@@ -10,16 +10,16 @@ import io.stanchion.raftsm.model.MachineState;
 /** A client has disconnected: its session and all its subscriptions are closed. */
 record CloseSession(String clientId) implements Command {
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         ClientSession session = state.session(clientId);
         if (session == null) {
-            return Outcome.refused(Refusal.Code.UNKNOWN_CLIENT);
+            return CommandResult.refused(Refusal.Code.UNKNOWN_CLIENT);
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         CloseSessionReply reply = CloseSessionReply.newBuilder()
                 .setHeartbeatInbox(session.heartbeatInbox())
                 .build();
         state.closeSession(session, out);
-        return Outcome.of(ReplyProto.newBuilder().setCloseSession(reply).build(), out);
+        return CommandResult.of(ReplyProto.newBuilder().setCloseSession(reply).build(), out);
     }
 }

@@ -22,23 +22,24 @@ record CloseSubscription(String clientId, String channel, String inbox, EndReaso
     private static final int REPLY_NAME_LENGTH_MAX = 128;
 
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         Channel known = state.channel(channel);
         if (known == null) {
-            return Outcome.refused(Refusal.Code.UNKNOWN_CHANNEL);
+            return CommandResult.refused(Refusal.Code.UNKNOWN_CHANNEL);
         }
         Subscription subscription = find(known, state);
         if (subscription == null) {
-            return Outcome.refused(Refusal.Code.UNKNOWN_SUBSCRIPTION);
+            return CommandResult.refused(Refusal.Code.UNKNOWN_SUBSCRIPTION);
         }
         ClientSession session = state.session(clientId);
         if (session == null || subscription.session() != session) {
-            return Outcome.refused(Refusal.Code.UNKNOWN_CLIENT);
+            return CommandResult.refused(Refusal.Code.UNKNOWN_CLIENT);
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         CloseSubscriptionReply reply = reply(subscription);
         state.subscriptions().end(subscription, reason, out);
-        return Outcome.of(ReplyProto.newBuilder().setCloseSubscription(reply).build(), out);
+        return CommandResult.of(
+                ReplyProto.newBuilder().setCloseSubscription(reply).build(), out);
     }
 
     private CloseSubscriptionReply reply(Subscription ending) {

@@ -28,9 +28,9 @@ public record CompareDigests(int version, List<String> members, boolean begin) i
     }
 
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         state.comparison().takeDigest(context.index(), version, members, begin);
-        return Outcome.NOTHING;
+        return CommandResult.NOTHING;
     }
 
     @Override

@@ -12,9 +12,9 @@ import io.stanchion.raftsm.model.limits.ReplicatedSettings;
  */
 record Configure(ReplicatedSettings settings, long term) implements Command {
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         if (!context.isOfTerm(term)) {
-            return Outcome.NOTHING;
+            return CommandResult.NOTHING;
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         if (!settings.equals(state.settings())) {
@@ -23,7 +23,7 @@ record Configure(ReplicatedSettings settings, long term) implements Command {
         }
         state.bridge().configure(out);
         state.enforceLimits(out);
-        return Outcome.of(out);
+        return CommandResult.of(out);
     }
 
     /** The protocol cannot tell a client that one subscription has ended. It notices the end of its session, and subscribes again. */

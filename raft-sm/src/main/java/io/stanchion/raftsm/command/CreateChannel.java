@@ -10,16 +10,16 @@ import io.stanchion.raftsm.model.MachineState;
 /** An administrator creates an empty channel. Has no effect if the channel exists. */
 record CreateChannel(String channel) implements Command {
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         BudgetOwner creator = BudgetOwner.adminOf(channel);
         Refusal refusal = state.channelRefusal(channel, creator);
         if (refusal != null) {
-            return Outcome.refused(refusal);
+            return CommandResult.refused(refusal);
         }
         boolean existed = state.channel(channel) != null;
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         state.openChannel(channel, creator, context.index(), out);
         CreateReply reply = CreateReply.newBuilder().setExisted(existed).build();
-        return Outcome.of(ReplyProto.newBuilder().setCreate(reply).build(), out);
+        return CommandResult.of(ReplyProto.newBuilder().setCreate(reply).build(), out);
     }
 }

@@ -20,7 +20,7 @@ import java.util.Objects;
 /** Creates a stream. Creating it again with the same configuration succeeds, and changes nothing. */
 record CreateStream(String account, StreamConfig config, BudgetOwner creator) implements Command {
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         Stream known = state.streams().get(account, config.getName());
         if (known != null) {
@@ -43,14 +43,14 @@ record CreateStream(String account, StreamConfig config, BudgetOwner creator) im
                 + MemoryCost.ofStream(config);
         Refusal refusal = state.budget().refusal(creator, cost);
         if (refusal != null) {
-            return Outcome.refused(refusal);
+            return CommandResult.refused(refusal);
         }
         Stream created = state.streams().create(account, config, creator, context.index(), out);
         return StreamReplies.of(StreamReplies.describe(created).build(), out);
     }
 
     /** A program of JetStream may start before the first client of NATS Streaming has used the channel. */
-    private Outcome createChannel(String name, ApplyContext context, MachineState state) {
+    private CommandResult createChannel(String name, ApplyContext context, MachineState state) {
         ChannelLimits limits = state.limitsOf(name);
         ApiError error = ChannelConfigs.check(ChannelConfigs.withLimits(config, limits), config, limits);
         BudgetOwner owner = BudgetOwner.of(name, creator.user(), creator.source());

@@ -52,14 +52,14 @@ record DeadLetter(long term, List<Letter> letters) implements Command {
     }
 
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         if (context.term() != term) {
-            return Outcome.NOTHING;
+            return CommandResult.NOTHING;
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         DeadLettersReply.Builder replies = DeadLettersReply.newBuilder();
         letters.forEach(letter -> replies.addLetters(apply(letter, context, state, out)));
-        return Outcome.of(ReplyProto.newBuilder().setDeadLetters(replies).build(), out);
+        return CommandResult.of(ReplyProto.newBuilder().setDeadLetters(replies).build(), out);
     }
 
     private static DeadLetterReply apply(Letter letter, ApplyContext context, MachineState state, EffectCollector out) {

@@ -21,10 +21,10 @@ import java.util.List;
  */
 record DeleteChannel(String channel, long channelId, boolean force) implements Command {
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         Channel known = state.channel(channel, channelId);
         if (known == null) {
-            return Outcome.refused(Refusal.Code.UNKNOWN_CHANNEL);
+            return CommandResult.refused(Refusal.Code.UNKNOWN_CHANNEL);
         }
         List<String> users = onlineClients(known.subscriptions());
         if (!force && (!users.isEmpty() || JetStreamMembers.areUsing(known))) {
@@ -34,12 +34,12 @@ record DeleteChannel(String channel, long channelId, boolean force) implements C
                 RemovalReply.newBuilder().setMessages(known.messages().count()).addAllClientIds(users);
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         state.deleteChannel(known, out);
-        return Outcome.of(ReplyProto.newBuilder().setRemoval(removed).build(), out);
+        return CommandResult.of(ReplyProto.newBuilder().setRemoval(removed).build(), out);
     }
 
     /** @param users empty if only JetStream uses it */
-    static Outcome refusal(List<String> users) {
-        return Outcome.refused(Refusals.of(Refusal.Code.IN_USE, users.toArray(String[]::new)));
+    static CommandResult refusal(List<String> users) {
+        return CommandResult.refused(Refusals.of(Refusal.Code.IN_USE, users.toArray(String[]::new)));
     }
 
     /** Returns the distinct IDs of the online clients, in the order of their subscriptions. */

@@ -13,7 +13,7 @@ import io.stanchion.raftsm.model.Stream;
 /** Deletes a JetStream consumer, at the request of a client or because the leader has found it inactive. */
 record DeleteConsumer(DeleteConsumerProto proto) implements Command {
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         Stream stream = state.streams().get(proto.getAccount(), proto.getStream());
         if (stream == null) {
             return PutConsumer.refused(JetStreamError.STREAM_NOT_FOUND.toProto());
@@ -36,6 +36,6 @@ record DeleteConsumer(DeleteConsumerProto proto) implements Command {
         } else {
             members.delete(known, out);
         }
-        return Outcome.of(PutConsumer.reply(ConsumerCommandReply.newBuilder()), out);
+        return CommandResult.of(PutConsumer.reply(ConsumerCommandReply.newBuilder()), out);
     }
 }

@@ -19,11 +19,12 @@ import org.jspecify.annotations.Nullable;
  */
 record DeleteDurable(String channel, ConsumerName name, long consumerId, boolean force) implements Command {
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         Channel known = state.channel(channel);
         Consumer consumer = known == null ? null : find(known, name, consumerId);
         if (consumer == null) {
-            return Outcome.refused(known == null ? Refusal.Code.UNKNOWN_CHANNEL : Refusal.Code.UNKNOWN_SUBSCRIPTION);
+            return CommandResult.refused(
+                    known == null ? Refusal.Code.UNKNOWN_CHANNEL : Refusal.Code.UNKNOWN_SUBSCRIPTION);
         }
         List<String> users = DeleteChannel.onlineClients(consumer.members());
         if (!force && (!users.isEmpty() || consumer.isUsedByJetStream())) {
@@ -32,7 +33,7 @@ record DeleteDurable(String channel, ConsumerName name, long consumerId, boolean
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         state.subscriptions().delete(consumer, out);
         RemovalReply removed = RemovalReply.newBuilder().addAllClientIds(users).build();
-        return Outcome.of(ReplyProto.newBuilder().setRemoval(removed).build(), out);
+        return CommandResult.of(ReplyProto.newBuilder().setRemoval(removed).build(), out);
     }
 
     static @Nullable Consumer find(Channel channel, ConsumerName name, long id) {

@@ -8,9 +8,9 @@ import io.stanchion.raftsm.model.MachineState;
  */
 record EndImport() implements Command {
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         state.endImport(out);
-        return Outcome.of(out);
+        return CommandResult.of(out);
     }
 }

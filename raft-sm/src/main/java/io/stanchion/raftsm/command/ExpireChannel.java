@@ -13,10 +13,10 @@ import io.stanchion.raftsm.model.MachineState;
  */
 record ExpireChannel(String channel, long channelId) implements Command {
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         Channel idle = state.channel(channel);
         if (idle == null || idle.id() != channelId) {
-            return Outcome.NOTHING;
+            return CommandResult.NOTHING;
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         if (state.inactivityTimers().isIdleTooLong(idle)) {
@@ -24,6 +24,6 @@ record ExpireChannel(String channel, long channelId) implements Command {
         } else {
             state.inactivityTimers().arm(idle, out);
         }
-        return Outcome.of(out);
+        return CommandResult.of(out);
     }
 }

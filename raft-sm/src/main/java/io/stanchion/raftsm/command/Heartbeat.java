@@ -7,20 +7,20 @@ import io.stanchion.raftsm.model.MachineState;
 /** A session has missed a heartbeat, or has answered again. After too many missed heartbeats in a row it is closed. */
 record Heartbeat(String clientId, long session, boolean answered) implements Command {
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         ClientSession registered = state.session(clientId);
         if (registered == null || registered.number() != session) {
-            return Outcome.NOTHING; // closed or replaced meanwhile
+            return CommandResult.NOTHING; // closed or replaced meanwhile
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         if (answered) {
             registered.answerHeartbeat(out);
-            return Outcome.of(out);
+            return CommandResult.of(out);
         }
         registered.missHeartbeat(out);
         if (registered.heartbeatsMissed() > state.settings().heartbeatFailCount()) {
             state.closeSession(registered, out);
         }
-        return Outcome.of(out);
+        return CommandResult.of(out);
     }
 }

@@ -47,25 +47,25 @@ record ImportDurable(
     }
 
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         Channel target = state.channel(channel);
         if (target == null) {
-            return Outcome.refused(Refusal.Code.UNKNOWN_CHANNEL);
+            return CommandResult.refused(Refusal.Code.UNKNOWN_CHANNEL);
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         ChannelImport channelImport = new ChannelImport(state, target, out);
         if (channelImport.inUse(name) != null) {
-            return Outcome.of(ImportMessages.reply(target, ImportReply.Outcome.IN_USE), out);
+            return CommandResult.of(ImportMessages.reply(target, ImportReply.Outcome.IN_USE), out);
         }
         if (target.consumer(name) == null && state.subscriptions().isFull(target)) {
-            return Outcome.refused(Refusal.Code.TOO_MANY_SUBSCRIPTIONS);
+            return CommandResult.refused(Refusal.Code.TOO_MANY_SUBSCRIPTIONS);
         }
         Refusal noMemory = memoryRefusal(target.consumer(name), state.budget());
         if (noMemory != null) {
-            return Outcome.refused(noMemory);
+            return CommandResult.refused(noMemory);
         }
         channelImport.putDurable(name, member, lastSent, pending);
-        return Outcome.of(ImportMessages.reply(target, ImportReply.Outcome.DONE), out);
+        return CommandResult.of(ImportMessages.reply(target, ImportReply.Outcome.DONE), out);
     }
 
     /** @param earlier the copy that this one replaces; null if there is none */

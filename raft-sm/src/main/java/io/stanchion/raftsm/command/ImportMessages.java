@@ -52,11 +52,11 @@ record ImportMessages(
     }
 
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         BudgetOwner creator = BudgetOwner.adminOf(channel);
         Refusal refusal = state.refusalToStore(channel, creator);
         if (refusal != null) {
-            return Outcome.refused(refusal);
+            return CommandResult.refused(refusal);
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         Channel target = state.openChannel(channel, creator, context.index(), out);
@@ -73,7 +73,7 @@ record ImportMessages(
         } else if (firstSequence > 1 && !channelImport.tryContinueAt(firstSequence)) {
             outcome = ImportReply.Outcome.NOT_NEXT;
         }
-        return Outcome.of(reply(target, outcome), out);
+        return CommandResult.of(reply(target, outcome), out);
     }
 
     @Override

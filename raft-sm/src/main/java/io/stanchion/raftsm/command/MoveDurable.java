@@ -38,14 +38,14 @@ record MoveDurable(String channel, ConsumerName name, long consumerId, int posit
     }
 
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         Channel known = state.channel(channel);
         if (known == null) {
-            return Outcome.refused(Refusal.Code.UNKNOWN_CHANNEL);
+            return CommandResult.refused(Refusal.Code.UNKNOWN_CHANNEL);
         }
         Consumer consumer = DeleteDurable.find(known, name, consumerId);
         if (consumer == null) {
-            return Outcome.refused(Refusal.Code.UNKNOWN_SUBSCRIPTION);
+            return CommandResult.refused(Refusal.Code.UNKNOWN_SUBSCRIPTION);
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         known.enforce(out); // so that the position skips expired messages
@@ -59,6 +59,6 @@ record MoveDurable(String channel, ConsumerName name, long consumerId, int posit
                 .setMessages(known.source().last() - moved.lastSent())
                 .addAllClientIds(DeleteChannel.onlineClients(moved.members()))
                 .build();
-        return Outcome.of(ReplyProto.newBuilder().setMove(reply).build(), out);
+        return CommandResult.of(ReplyProto.newBuilder().setMove(reply).build(), out);
     }
 }

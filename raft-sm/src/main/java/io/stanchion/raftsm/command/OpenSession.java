@@ -30,9 +30,9 @@ record OpenSession(SessionRecord session, long replaces) implements Command {
     static final int SESSIONS_PER_SOURCE_MAX = SESSIONS_MAX / 2;
 
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         if (state.importPhase() == ImportPhase.AWAITED) {
-            return Outcome.refused(
+            return CommandResult.refused(
                     Refusal.Code.IMPORT_AWAITED); // through a node that opened its port before the wait began
         }
         ClientSession registered = state.session(session.getClientId());
@@ -40,26 +40,26 @@ record OpenSession(SessionRecord session, long replaces) implements Command {
             return taken(registered);
         }
         if (registered != null && registered.number() != replaces) {
-            return Outcome.refused(Refusal.Code.CLIENT_ID_REGISTERED); // another connect was faster
+            return CommandResult.refused(Refusal.Code.CLIENT_ID_REGISTERED); // another connect was faster
         }
         if (registered == null && state.sessionCount() >= SESSIONS_MAX) {
-            return Outcome.refused(Refusal.Code.TOO_MANY_SESSIONS);
+            return CommandResult.refused(Refusal.Code.TOO_MANY_SESSIONS);
         }
         if (registered == null && isOverShare(state)) {
-            return Outcome.refused(
+            return CommandResult.refused(
                     Refusals.of(Refusal.Code.TOO_MANY_SESSIONS_OF_SOURCE, String.valueOf(SESSIONS_PER_SOURCE_MAX)));
         }
         long bytes = ClientSession.costOf(session) - (registered == null ? 0 : registered.cost());
         Refusal noMemory = state.budget().sessionRefusal(ClientSession.ownerOf(session), bytes);
         if (noMemory != null) {
-            return Outcome.refused(noMemory);
+            return CommandResult.refused(noMemory);
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         if (registered != null) {
             state.closeSession(registered, out);
         }
         state.openSession(session, out);
-        return Outcome.of(out);
+        return CommandResult.of(out);
     }
 
     private boolean isOverShare(MachineState state) {
@@ -67,7 +67,7 @@ record OpenSession(SessionRecord session, long replaces) implements Command {
                 && state.sessionCount(session.getSource()) >= SESSIONS_PER_SOURCE_MAX;
     }
 
-    private static Outcome taken(ClientSession registered) {
+    private static CommandResult taken(ClientSession registered) {
         OpenSessionReply reply = OpenSessionReply.newBuilder()
                 .setRegisteredSession(registered.number())
                 .setRegisteredHeartbeatInbox(registered.heartbeatInbox())
@@ -75,6 +75,7 @@ record OpenSession(SessionRecord session, long replaces) implements Command {
                 .setRegisteredRestricted(registered.login().isRestricted())
                 .setRegisteredBehindLink(registered.isBehindLink())
                 .build();
-        return new Outcome(ReplyProto.newBuilder().setOpenSession(reply).build(), Outcome.NOTHING.effects());
+        return new CommandResult(
+                ReplyProto.newBuilder().setOpenSession(reply).build(), CommandResult.NOTHING.effects());
     }
 }

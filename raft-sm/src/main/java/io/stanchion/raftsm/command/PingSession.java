@@ -14,16 +14,16 @@ import io.stanchion.raftsm.model.MachineState;
  */
 record PingSession(ByteString connId, Login login) implements Command {
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         ClientSession session = state.session(connId, login);
         if (session == null) {
-            return Outcome.refused(Refusal.Code.SESSION_REPLACED);
+            return CommandResult.refused(Refusal.Code.SESSION_REPLACED);
         }
         if (session.heartbeatsMissed() == 0) {
-            return Outcome.NOTHING;
+            return CommandResult.NOTHING;
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         out.add(new HeartbeatNow(session.clientId(), session.number()));
-        return Outcome.of(out);
+        return CommandResult.of(out);
     }
 }

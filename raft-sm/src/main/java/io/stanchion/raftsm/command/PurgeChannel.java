@@ -18,14 +18,14 @@ import io.stanchion.raftsm.model.ProtocolBridge;
  */
 record PurgeChannel(String channel, long last, long ageNanos, long channelId) implements Command {
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         Channel known = state.channel(channel, channelId);
         if (known == null) {
-            return Outcome.refused(Refusal.Code.UNKNOWN_CHANNEL);
+            return CommandResult.refused(Refusal.Code.UNKNOWN_CHANNEL);
         }
         Refusal ofView = ProtocolBridge.refusalToPurge(known);
         if (ofView != null) {
-            return Outcome.refused(ofView);
+            return CommandResult.refused(ofView);
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         long countBefore = known.messages().count();
@@ -36,6 +36,6 @@ record PurgeChannel(String channel, long last, long ageNanos, long channelId) im
                 .setLast(end)
                 .setChannelId(known.id())
                 .setUnfinished(known.first() <= end);
-        return Outcome.of(ReplyProto.newBuilder().setRemoval(purged).build(), out);
+        return CommandResult.of(ReplyProto.newBuilder().setRemoval(purged).build(), out);
     }
 }

@@ -31,7 +31,7 @@ record PutConsumer(PutConsumerProto proto) implements Command {
     }
 
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         Stream stream = state.streams().get(proto.getAccount(), proto.getStream());
         if (stream == null) {
             return refused(JetStreamError.STREAM_NOT_FOUND.toProto());
@@ -44,14 +44,14 @@ record PutConsumer(PutConsumerProto proto) implements Command {
         if (known != null && SharedDurables.isOfAnotherUser(known, proto.getRestrictedUser())) {
             return refused(JetStreamError.DURABLE_OF_ANOTHER_USER.toProto());
         } else if (known != null && known.config().equals(config) && !isCreationOfPlainEphemeral()) {
-            return new Outcome(reply(ConsumerCommandReply.newBuilder()), List.of());
+            return new CommandResult(reply(ConsumerCommandReply.newBuilder()), List.of());
         }
         ApiError error = known == null ? checkNew(rules, config) : checkUpdate(rules, known.config(), config);
         error = error != null || durable == null ? error : SharedDurables.check(stream, config);
         if (error != null) {
             return refused(error);
         } else if (known != null && mayBeBound(known.config(), config)) {
-            return Outcome.refused(reply(ConsumerCommandReply.newBuilder()
+            return CommandResult.refused(reply(ConsumerCommandReply.newBuilder()
                     .setError(JetStreamError.CONSUMER_NAME_IN_USE.toProto())
                     .setDeliverSubject(known.config().getDeliverSubject())
                     .setDeliverGroup(known.config().getDeliverGroup())));
@@ -66,7 +66,7 @@ record PutConsumer(PutConsumerProto proto) implements Command {
                 .build();
         Refusal noMemory = members.memoryRefusal(wanted);
         if (noMemory != null) {
-            return Outcome.refused(noMemory);
+            return CommandResult.refused(noMemory);
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         if (known == null && durable != null) {
@@ -76,7 +76,7 @@ record PutConsumer(PutConsumerProto proto) implements Command {
         } else {
             members.update(known, wanted, out);
         }
-        return Outcome.of(reply(ConsumerCommandReply.newBuilder().setCreated(known == null)), out);
+        return CommandResult.of(reply(ConsumerCommandReply.newBuilder().setCreated(known == null)), out);
     }
 
     /** A durable stays durable when an update leaves out the durable name, as some clients do. */
@@ -119,8 +119,8 @@ record PutConsumer(PutConsumerProto proto) implements Command {
         return !subject.equals(config.getDeliverSubject()) && !subject.equals(proto.getUnboundSubject());
     }
 
-    static Outcome refused(ApiError error) {
-        return Outcome.refused(reply(ConsumerCommandReply.newBuilder().setError(error)));
+    static CommandResult refused(ApiError error) {
+        return CommandResult.refused(reply(ConsumerCommandReply.newBuilder().setError(error)));
     }
 
     static ReplyProto reply(ConsumerCommandReply.Builder reply) {

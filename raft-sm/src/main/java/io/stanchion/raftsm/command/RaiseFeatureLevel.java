@@ -30,8 +30,8 @@ public record RaiseFeatureLevel(int level, String version) implements Command {
     }
 
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         state.raiseFeatureLevel(level, version);
-        return Outcome.NOTHING;
+        return CommandResult.NOTHING;
     }
 }

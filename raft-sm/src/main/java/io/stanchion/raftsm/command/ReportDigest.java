@@ -17,9 +17,9 @@ public record ReportDigest(long round, String nodeId, Digest digest) implements 
     }
 
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         state.comparison().report(round, nodeId, digest);
-        return Outcome.NOTHING;
+        return CommandResult.NOTHING;
     }
 
     @Override

@@ -90,12 +90,12 @@ record ReportProgress(long term, List<ConsumerProgress> consumers) implements Co
     }
 
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         if (context.term() != term) {
             // A former leader that has not noticed its end yet must not confirm the acks of JetStream clients.
             return consumers.stream().anyMatch(ConsumerProgress::hasJetStream)
-                    ? Outcome.refused(Refusal.Code.NO_LEADER)
-                    : Outcome.NOTHING;
+                    ? CommandResult.refused(Refusal.Code.NO_LEADER)
+                    : CommandResult.NOTHING;
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         for (ConsumerProgress report : consumers) {
@@ -109,6 +109,6 @@ record ReportProgress(long term, List<ConsumerProgress> consumers) implements Co
                 member.update(report.getJetStream(), out);
             }
         }
-        return Outcome.of(out);
+        return CommandResult.of(out);
     }
 }

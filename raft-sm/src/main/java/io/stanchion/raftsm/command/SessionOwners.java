@@ -19,19 +19,19 @@ final class SessionOwners {
     private SessionOwners() {}
 
     /** Applies a command, unless it names a session that its user does not own. */
-    static Outcome apply(CommandProto proto, Command command, ApplyContext context, MachineState state) {
+    static CommandResult apply(CommandProto proto, Command command, ApplyContext context, MachineState state) {
         Login login = Login.ofRestrictedUser(proto.getRestrictedUser());
         ClientSession session = login.isRestricted() ? sessionOf(proto, state) : null;
         if (session == null) {
             return command.apply(context, state);
         }
         if (!login.mayActFor(session.login())) {
-            return Outcome.refused(
+            return CommandResult.refused(
                     proto.hasOpenSession() ? Refusal.Code.CLIENT_ID_REGISTERED : Refusal.Code.NOT_PERMITTED);
         }
         if (proto.hasSubscribe()) {
             if (isDurableOfAnother(proto.getSubscribe(), login, state)) {
-                return Outcome.refused(Refusal.Code.DURABLE_OF_ANOTHER_USER);
+                return CommandResult.refused(Refusal.Code.DURABLE_OF_ANOTHER_USER);
             }
             session.restrict(); // a reload may have restricted the user since it connected
         }

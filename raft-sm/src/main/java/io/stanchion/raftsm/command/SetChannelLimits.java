@@ -36,10 +36,10 @@ public record SetChannelLimits(String channel, long channelId, OwnLimitsProto li
     }
 
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         Channel known = state.channel(channel, channelId);
         if (known == null) {
-            return Outcome.refused(Refusal.Code.UNKNOWN_CHANNEL);
+            return CommandResult.refused(Refusal.Code.UNKNOWN_CHANNEL);
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         ChannelLimits former = known.limits();
@@ -56,6 +56,6 @@ public record SetChannelLimits(String channel, long channelId, OwnLimitsProto li
                 .setMessages(known.first() - firstBefore)
                 .setUnfinished(!isFinished)
                 .build();
-        return Outcome.of(ReplyProto.newBuilder().setLimit(reply).build(), out);
+        return CommandResult.of(ReplyProto.newBuilder().setLimit(reply).build(), out);
     }
 }

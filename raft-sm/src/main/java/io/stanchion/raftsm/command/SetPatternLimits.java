@@ -32,7 +32,7 @@ public record SetPatternLimits(String pattern, OwnLimitsProto limits, boolean re
     }
 
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         long messagesBefore = state.totals().messages();
         QualifiedPattern limited = QualifiedPattern.of(pattern);
@@ -52,6 +52,6 @@ public record SetPatternLimits(String pattern, OwnLimitsProto limits, boolean re
                 .setMessages(messagesBefore - state.totals().messages())
                 .setUnfinished(!isFinished)
                 .build();
-        return Outcome.of(ReplyProto.newBuilder().setLimit(reply).build(), out);
+        return CommandResult.of(ReplyProto.newBuilder().setLimit(reply).build(), out);
     }
 }

@@ -42,7 +42,7 @@ final class StaleRequestFilter {
     }
 
     /** Replies as for an unregistered client, because the registered session is another one. */
-    static Outcome refuse() {
-        return Outcome.refused(Refusal.Code.UNKNOWN_CLIENT);
+    static CommandResult refuse() {
+        return CommandResult.refused(Refusal.Code.UNKNOWN_CLIENT);
     }
 }

@@ -12,13 +12,13 @@ import io.stanchion.raftsm.model.Subscription;
  */
 record StartDelivery(long subscription, String ackInbox) implements Command {
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         Subscription answered = state.subscription(subscription);
         if (answered == null || (!ackInbox.isEmpty() && !ackInbox.equals(answered.ackInbox()))) {
-            return Outcome.NOTHING; // closed or resumed meanwhile
+            return CommandResult.NOTHING; // closed or resumed meanwhile
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         answered.start(out);
-        return Outcome.of(out);
+        return CommandResult.of(out);
     }
 }

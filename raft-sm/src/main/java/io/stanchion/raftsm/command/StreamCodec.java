@@ -18,7 +18,7 @@ final class StreamCodec {
         return switch (command.getActionCase()) {
             case PUBLISH ->
                 command.getPublish().hasCopy()
-                        ? Copy.check(command.getPublish())
+                        ? CopyMessages.check(command.getPublish())
                         : StreamAppend.check(command.getPublish());
             case CREATE -> check(command.getName(), command.getCreate());
             case UPDATE -> check(command.getName(), command.getUpdate());
@@ -41,7 +41,7 @@ final class StreamCodec {
                 yield CommandCodec.withUpload(
                         proto,
                         run.hasCopy()
-                                ? new Copy(account, name, run, run.getRecords())
+                                ? new CopyMessages(account, name, run, run.getRecords())
                                 : new StreamAppend(
                                         account, name, ownerOf(command), run.getRecords(), run.getConditionsList()));
             }

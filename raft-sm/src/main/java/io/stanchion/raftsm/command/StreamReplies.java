@@ -13,19 +13,19 @@ import io.stanchion.raftsm.model.Stream;
 
 /** The outcomes of the commands of streams. */
 final class StreamReplies {
-    static final Outcome NOT_FOUND = error(JetStreamError.STREAM_NOT_FOUND.toProto());
-    static final Outcome SEALED = error(JetStreamError.STREAM_SEALED.toProto());
+    static final CommandResult NOT_FOUND = error(JetStreamError.STREAM_NOT_FOUND.toProto());
+    static final CommandResult SEALED = error(JetStreamError.STREAM_SEALED.toProto());
 
     private StreamReplies() {}
 
-    static Outcome error(ApiError error) {
-        return Outcome.refused(ReplyProto.newBuilder()
+    static CommandResult error(ApiError error) {
+        return CommandResult.refused(ReplyProto.newBuilder()
                 .setStream(StreamReply.newBuilder().setError(error))
                 .build());
     }
 
-    static Outcome of(StreamReply reply, EffectCollector out) {
-        return Outcome.of(ReplyProto.newBuilder().setStream(reply).build(), out);
+    static CommandResult of(StreamReply reply, EffectCollector out) {
+        return CommandResult.of(ReplyProto.newBuilder().setStream(reply).build(), out);
     }
 
     /** Leaves out the configuration: the proposer has it, and the last replies are a part of the state. */

@@ -40,22 +40,22 @@ record Subscribe(
         String replaces)
         implements Command {
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         ClientSession session = state.session(clientId);
         Refusal.Code fault = fault(state.settings().ackWaitMillis());
         if (fault != Refusal.Code.NONE) {
-            return Outcome.refused(fault);
+            return CommandResult.refused(fault);
         }
         if (session == null) {
-            return Outcome.refused(Refusal.Code.UNKNOWN_CLIENT);
+            return CommandResult.refused(Refusal.Code.UNKNOWN_CLIENT);
         }
         BudgetOwner owner = session.ownerIn(channel);
         Refusal noChannel = state.channelRefusal(channel, owner);
         if (noChannel != null) {
-            return Outcome.refused(noChannel);
+            return CommandResult.refused(noChannel);
         }
         if (!queueGroup.isEmpty() && durableName.indexOf(':') >= 0) {
-            return Outcome.refused(Refusal.Code.INVALID_DURABLE_NAME);
+            return CommandResult.refused(Refusal.Code.INVALID_DURABLE_NAME);
         }
         Subscription durable = registered(state);
         if (durable != null && isConflicting(durable, state)) {
@@ -63,10 +63,10 @@ record Subscribe(
         }
         if (state.subscriptionByAckInbox(options.ackInbox()) != null) {
             // Gateways draw random inboxes from a very large space. Even so, an ack must never reach two subscriptions.
-            return Outcome.refused(Refusal.Code.ACK_INBOX_IN_USE);
+            return CommandResult.refused(Refusal.Code.ACK_INBOX_IN_USE);
         }
         Refusal noMemory = state.budget().refusal(owner, addedBytes(owner, state));
-        return noMemory != null ? Outcome.refused(noMemory) : subscribe(context, session, state);
+        return noMemory != null ? CommandResult.refused(noMemory) : subscribe(context, session, state);
     }
 
     /** The memory that this request needs. Resuming a durable needs none, unless it brings unusually long names. */
@@ -110,17 +110,17 @@ record Subscribe(
      * The reply identifies the conflicting subscription. If its inbox has no listener any more, the gateway proposes to
      * replace it.
      */
-    private Outcome duplicate(Subscription durable) {
+    private CommandResult duplicate(Subscription durable) {
         ReplyProto.Builder reply = ReplyProto.newBuilder().setRefusal(Refusals.of(Refusal.Code.DUPLICATE_DURABLE));
         if (replaces.isEmpty()) {
             reply.setSubscribe(SubscribeReply.newBuilder()
                     .setRegisteredInbox(durable.inbox())
                     .setRegisteredAckInbox(durable.ackInbox()));
         }
-        return Outcome.refused(reply.build());
+        return CommandResult.refused(reply.build());
     }
 
-    private Outcome subscribe(ApplyContext context, ClientSession session, MachineState state) {
+    private CommandResult subscribe(ApplyContext context, ClientSession session, MachineState state) {
         Subscriptions subscriptions = state.subscriptions();
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         BudgetOwner owner = session.ownerIn(channel);
@@ -138,7 +138,7 @@ record Subscribe(
         }
         if (subscriptions.isFull(opened)) {
             // With the effects: the channel may be new.
-            return Outcome.of(
+            return CommandResult.of(
                     ReplyProto.newBuilder()
                             .setRefusal(Refusals.of(Refusal.Code.TOO_MANY_SUBSCRIPTIONS))
                             .build(),
@@ -152,13 +152,13 @@ record Subscribe(
         return subscribed(subscriptions.join(created, session, options, out), SubscribeReply.How.NEW, state, out);
     }
 
-    private static Outcome subscribed(
+    private static CommandResult subscribed(
             Subscription subscription, SubscribeReply.How how, MachineState state, EffectCollector out) {
         SharedDurables.share(state, subscription.consumer(), out);
         SubscribeReply reply = SubscribeReply.newBuilder()
                 .setSubscription(subscription.id())
                 .setHow(how)
                 .build();
-        return Outcome.of(ReplyProto.newBuilder().setSubscribe(reply).build(), out);
+        return CommandResult.of(ReplyProto.newBuilder().setSubscribe(reply).build(), out);
     }
 }

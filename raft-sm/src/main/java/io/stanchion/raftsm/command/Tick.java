@@ -6,9 +6,9 @@ import io.stanchion.raftsm.model.MachineState;
 /** Deletes expired messages on a quiet cluster, where no other entry moves the log's clock. */
 record Tick() implements Command {
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         state.enforceLimits(out);
-        return Outcome.of(out);
+        return CommandResult.of(out);
     }
 }

@@ -13,7 +13,7 @@ import io.stanchion.raftsm.model.Stream;
 /** Replaces the configuration of a stream. The new limits also apply to the stored messages. */
 record UpdateStream(String account, StreamConfig config) implements Command {
     @Override
-    public Outcome apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(ApplyContext context, MachineState state) {
         Stream stream = state.streams().get(account, config.getName());
         if (stream == null) {
             return StreamReplies.NOT_FOUND;
@@ -30,7 +30,7 @@ record UpdateStream(String account, StreamConfig config) implements Command {
         long moreBytes = MemoryCost.ofStream(config) - MemoryCost.ofStream(stream.config());
         Refusal refusal = state.budget().refusal(stream.channel().owner(), moreBytes);
         if (refusal != null) {
-            return Outcome.refused(refusal);
+            return CommandResult.refused(refusal);
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         if (stream instanceof ChannelStream channel) {

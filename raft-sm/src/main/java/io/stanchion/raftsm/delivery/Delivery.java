@@ -2,13 +2,13 @@ package io.stanchion.raftsm.delivery;
 
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Recipient;
-import io.stanchion.raftsm.delivery.state.Span;
+import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Messages {@code first..last} of a channel for the inbox of a subscription. Some of them may have been trimmed.
  *
- * @param gaps acknowledged messages that a redelivery leaves out, as in {@link Span}; 0 if there is a prefetch buffer
+ * @param gaps acknowledged messages that a redelivery leaves out, as in {@link SequenceSpan}; 0 if there is a prefetch buffer
  * @param redeliveryCount 0 on the first delivery; otherwise the redelivered flag is set and this is its count
  * @param prefetch null if these messages must not go through a {@link PrefetchBuffer}
  * @param recipient null if the subscriber did not have to log in
@@ -47,12 +47,12 @@ public record Delivery(
     public record Prefetch(String ackInbox, int window, long until) {}
 
     /** The sequences to deliver. */
-    public Span span() {
-        return new Span(first, last, gaps);
+    public SequenceSpan span() {
+        return new SequenceSpan(first, last, gaps);
     }
 
     /** The same delivery, of other messages. */
-    public Delivery of(Span span) {
+    public Delivery of(SequenceSpan span) {
         return new Delivery(
                 subscription,
                 inbox,

@@ -43,12 +43,12 @@ final class Dispatcher {
     /** Null for a plain subscription. */
     final @Nullable GroupPrefetch group;
 
-    /** Of its {@link OnDemandMember}; null if it has none. */
-    OnDemandMember.@Nullable Demand demand;
+    /** Of its {@link PullMember}; null if it has none. */
+    PullMember.@Nullable Demand demand;
 
     /** That member, if the consumer has subscriptions too. */
     @Nullable
-    OnDemandMember shared;
+    PullMember shared;
 
     /** As of the last subscription that has joined or resumed. */
     ConsumerState state;
@@ -163,7 +163,7 @@ final class Dispatcher {
         return channel.nextStored(lastSent);
     }
 
-    /** The last message that is both stored and reserved. A member on demand that is alone reserves consumer sequences instead. */
+    /** The last message that is both stored and reserved. A pull member that is alone reserves consumer sequences instead. */
     long lastDeliverable() {
         long last = channel.lastOfRun(nextNew());
         return demand != null && members.size() == 1 ? last : Math.min(last, reservation.last());
@@ -231,7 +231,7 @@ final class Dispatcher {
         return Math.max(maybeDeliveredUntil, prefetch.maybeDeliveredUntil());
     }
 
-    /** Moves the member at the head to the end, for round robin. A member on demand may wait there for ever, so it is passed. */
+    /** Moves the member at the head to the end, for round robin. A pull member may wait there for ever, so it is passed. */
     void rotate(Member chosen) {
         int head = members.get(0).demand != null && members.get(0) != chosen ? 1 : 0;
         if (members.size() > 1 && members.get(head) == chosen) {

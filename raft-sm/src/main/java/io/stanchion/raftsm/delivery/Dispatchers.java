@@ -51,7 +51,7 @@ public final class Dispatchers {
     private final PrefetchReports prefetchReports;
     private final DispatchTurns turns;
     private final List<EarlyAck> earlyAcks = new ArrayList<>();
-    /** What the early acks have settled, by consumer, until the first report. A member on demand is restored after them. */
+    /** What the early acks have settled, by consumer, until the first report. A pull member is restored after them. */
     private final Map<Long, List<SequenceRanges>> settledEarly = new HashMap<>();
 
     private boolean isActive;

@@ -6,7 +6,7 @@ import io.stanchion.raftsm.delivery.state.MemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.RangeCodec;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import io.stanchion.raftsm.delivery.state.Span;
+import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +34,8 @@ final class Member {
     @Nullable
     MemberPrefetch prefetch;
 
-    /** Only for an {@link OnDemandMember}. */
-    OnDemandMember.@Nullable Demand demand;
+    /** Only for an {@link PullMember}. */
+    PullMember.@Nullable Demand demand;
 
     Member(Dispatcher consumer, MemberState state) {
         this.consumer = consumer;
@@ -53,7 +53,7 @@ final class Member {
         return state.isOnline() && (isAnswered || state.isStarted());
     }
 
-    /** Whether it can be chosen for messages of other members. Nobody may ever ask a member on demand that has no credit. */
+    /** Whether it can be chosen for messages of other members. Nobody may ever ask a pull member that has no credit. */
     boolean isCandidate() {
         return demand == null || demand.credit() > 0;
     }
@@ -85,7 +85,7 @@ final class Member {
         return Math.floorDiv(exact + DEADLINE_STEP_NANOS - 1, DEADLINE_STEP_NANOS) * DEADLINE_STEP_NANOS;
     }
 
-    Delivery delivery(Span span, int redeliveries, Delivery.@Nullable Prefetch limits) {
+    Delivery delivery(SequenceSpan span, int redeliveries, Delivery.@Nullable Prefetch limits) {
         ChannelRange channel = consumer.channel();
         return new Delivery(
                 id(),

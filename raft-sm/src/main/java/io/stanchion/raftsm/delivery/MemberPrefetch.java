@@ -3,7 +3,7 @@ package io.stanchion.raftsm.delivery;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import io.stanchion.raftsm.delivery.state.Span;
+import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -42,7 +42,7 @@ public final class MemberPrefetch {
         this.messages = PendingMessages.chargedTo(member.consumer.rangeLimits.charge);
         long next = member.consumer.nextNew();
         Delivery.Prefetch limits = new Delivery.Prefetch(member.state.ackInbox(), member.state.maxInFlight(), next);
-        this.buffer = sink.openBuffer(member.delivery(Span.of(next, next), 0, limits), this);
+        this.buffer = sink.openBuffer(member.delivery(SequenceSpan.of(next, next), 0, limits), this);
     }
 
     /** Adds new messages while there is room. */

@@ -13,7 +13,7 @@ import io.stanchion.raftsm.effect.Effect.LimitsReached;
 import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
 import io.stanchion.raftsm.model.row.ChangeLog;
-import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.ChannelMessages;
 import io.stanchion.raftsm.model.row.ChannelRuns;
 import io.stanchion.raftsm.model.row.RowKeys;
@@ -425,13 +425,13 @@ public final class Channel extends StoredRow {
     }
 
     @Override
-    protected void drainTrims(List<Changes.Trim> trims) {
+    protected void drainTrims(List<ChangeSet.Trim> trims) {
         messages.drainTrims(trims);
     }
 
     @Override
-    protected Changes.Table table() {
-        return Changes.Table.CHANNELS;
+    protected ChangeSet.Table table() {
+        return ChangeSet.Table.CHANNELS;
     }
 
     @Override

@@ -73,7 +73,7 @@ public final class ChannelStream extends Stream {
         StorageQuota.Room room = room(limits);
         ChannelStreamAppender publication = new ChannelStreamAppender(
                 this,
-                new ContentEditor(this, streams.work(account()), Cause.LIMITS, out),
+                new StreamContentEditor(this, streams.work(account()), Cause.LIMITS, out),
                 new StorageQuota.Room(Long.MAX_VALUE, room.idBytes(), room.error()),
                 records,
                 out);

@@ -13,7 +13,11 @@ final class ChannelStreamAppender extends StreamAppender {
 
     /** @param editor only provides the {@link ChannelContent}, in which this class counts the accepted messages */
     ChannelStreamAppender(
-            Stream stream, ContentEditor editor, StorageQuota.Room room, ByteString records, EffectCollector out) {
+            Stream stream,
+            StreamContentEditor editor,
+            StorageQuota.Room room,
+            ByteString records,
+            EffectCollector out) {
         super(stream, editor, room, records, out);
         content = editor.content();
     }

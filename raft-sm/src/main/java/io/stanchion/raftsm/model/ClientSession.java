@@ -9,7 +9,7 @@ import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.effect.Effect.SessionOpened;
 import io.stanchion.raftsm.model.row.ChangeLog;
-import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.StoredRow;
 import java.util.Collection;
 import java.util.List;
@@ -210,8 +210,8 @@ public final class ClientSession extends StoredRow {
     }
 
     @Override
-    protected Changes.Table table() {
-        return Changes.Table.SESSIONS;
+    protected ChangeSet.Table table() {
+        return ChangeSet.Table.SESSIONS;
     }
 
     @Override

@@ -20,7 +20,7 @@ import io.stanchion.raftsm.delivery.state.RangeCodec;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.UnreportedChanges;
 import io.stanchion.raftsm.model.row.ChangeLog;
-import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.RowKeys;
 import io.stanchion.raftsm.model.row.StoredRow;
 import java.util.ArrayDeque;
@@ -449,8 +449,8 @@ public final class Consumer extends StoredRow {
     }
 
     @Override
-    protected Changes.Table table() {
-        return Changes.Table.SUBSCRIPTIONS;
+    protected ChangeSet.Table table() {
+        return ChangeSet.Table.SUBSCRIPTIONS;
     }
 
     @Override

@@ -14,7 +14,7 @@ import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.row.ChangeLog;
-import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.RowKeys;
 import io.stanchion.raftsm.model.row.StoredRow;
 import java.util.ArrayList;
@@ -207,8 +207,8 @@ public final class JetStreamMember extends StoredRow {
     }
 
     @Override
-    protected Changes.Table table() {
-        return Changes.Table.SUBSCRIPTIONS;
+    protected ChangeSet.Table table() {
+        return ChangeSet.Table.SUBSCRIPTIONS;
     }
 
     @Override

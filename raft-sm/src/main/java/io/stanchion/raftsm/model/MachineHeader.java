@@ -5,7 +5,7 @@ import io.stanchion.proto.record.MachineRecord;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 import io.stanchion.raftsm.model.row.ChangeLog;
-import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.StoredRow;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.model.version.NewerVersionException;
@@ -143,8 +143,8 @@ final class MachineHeader extends StoredRow {
     }
 
     @Override
-    protected Changes.Table table() {
-        return Changes.Table.META;
+    protected ChangeSet.Table table() {
+        return ChangeSet.Table.META;
     }
 
     @Override
@@ -163,8 +163,8 @@ final class MachineHeader extends StoredRow {
 
     /** Without the charges, because replicas drain at different entries; and without the origin, on which apply never depends. */
     @Override
-    protected Changes.Row comparable(Changes.Row row) {
-        return new Changes.Row(row.table(), row.key(), record().build().toByteString());
+    protected ChangeSet.Row comparable(ChangeSet.Row row) {
+        return new ChangeSet.Row(row.table(), row.key(), record().build().toByteString());
     }
 
     private MachineRecord.Builder record() {

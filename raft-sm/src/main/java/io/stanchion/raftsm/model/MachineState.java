@@ -19,7 +19,7 @@ import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.QualifiedPattern;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 import io.stanchion.raftsm.model.row.ChangeLog;
-import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.Digest;
 import io.stanchion.raftsm.model.row.Fingerprint;
 import io.stanchion.raftsm.model.row.IndexStore;
@@ -72,17 +72,17 @@ public final class MachineState {
      * @throws IllegalStateException if the rows do not fit together: all nodes may have such rows, so this does not
      *     indicate a corrupt disk
      */
-    public static MachineState restore(RunIndex runs, IndexStore index, Iterable<Changes.Row> rows) {
+    public static MachineState restore(RunIndex runs, IndexStore index, Iterable<ChangeSet.Row> rows) {
         return new StateLoader(runs, index, rows).load();
     }
 
     /**
      * The memory that a stored machine is charged, without building it.
      *
-     * @param meta the rows of the table {@link Changes.Table#META}
+     * @param meta the rows of the table {@link ChangeSet.Table#META}
      * @throws io.stanchion.raftsm.model.row.CorruptRowException if a row cannot be read
      */
-    public static long memoryBytesOf(Iterable<Changes.Row> meta) {
+    public static long memoryBytesOf(Iterable<ChangeSet.Row> meta) {
         return StateLoader.memoryBytesOf(meta);
     }
 
@@ -90,7 +90,7 @@ public final class MachineState {
      * Removes and returns everything that changed since the last call. From then on the {@link RunIndex} must know the messages. The cost
      * depends on the number of changes only.
      */
-    public Changes drainChanges() {
+    public ChangeSet drainChanges() {
         if (header.memoryBytes != budget().bytes()) {
             header.memoryBytes = budget().bytes();
             header.changed();
@@ -102,7 +102,7 @@ public final class MachineState {
      * Removes and returns the runs since the last call of this method or of {@link #drainChanges}. For a store that makes messages readable
      * at once and writes rows later. From then on the {@link RunIndex} must know these runs.
      */
-    public List<Changes.PutRun> drainRuns() {
+    public List<ChangeSet.PutRun> drainRuns() {
         return changeLog.drainRuns();
     }
 
@@ -119,7 +119,7 @@ public final class MachineState {
     }
 
     /** All rows of the present state. */
-    public List<Changes.Row> rows() {
+    public List<ChangeSet.Row> rows() {
         return storedRows().stream().map(StoredRow::row).toList();
     }
 

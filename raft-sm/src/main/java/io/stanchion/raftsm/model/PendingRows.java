@@ -8,7 +8,7 @@ import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.RangeCodec;
 import io.stanchion.raftsm.model.row.ChangeLog;
-import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.RowKeys;
 import io.stanchion.raftsm.model.row.StoredRow;
 import java.util.Collection;
@@ -134,8 +134,8 @@ final class PendingRows implements PendingMessages.Listener {
         }
 
         @Override
-        protected Changes.Table table() {
-            return Changes.Table.SUBSCRIPTIONS;
+        protected ChangeSet.Table table() {
+            return ChangeSet.Table.SUBSCRIPTIONS;
         }
 
         @Override

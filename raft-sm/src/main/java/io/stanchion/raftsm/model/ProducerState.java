@@ -3,7 +3,7 @@ package io.stanchion.raftsm.model;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.record.GatewayRecord;
 import io.stanchion.raftsm.model.row.ChangeLog;
-import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.StoredRow;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -74,8 +74,8 @@ public final class ProducerState extends StoredRow {
     }
 
     @Override
-    protected Changes.Table table() {
-        return Changes.Table.GATEWAYS;
+    protected ChangeSet.Table table() {
+        return ChangeSet.Table.GATEWAYS;
     }
 
     @Override
@@ -90,8 +90,8 @@ public final class ProducerState extends StoredRow {
 
     /** Without the replies: two versions may word the same answer differently, and a quiet gateway's last replies stay for long. */
     @Override
-    protected Changes.Row comparable(Changes.Row row) {
-        return new Changes.Row(row.table(), row.key(), record().build().toByteString());
+    protected ChangeSet.Row comparable(ChangeSet.Row row) {
+        return new ChangeSet.Row(row.table(), row.key(), record().build().toByteString());
     }
 
     private GatewayRecord.Builder record() {

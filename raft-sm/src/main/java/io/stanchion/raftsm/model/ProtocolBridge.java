@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.Exposure;
+import io.stanchion.proto.ChannelExposure;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.QualifiedName;
@@ -38,7 +38,7 @@ public final class ProtocolBridge {
         this.state = state;
     }
 
-    private Exposure exposure() {
+    private ChannelExposure exposure() {
         return state.settings().jetStream().exposure();
     }
 

@@ -14,7 +14,7 @@ import io.stanchion.proto.record.SubscriptionRecord;
 import io.stanchion.proto.record.SubscriptionRow;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.ChunkedData;
 import io.stanchion.raftsm.model.row.CorruptRowException;
 import io.stanchion.raftsm.model.row.IndexStore;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /** Builds a machine from its rows. Their order does not matter. */
 final class StateLoader {
     private final MachineState state;
-    private final Iterable<Changes.Row> rows;
+    private final Iterable<ChangeSet.Row> rows;
 
     /** By group or subscription ID. They are built last, because they refer to channels and sessions. */
     private final TreeMap<Long, SubscriptionRecord> subscriptions = new TreeMap<>();
@@ -45,14 +45,14 @@ final class StateLoader {
     /** The ID of the stream of each view. */
     private final TreeMap<Long, Long> views = new TreeMap<>();
 
-    StateLoader(RunIndex runs, IndexStore index, Iterable<Changes.Row> rows) {
+    StateLoader(RunIndex runs, IndexStore index, Iterable<ChangeSet.Row> rows) {
         state = new MachineState(runs, index);
         this.rows = rows;
     }
 
-    static long memoryBytesOf(Iterable<Changes.Row> meta) {
+    static long memoryBytesOf(Iterable<ChangeSet.Row> meta) {
         try {
-            for (Changes.Row row : meta) {
+            for (ChangeSet.Row row : meta) {
                 ByteString value = row.value();
                 if (value != null && row.key().equals(MachineHeader.KEY)) {
                     return MachineRecord.parseFrom(value).getMemoryBytes();
@@ -66,7 +66,7 @@ final class StateLoader {
 
     MachineState load() {
         try {
-            for (Changes.Row row : rows) {
+            for (ChangeSet.Row row : rows) {
                 ByteString value = row.value();
                 if (value != null) {
                     read(row.table(), row.key(), value);
@@ -94,7 +94,7 @@ final class StateLoader {
         return state;
     }
 
-    private void read(Changes.Table table, ByteString key, ByteString value) throws InvalidProtocolBufferException {
+    private void read(ChangeSet.Table table, ByteString key, ByteString value) throws InvalidProtocolBufferException {
         switch (table) {
             case META -> {
                 if (key.equals(MachineHeader.KEY)) {

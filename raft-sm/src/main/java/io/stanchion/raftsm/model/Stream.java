@@ -208,7 +208,7 @@ public sealed class Stream permits ChannelStream {
             EffectCollector out,
             Function<StreamAppender, StreamReply> action) {
         expireIds(out);
-        ContentEditor editor = edit(Cause.LIMITS, out);
+        StreamContentEditor editor = edit(Cause.LIMITS, out);
         enforceAge(editor, out);
         boolean wasEmpty = content.messages == 0;
         StreamReply reply = action.apply(new StreamAppender(this, editor, room(limits), records, out));
@@ -225,7 +225,7 @@ public sealed class Stream permits ChannelStream {
     }
 
     public StreamReply purge(PurgeProto request, EffectCollector out) {
-        ContentEditor editor = edit(Cause.PURGE, out);
+        StreamContentEditor editor = edit(Cause.PURGE, out);
         StreamReply reply = new StreamPurge(editor, request).apply(channel.id());
         editor.finish();
         return reply;
@@ -237,7 +237,7 @@ public sealed class Stream permits ChannelStream {
         if (run == null || run.next(sequence) != sequence) {
             return false;
         }
-        ContentEditor editor = edit(Cause.DELETE, out);
+        StreamContentEditor editor = edit(Cause.DELETE, out);
         editor.remove(run, sequence);
         editor.finish();
         return true;
@@ -253,7 +253,7 @@ public sealed class Stream permits ChannelStream {
         if (config.getRetention() == Retention.LIMITS) {
             return;
         }
-        ContentEditor editor = edit(Cause.RETENTION, out);
+        StreamContentEditor editor = edit(Cause.RETENTION, out);
         for (int i = 0; i < ranges.ranges(); i++) {
             long last = Math.min(ranges.last(i), content.last);
             long first = Math.max(ranges.first(i), content.first);
@@ -292,7 +292,7 @@ public sealed class Stream permits ChannelStream {
     boolean enforce(EffectCollector out) {
         expireIds(out);
         if (isBeyondLimits(out)) {
-            ContentEditor editor = edit(Cause.LIMITS, out);
+            StreamContentEditor editor = edit(Cause.LIMITS, out);
             enforceAge(editor, out);
             sweep(editor);
             if (sweepLast == 0) { // the sweep may bring the totals below their limits
@@ -316,14 +316,14 @@ public sealed class Stream permits ChannelStream {
         return expiryNanos() <= out.timeNanos();
     }
 
-    private void enforceAge(ContentEditor editor, EffectCollector out) {
+    private void enforceAge(StreamContentEditor editor, EffectCollector out) {
         while (hasExpiredMessage(out) && editor.work().isLeft()) {
             editor.removeFirst();
         }
     }
 
     /** Enforces the limits of count and size. */
-    void enforceTotals(ContentEditor editor) {
+    void enforceTotals(StreamContentEditor editor) {
         while (isBeyondTotals() && editor.work().isLeft()) {
             editor.removeFirst();
         }
@@ -345,7 +345,7 @@ public sealed class Stream permits ChannelStream {
     }
 
     /** The sweep ascends, so it meets the oldest messages of a subject first. */
-    private void sweep(ContentEditor editor) {
+    private void sweep(StreamContentEditor editor) {
         if (sweepLast == 0) {
             return;
         }
@@ -361,11 +361,11 @@ public sealed class Stream permits ChannelStream {
         channel.changed();
     }
 
-    private ContentEditor edit(Cause cause, EffectCollector out) {
-        return new ContentEditor(this, streams.work(account), cause, out);
+    private StreamContentEditor edit(Cause cause, EffectCollector out) {
+        return new StreamContentEditor(this, streams.work(account), cause, out);
     }
 
-    private void finish(ContentEditor editor, EffectCollector out) {
+    private void finish(StreamContentEditor editor, EffectCollector out) {
         editor.finish();
         if (isBeyondLimits(out)) {
             out.add(new TrimUnfinished());

@@ -37,7 +37,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
 
     private final Stream stream;
     private final StreamConfig config;
-    private final ContentEditor editor;
+    private final StreamContentEditor editor;
     private final StorageQuota.Room room;
     private final EffectCollector out;
     private final ByteString records;
@@ -64,7 +64,11 @@ sealed class StreamAppender permits ChannelStreamAppender {
     private long timeNanos;
 
     StreamAppender(
-            Stream stream, ContentEditor editor, StorageQuota.Room room, ByteString records, EffectCollector out) {
+            Stream stream,
+            StreamContentEditor editor,
+            StorageQuota.Room room,
+            ByteString records,
+            EffectCollector out) {
         this.stream = stream;
         this.editor = editor;
         this.room = room;

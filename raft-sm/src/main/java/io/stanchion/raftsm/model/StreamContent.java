@@ -21,7 +21,7 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which messages a stream has, and their subjects. The totals are on the heap, everything else is in the {@link Index}. {@link ContentEditor}
+ * Which messages a stream has, and their subjects. The totals are on the heap, everything else is in the {@link Index}. {@link StreamContentEditor}
  * makes all changes. Owned by the owner of its index.
  *
  * <p>Invariant: {@code first} is a stored message; if there is none, first = last + 1.
@@ -37,7 +37,7 @@ public sealed class StreamContent permits ChannelContent {
 
     final Index index;
     final IndexSpace space;
-    final Postings postings;
+    final PostingLists postings;
 
     long first;
     long last;
@@ -54,7 +54,7 @@ public sealed class StreamContent permits ChannelContent {
     StreamContent(Index index, ContentRow stored) {
         this.index = index;
         space = new IndexSpace(stored.getSpace());
-        postings = new Postings(index, space);
+        postings = new PostingLists(index, space);
         first = stored.getFirst();
         last = stored.getLast();
         messages = stored.getMessages();

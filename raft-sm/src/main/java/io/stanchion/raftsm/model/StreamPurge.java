@@ -11,7 +11,7 @@ import java.util.function.LongPredicate;
 
 /** One step of a purge. It does what the work of its entry allows, and the reply says where the next step continues. */
 final class StreamPurge {
-    private final ContentEditor editor;
+    private final StreamContentEditor editor;
     private final SubjectFilter filter;
 
     // As in PurgeProgress
@@ -19,7 +19,7 @@ final class StreamPurge {
     private long last;
     private long keep;
 
-    StreamPurge(ContentEditor editor, PurgeProto request) {
+    StreamPurge(StreamContentEditor editor, PurgeProto request) {
         this.editor = editor;
         filter = SubjectFilter.of(request.getFilter());
         long end = editor.content().last;

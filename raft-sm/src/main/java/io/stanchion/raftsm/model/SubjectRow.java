@@ -19,7 +19,7 @@ final class SubjectRow extends IndexRow {
 
     final ByteString subject;
 
-    /** Stands for the subject in the keys of its {@link Postings}: the sequence of the message that has created this row. */
+    /** Stands for the subject in the keys of its {@link PostingLists}: the sequence of the message that has created this row. */
     final long id;
 
     long messages;

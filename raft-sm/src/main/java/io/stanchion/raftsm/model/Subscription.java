@@ -11,7 +11,7 @@ import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.delivery.state.MemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.model.row.ChangeLog;
-import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.RowKeys;
 import io.stanchion.raftsm.model.row.StoredRow;
 import java.util.Collection;
@@ -265,8 +265,8 @@ public final class Subscription extends StoredRow {
     }
 
     @Override
-    protected Changes.Table table() {
-        return Changes.Table.SUBSCRIPTIONS;
+    protected ChangeSet.Table table() {
+        return ChangeSet.Table.SUBSCRIPTIONS;
     }
 
     @Override

@@ -20,7 +20,7 @@ final class LogRetention {
     private final LogBudget budget;
     private final LongSupplier nanoTime;
     private final BooleanSupplier isDiskTight;
-    private final CatchUpHold hold;
+    private final LogRetentionLease hold;
     private final ArrayDeque<Mark> marks = new ArrayDeque<>();
 
     private long bytes;
@@ -39,7 +39,7 @@ final class LogRetention {
         this.budget = budget;
         this.nanoTime = nanoTime;
         this.isDiskTight = isDiskTight;
-        hold = new CatchUpHold(nanoTime);
+        hold = new LogRetentionLease(nanoTime);
         released = start;
         asked = new Moment(0, 0, nanoTime.getAsLong());
         marks.add(new Mark(start, 0, 0));

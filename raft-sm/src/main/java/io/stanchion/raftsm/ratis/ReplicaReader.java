@@ -7,7 +7,7 @@ import io.stanchion.raftsm.model.MachineTotals;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 import io.stanchion.raftsm.model.view.ChannelStatus;
-import io.stanchion.raftsm.model.view.Listing;
+import io.stanchion.raftsm.model.view.ListPage;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import io.stanchion.raftsm.model.view.SessionStatus;
 import io.stanchion.raftsm.model.view.StateQueries;
@@ -91,7 +91,7 @@ public final class ReplicaReader implements ReplicaView {
     }
 
     @Override
-    public Listing<ChannelStatus> channels(int offset, int limit) {
+    public ListPage<ChannelStatus> channels(int offset, int limit) {
         return list(StateQueries::channels, StateQueries::channelsAfter, ChannelStatus::name, offset, limit);
     }
 
@@ -126,7 +126,7 @@ public final class ReplicaReader implements ReplicaView {
     }
 
     @Override
-    public Listing<SessionStatus> sessions(int offset, int limit) {
+    public ListPage<SessionStatus> sessions(int offset, int limit) {
         return list(StateQueries::sessions, StateQueries::sessionsAfter, SessionStatus::clientId, offset, limit);
     }
 
@@ -155,7 +155,7 @@ public final class ReplicaReader implements ReplicaView {
         }
     }
 
-    private <T> Listing<T> list(
+    private <T> ListPage<T> list(
             ToIntFunction<StateQueries> size, Step<String, T> step, Function<T, String> name, int offset, int limit) {
         int total = query(0, size::applyAsInt);
         List<T> found = new ArrayList<>();
@@ -175,7 +175,7 @@ public final class ReplicaReader implements ReplicaView {
             }
             after = name.apply(next.get(next.size() - 1));
         }
-        return new Listing<>(found, total);
+        return new ListPage<>(found, total);
     }
 
     private <T> T query(T otherwise, Function<StateQueries, T> question) {

@@ -301,7 +301,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
             Replica running = running();
             latestSnapshot = DatabaseSnapshot.at(running.flush());
             long index = running.releaseLog(
-                    () -> CatchUpHold.matchIndexes(getServer().join(), getGroupId()));
+                    () -> LogRetentionLease.matchIndexes(getServer().join(), getGroupId()));
             purged.beforePurge(index);
             return index;
         } catch (IOException | RuntimeException | Error e) {

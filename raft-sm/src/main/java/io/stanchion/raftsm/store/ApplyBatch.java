@@ -1,8 +1,8 @@
 package io.stanchion.raftsm.store;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.raftsm.model.row.Changes;
-import io.stanchion.raftsm.model.row.Changes.PutRun;
+import io.stanchion.raftsm.model.row.ChangeSet;
+import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
 import io.stanchion.raftsm.model.row.Index;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -15,13 +15,13 @@ import org.rocksdb.WriteBatch;
 /** The changes of one or more consecutive entries, with the position of the last one. Written atomically. */
 record ApplyBatch(
         List<PutRun> runs,
-        List<Changes.Holes> holes,
-        List<Changes.Trim> trims,
-        List<Changes.Row> rows,
+        List<ChangeSet.Holes> holes,
+        List<ChangeSet.Trim> trims,
+        List<ChangeSet.Row> rows,
         Index.Writes index,
         LogPosition position) {
     /** A batch that does not concern streams. */
-    ApplyBatch(List<PutRun> runs, List<Changes.Trim> trims, List<Changes.Row> rows, LogPosition position) {
+    ApplyBatch(List<PutRun> runs, List<ChangeSet.Trim> trims, List<ChangeSet.Row> rows, LogPosition position) {
         this(runs, List.of(), trims, rows, Index.Writes.NONE, position);
     }
 
@@ -30,10 +30,10 @@ record ApplyBatch(
     /** Puts everything into a WriteBatch, in the order that the model asks for. */
     void writeTo(WriteBatch batch, Database database, Trimmer trimmer, RunBuffer buffer) throws RocksDBException {
         writeRuns(batch, database, buffer);
-        for (Changes.Trim trim : trims) {
+        for (ChangeSet.Trim trim : trims) {
             trimmer.trim(trim, batch);
         }
-        for (Changes.Row row : rows) {
+        for (ChangeSet.Row row : rows) {
             ByteString value = row.value();
             byte[] key = database.codec().key(row.table(), row.key());
             if (value == null) {
@@ -44,7 +44,7 @@ record ApplyBatch(
             }
         }
         database.index().write(index, batch);
-        batch.put(database.family(Changes.Table.META), TableKeys.POSITION, position(position));
+        batch.put(database.family(ChangeSet.Table.META), TableKeys.POSITION, position(position));
     }
 
     /** A new run that has holes already is written without them. */

@@ -1,6 +1,6 @@
 package io.stanchion.raftsm.store;
 
-import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.rocksdb.TablePropertiesCollectorFactory;
 /**
  * The tables and how RocksDB is to keep them. Owns the native options, which must live as long as the database.
  *
- * <p>The order of the descriptors is that of {@link Changes.Table}, then the messages, then the blobs, then RocksDB's own default family.
+ * <p>The order of the descriptors is that of {@link ChangeSet.Table}, then the messages, then the blobs, then RocksDB's own default family.
  * That one holds the index of streams: every database has it, so a version without JetStream and this one can open each other's databases.
  *
  * <p>The messages table has a key for each run. The value is the run if it is small, and otherwise a reference to the same key in the
@@ -77,7 +77,7 @@ final class ColumnFamilies implements AutoCloseable {
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(2)
                 .setStatsDumpPeriodSec(0);
-        for (Changes.Table table : Changes.Table.values()) {
+        for (ChangeSet.Table table : ChangeSet.Table.values()) {
             add(table.name().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8), settings.memtableBytes() / 4);
         }
         add(MESSAGES, settings.memtableBytes());

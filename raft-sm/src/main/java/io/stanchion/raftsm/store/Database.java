@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
-import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.store.SpaceReclaimer.BlobFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -50,7 +50,7 @@ final class Database implements AutoCloseable {
     private final ColumnFamilies families;
     private final RocksDB rocks;
     private final List<ColumnFamilyHandle> handles;
-    private final Map<Changes.Table, ColumnFamilyHandle> tables = new EnumMap<>(Changes.Table.class);
+    private final Map<ChangeSet.Table, ColumnFamilyHandle> tables = new EnumMap<>(ChangeSet.Table.class);
     private final ColumnFamilyHandle messages;
     private final ColumnFamilyHandle blobs;
     private final IndexTable index;
@@ -70,7 +70,7 @@ final class Database implements AutoCloseable {
         this.families = families;
         this.rocks = rocks;
         this.handles = handles;
-        for (Changes.Table table : Changes.Table.values()) {
+        for (ChangeSet.Table table : ChangeSet.Table.values()) {
             tables.put(table, handles.get(tables.size()));
         }
         messages = handles.get(tables.size());
@@ -222,10 +222,10 @@ final class Database implements AutoCloseable {
     private void writeFormat() throws IOException {
         byte[] format = ByteBuffer.allocate(Integer.BYTES).putInt(FORMAT).array();
         try (WriteBatch batch = new WriteBatch()) {
-            batch.put(family(Changes.Table.META), TableKeys.FORMAT, format);
+            batch.put(family(ChangeSet.Table.META), TableKeys.FORMAT, format);
             if (encryption.isOn()) {
                 batch.put(
-                        family(Changes.Table.META),
+                        family(ChangeSet.Table.META),
                         TableKeys.KEY_CHECK,
                         encryption.key().check());
             }
@@ -260,7 +260,7 @@ final class Database implements AutoCloseable {
     private byte @Nullable [] get(byte[] key) throws IOException {
         Lock lock = use();
         try {
-            return rocks.get(family(Changes.Table.META), key);
+            return rocks.get(family(ChangeSet.Table.META), key);
         } catch (RocksDBException e) {
             throw ReadFailures.checked("can't read " + directory, e);
         } finally {
@@ -269,15 +269,15 @@ final class Database implements AutoCloseable {
     }
 
     /** All rows of the small tables, except for the store's own. */
-    List<Changes.Row> rows() throws IOException {
-        return rows(Changes.Table.values());
+    List<ChangeSet.Row> rows() throws IOException {
+        return rows(ChangeSet.Table.values());
     }
 
-    List<Changes.Row> rows(Changes.Table... tables) throws IOException {
-        List<Changes.Row> rows = new ArrayList<>();
+    List<ChangeSet.Row> rows(ChangeSet.Table... tables) throws IOException {
+        List<ChangeSet.Row> rows = new ArrayList<>();
         Lock lock = use();
         try (ReadOptions options = new ReadOptions()) {
-            for (Changes.Table table : tables) {
+            for (ChangeSet.Table table : tables) {
                 readRows(table, options, rows);
             }
             return rows;
@@ -288,7 +288,8 @@ final class Database implements AutoCloseable {
         }
     }
 
-    private void readRows(Changes.Table table, ReadOptions options, List<Changes.Row> rows) throws RocksDBException {
+    private void readRows(ChangeSet.Table table, ReadOptions options, List<ChangeSet.Row> rows)
+            throws RocksDBException {
         try (RocksIterator rowsOfTable = rocks.newIterator(family(table), options)) {
             for (rowsOfTable.seekToFirst(); rowsOfTable.isValid(); rowsOfTable.next()) {
                 ByteString key = UnsafeByteOperations.unsafeWrap(rowsOfTable.key());
@@ -311,7 +312,7 @@ final class Database implements AutoCloseable {
     }
 
     /** Reads a run that must be written. Only for the writer, because nobody else changes both tables meanwhile. */
-    Changes.PutRun readRun(long channelId, long first) throws RocksDBException {
+    ChangeSet.PutRun readRun(long channelId, long first) throws RocksDBException {
         byte[] key = TableKeys.run(channelId, first);
         Lock lock = use();
         try {
@@ -352,7 +353,7 @@ final class Database implements AutoCloseable {
         return codec;
     }
 
-    ColumnFamilyHandle family(Changes.Table table) {
+    ColumnFamilyHandle family(ChangeSet.Table table) {
         return Objects.requireNonNull(tables.get(table));
     }
 

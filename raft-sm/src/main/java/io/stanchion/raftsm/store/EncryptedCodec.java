@@ -6,8 +6,8 @@ import io.stanchion.raftsm.cipher.DataKey;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.NameHash;
 import io.stanchion.raftsm.cipher.ValueCipher;
-import io.stanchion.raftsm.model.row.Changes;
-import io.stanchion.raftsm.model.row.Changes.PutRun;
+import io.stanchion.raftsm.model.row.ChangeSet;
+import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -37,12 +37,12 @@ final class EncryptedCodec implements StorageCodec {
     }
 
     @Override
-    public byte[] key(Changes.Table table, ByteString rowKey) {
+    public byte[] key(ChangeSet.Table table, ByteString rowKey) {
         return names.of(associatedData(table, rowKey.toByteArray()));
     }
 
     @Override
-    public byte[] value(Changes.Table table, byte[] storedKey, ByteString rowKey, ByteString value) {
+    public byte[] value(ChangeSet.Table table, byte[] storedKey, ByteString rowKey, ByteString value) {
         ByteBuffer row = ByteBuffer.allocate(Integer.BYTES + rowKey.size() + value.size());
         row.putInt(rowKey.size());
         rowKey.copyTo(row);
@@ -51,7 +51,7 @@ final class EncryptedCodec implements StorageCodec {
     }
 
     @Override
-    public Changes.Row row(Changes.Table table, ByteString storedKey, ByteString storedValue) {
+    public ChangeSet.Row row(ChangeSet.Table table, ByteString storedKey, ByteString storedValue) {
         byte[] row;
         try {
             row = rows.decrypt(storedValue.asReadOnlyByteBuffer(), associatedData(table, storedKey.toByteArray()));
@@ -60,13 +60,13 @@ final class EncryptedCodec implements StorageCodec {
         }
         int keyLength = ByteBuffer.wrap(row).getInt();
         int valueAt = Integer.BYTES + keyLength;
-        return new Changes.Row(
+        return new ChangeSet.Row(
                 table,
                 ByteString.copyFrom(row, Integer.BYTES, keyLength),
                 UnsafeByteOperations.unsafeWrap(row, valueAt, row.length - valueAt));
     }
 
-    private static byte[] associatedData(Changes.Table table, byte[] key) {
+    private static byte[] associatedData(ChangeSet.Table table, byte[] key) {
         byte[] name = table.name().getBytes(StandardCharsets.UTF_8);
         return ByteBuffer.allocate(name.length + 1 + key.length)
                 .put(name)

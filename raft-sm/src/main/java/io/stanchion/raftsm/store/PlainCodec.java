@@ -2,26 +2,26 @@ package io.stanchion.raftsm.store;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.stanchion.raftsm.model.row.Changes;
-import io.stanchion.raftsm.model.row.Changes.PutRun;
+import io.stanchion.raftsm.model.row.ChangeSet;
+import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.nio.ByteBuffer;
 
 /** Rows and runs without encryption. */
 final class PlainCodec implements StorageCodec {
     @Override
-    public byte[] key(Changes.Table table, ByteString rowKey) {
+    public byte[] key(ChangeSet.Table table, ByteString rowKey) {
         return rowKey.toByteArray();
     }
 
     @Override
-    public byte[] value(Changes.Table table, byte[] storedKey, ByteString rowKey, ByteString value) {
+    public byte[] value(ChangeSet.Table table, byte[] storedKey, ByteString rowKey, ByteString value) {
         return value.toByteArray();
     }
 
     @Override
-    public Changes.Row row(Changes.Table table, ByteString storedKey, ByteString storedValue) {
-        return new Changes.Row(table, storedKey, storedValue);
+    public ChangeSet.Row row(ChangeSet.Table table, ByteString storedKey, ByteString storedValue) {
+        return new ChangeSet.Row(table, storedKey, storedValue);
     }
 
     @Override

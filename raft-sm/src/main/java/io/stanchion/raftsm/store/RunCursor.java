@@ -1,6 +1,6 @@
 package io.stanchion.raftsm.store;
 
-import io.stanchion.raftsm.model.row.Changes.PutRun;
+import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package io.stanchion.raftsm.store;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.proto.Records;
-import io.stanchion.raftsm.model.row.Changes.PutRun;
+import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.nio.ByteBuffer;
 import java.util.BitSet;

@@ -1,8 +1,8 @@
 package io.stanchion.raftsm.store;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.raftsm.model.row.Changes;
-import io.stanchion.raftsm.model.row.Changes.PutRun;
+import io.stanchion.raftsm.model.row.ChangeSet;
+import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.nio.ByteBuffer;
 
@@ -12,11 +12,11 @@ import java.nio.ByteBuffer;
  */
 interface StorageCodec {
     /** The key under which RocksDB has a row. */
-    byte[] key(Changes.Table table, ByteString rowKey);
+    byte[] key(ChangeSet.Table table, ByteString rowKey);
 
-    byte[] value(Changes.Table table, byte[] storedKey, ByteString rowKey, ByteString value);
+    byte[] value(ChangeSet.Table table, byte[] storedKey, ByteString rowKey, ByteString value);
 
-    Changes.Row row(Changes.Table table, ByteString storedKey, ByteString storedValue);
+    ChangeSet.Row row(ChangeSet.Table table, ByteString storedKey, ByteString storedValue);
 
     /** See {@link io.stanchion.raftsm.model.row.IndexStore#keyOf}. */
     ByteString indexKey(ByteString name, int start, int end);

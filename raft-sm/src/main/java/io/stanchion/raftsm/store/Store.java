@@ -6,8 +6,8 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.Stream;
-import io.stanchion.raftsm.model.row.Changes;
-import io.stanchion.raftsm.model.row.Changes.PutRun;
+import io.stanchion.raftsm.model.row.ChangeSet;
+import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
 import io.stanchion.raftsm.model.row.CorruptRowException;
 import java.io.File;
 import java.io.IOException;
@@ -128,7 +128,7 @@ public final class Store implements AutoCloseable {
     /** Builds the machine from its rows, and registers the stored messages with {@code runs}. */
     static MachineState restore(Database database, RunStore runs) throws IOException {
         try {
-            HeapCheck.check(MachineState.memoryBytesOf(database.rows(Changes.Table.META)));
+            HeapCheck.check(MachineState.memoryBytesOf(database.rows(ChangeSet.Table.META)));
             MachineState machine = MachineState.restore(runs, database.index(), database.rows());
             channelsOf(machine).forEach(channel -> runs.restore(channel.id(), channel.first(), channel.last()));
             machine.streams().ownChannels().forEach(channel -> runs.allowHoles(channel.id()));
@@ -239,7 +239,7 @@ public final class Store implements AutoCloseable {
 
     private void submitChanges(MachineState state) {
         writer.awaitIdle();
-        Changes changes = drain(state);
+        ChangeSet changes = drain(state);
         changes.runs().forEach(run -> keep(run, state));
         changes.trims().forEach(runs::trim);
         writer.write(
@@ -251,7 +251,7 @@ public final class Store implements AutoCloseable {
     }
 
     /** A drain moves the changes of the index, which a reader of streams may be using. */
-    private Changes drain(MachineState state) {
+    private ChangeSet drain(MachineState state) {
         changing.lock();
         try {
             return state.drainChanges();

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.store;
 
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import io.stanchion.raftsm.model.row.Changes.PutRun;
+import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.util.List;
 import java.util.Map;

@@ -16,7 +16,7 @@ import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.Stream;
 import io.stanchion.raftsm.model.StreamContent;
 import io.stanchion.raftsm.model.WorkBudget;
-import io.stanchion.raftsm.model.view.Listing;
+import io.stanchion.raftsm.model.view.ListPage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -102,13 +102,13 @@ public final class StreamReader {
      *
      * @param subject only streams with a subject that overlaps this pattern; empty for all
      */
-    public Listing<StreamInfo> list(String account, String subject, int offset, int limit) {
+    public ListPage<StreamInfo> list(String account, String subject, int offset, int limit) {
         List<StreamInfo> found = locked(() ->
                         state.streams().of(account).stream().map(Stream::info).toList())
                 .stream()
                 .filter(info -> subject.isEmpty() || hasOverlap(info, subject))
                 .toList();
-        return new Listing<>(
+        return new ListPage<>(
                 found.stream()
                         .skip(Math.max(0, offset))
                         .limit(Math.max(0, limit))

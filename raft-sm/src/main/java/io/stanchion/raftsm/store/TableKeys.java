@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.store;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.raftsm.model.row.Changes.Table;
+import io.stanchion.raftsm.model.row.ChangeSet.Table;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;

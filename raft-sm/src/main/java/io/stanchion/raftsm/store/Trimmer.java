@@ -1,6 +1,6 @@
 package io.stanchion.raftsm.store;
 
-import io.stanchion.raftsm.model.row.Changes.Trim;
+import io.stanchion.raftsm.model.row.ChangeSet.Trim;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.util.HashMap;
 import java.util.Map;

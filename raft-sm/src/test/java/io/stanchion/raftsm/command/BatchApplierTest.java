@@ -19,7 +19,7 @@ import io.stanchion.proto.command.SubscribeProto;
 import io.stanchion.proto.command.TickProto;
 import io.stanchion.raftsm.MemoryStore;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -179,7 +179,7 @@ final class BatchApplierTest {
         ByteString records = ByteString.copyFrom(new byte[] {1, 7, 2, 8, 8, 0});
         apply(batch(7, 1, ALICE, append(records, 3)));
 
-        assertThat(state.drainRuns()).containsExactly(new Changes.PutRun(1, 1, 3, 0, records));
+        assertThat(state.drainRuns()).containsExactly(new ChangeSet.PutRun(1, 1, 3, 0, records));
         assertThat(state.drainChanges().runs()).isEmpty();
     }
 
@@ -196,7 +196,7 @@ final class BatchApplierTest {
         apply(batch(7, 1, ALICE, CommandProto.newBuilder().setAppend(run).build()));
 
         assertThat(state.drainChanges().runs())
-                .containsExactly(new Changes.PutRun(1, 1, 1, 0, ByteString.copyFrom(new byte[] {2, 8, 9})));
+                .containsExactly(new ChangeSet.PutRun(1, 1, 1, 0, ByteString.copyFrom(new byte[] {2, 8, 9})));
     }
 
     @Test
@@ -240,7 +240,9 @@ final class BatchApplierTest {
         assertThat(state.drainChanges().rows()).isEmpty();
 
         apply(batch(7, 2, TICK));
-        assertThat(state.drainChanges().rows()).extracting(Changes.Row::table).containsExactly(Changes.Table.GATEWAYS);
+        assertThat(state.drainChanges().rows())
+                .extracting(ChangeSet.Row::table)
+                .containsExactly(ChangeSet.Table.GATEWAYS);
     }
 
     private static String check(CommandProto command) {

@@ -13,7 +13,7 @@ import io.stanchion.raftsm.delivery.PrefetchBuffer;
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import io.stanchion.raftsm.delivery.state.MemberState;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import io.stanchion.raftsm.delivery.state.Span;
+import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.MachineState;
@@ -477,7 +477,7 @@ final class Deliveries {
                     && known.containsKey(sub.id())
                     && deliveryChecker.of(sub.consumer().id()) != null;
             if (isThere) {
-                deliveryChecker.receive(sub, known.get(sub.id()), Span.of(message, message), 0);
+                deliveryChecker.receive(sub, known.get(sub.id()), SequenceSpan.of(message, message), 0);
             } else if (sub != null) {
                 deaf.add(sub.id());
             }

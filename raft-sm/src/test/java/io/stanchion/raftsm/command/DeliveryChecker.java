@@ -5,7 +5,7 @@ import static io.stanchion.raftsm.command.Oracle.require;
 import io.stanchion.proto.command.DeadLetterReply;
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import io.stanchion.raftsm.delivery.state.MemberState;
-import io.stanchion.raftsm.delivery.state.Span;
+import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.Consumer;
 import io.stanchion.raftsm.model.MachineState;
@@ -104,7 +104,7 @@ final class DeliveryChecker {
     }
 
     /** @param member the subscription as the leader knows it */
-    void receive(Subscription sub, MemberState member, Span span, int redeliveries) {
+    void receive(Subscription sub, MemberState member, SequenceSpan span, int redeliveries) {
         ConsumerModel model = models.get(sub.consumer().id());
         String what = span + " for " + sub.id() + ", redeliveries " + redeliveries;
         require(span.last() <= sub.channel().last(), "delivered what is not there", what);

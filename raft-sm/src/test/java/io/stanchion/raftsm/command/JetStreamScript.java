@@ -38,7 +38,7 @@ import io.stanchion.raftsm.delivery.jetstream.JetStreamSink;
 import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
 import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.delivery.jetstream.ScanResult;
-import io.stanchion.raftsm.delivery.jetstream.Status;
+import io.stanchion.raftsm.delivery.jetstream.StatusMessage;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.ConsumerScan;
 import io.stanchion.raftsm.model.MachineState;
@@ -305,7 +305,7 @@ final class JetStreamScript implements JetStreamSink {
     }
 
     @Override
-    public void send(long member, Destination destination, Status status) {
+    public void send(long member, Destination destination, StatusMessage status) {
         sent.append(" | ").append(status.line());
     }
 

@@ -43,9 +43,9 @@ final class Oracle {
         state.advanceClock(term, timeNanos);
     }
 
-    Outcome apply(Command command, long term, long index, long timeNanos) {
+    CommandResult apply(Command command, long term, long index, long timeNanos) {
         ApplyContext context = new ApplyContext(term, index, state.advanceClock(term, timeNanos));
-        Outcome outcome = command.apply(context, state);
+        CommandResult outcome = command.apply(context, state);
         count(command, outcome.reply());
         checkFence(command, outcome.reply());
         if (command instanceof ExpireChannel fired) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.stanchion.proto.record.MachineRecord;
 import io.stanchion.raftsm.MemoryStore;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.IndexStore;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.model.version.NewerVersionException;
@@ -33,12 +33,12 @@ final class RaiseFeatureLevelTest {
 
     @Test
     void shouldNotOpenADatabaseOfALevelThatThisVersionDoesNotKnow() {
-        Changes.Row machine = store.restore().rows().get(0);
+        ChangeSet.Row machine = store.restore().rows().get(0);
         MachineRecord newer = MachineRecord.newBuilder()
                 .setFeatureLevel(UNKNOWN)
                 .setFeatureVersion("9.0.0")
                 .build();
-        List<Changes.Row> rows = List.of(new Changes.Row(machine.table(), machine.key(), newer.toByteString()));
+        List<ChangeSet.Row> rows = List.of(new ChangeSet.Row(machine.table(), machine.key(), newer.toByteString()));
 
         assertThatThrownBy(() -> MachineState.restore(store, IndexStore.EMPTY, rows))
                 .isInstanceOf(NewerVersionException.class)

@@ -79,7 +79,7 @@ final class ReportProgressTest {
                 .addAllUndelivered(SequenceRanges.of(2, 4).toPairs());
         apply(new ReportProgress(TERM, List.of(prefetched.build())));
 
-        Outcome moved = new MoveDurable("orders", new ConsumerName("", "d", "g"), 1, 0, 0, 0)
+        CommandResult moved = new MoveDurable("orders", new ConsumerName("", "d", "g"), 1, 0, 0, 0)
                 .apply(new ApplyContext(TERM, ++index, state.advanceClock(TERM, index)), state);
         assertThat(moved.reply().getMove().getFormerSequence()).isEqualTo(2);
     }
@@ -230,7 +230,7 @@ final class ReportProgressTest {
     @Test
     void shouldTellTheLeaderOfTheLastAcksBeforeTheSubscriberLeaves() {
         SequenceRanges done = SequenceRanges.of(1, 2);
-        Outcome outcome =
+        CommandResult outcome =
                 new Ack("ack.2", done).apply(new ApplyContext(TERM, ++index, state.advanceClock(TERM, index)), state);
 
         assertThat(outcome.effects()).containsExactly(new Effect.Acknowledged("ack.2", done));

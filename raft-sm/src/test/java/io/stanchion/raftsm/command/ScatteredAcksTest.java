@@ -11,14 +11,14 @@ import io.stanchion.raftsm.delivery.DeliverySink;
 import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.delivery.MemberStatus;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import io.stanchion.raftsm.delivery.state.Span;
+import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.EndReason;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.StartPosition;
 import io.stanchion.raftsm.model.Subscription;
 import io.stanchion.raftsm.model.SubscriptionOptions;
-import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -154,7 +154,7 @@ final class ScatteredAcksTest {
 
         ack(200_003);
         ReportProgressProto report = report();
-        Changes changes = state.drainChanges();
+        ChangeSet changes = state.drainChanges();
 
         assertThat(report.getSerializedSize()).isLessThan(100);
         assertThat(changes.rows()).as("header, subscription and block").hasSizeLessThanOrEqualTo(3);
@@ -197,7 +197,7 @@ final class ScatteredAcksTest {
         close(EndReason.UNSUBSCRIBE);
         store.write(state.drainChanges());
 
-        assertThat(store.restore().rows()).noneMatch(row -> row.table() == Changes.Table.SUBSCRIPTIONS);
+        assertThat(store.restore().rows()).noneMatch(row -> row.table() == ChangeSet.Table.SUBSCRIPTIONS);
     }
 
     @Test
@@ -283,7 +283,7 @@ final class ScatteredAcksTest {
         }
     }
 
-    private static void addTo(BitSet set, Span span) {
+    private static void addTo(BitSet set, SequenceSpan span) {
         for (long i = span.first(); i <= span.last(); i = span.ceiling(i + 1)) {
             set.set((int) i);
         }

@@ -11,7 +11,7 @@ import io.stanchion.raftsm.delivery.MemberBuffer;
 import io.stanchion.raftsm.delivery.MemberPrefetch;
 import io.stanchion.raftsm.delivery.SkippedMessages;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import io.stanchion.raftsm.delivery.state.Span;
+import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import io.stanchion.raftsm.model.StreamContent;
 import io.stanchion.raftsm.model.WorkBudget;
 import java.util.ArrayDeque;
@@ -58,7 +58,7 @@ final class SimulatedSubscribers implements DeliverySink {
         for (long next = delivery.first();
                 next <= delivery.last();
                 next = delivery.span().ceiling(next + 1)) {
-            clients.accept(delivery.of(Span.of(next, next)));
+            clients.accept(delivery.of(SequenceSpan.of(next, next)));
         }
     }
 
@@ -69,7 +69,7 @@ final class SimulatedSubscribers implements DeliverySink {
             for (long next = delivery.first();
                     next <= delivery.last();
                     next = delivery.span().ceiling(next + 1)) {
-                Delivery one = delivery.of(Span.of(next, next));
+                Delivery one = delivery.of(SequenceSpan.of(next, next));
                 if (matches.encloses(next, next) && dispatchers.isPending(one)) {
                     clients.accept(one);
                 }
@@ -105,7 +105,7 @@ final class SimulatedSubscribers implements DeliverySink {
             @Override
             public long add(long first, long last) {
                 for (long next = first; next <= last; next++) {
-                    held.put(next, member.of(Span.of(next, next)));
+                    held.put(next, member.of(SequenceSpan.of(next, next)));
                 }
                 return last;
             }

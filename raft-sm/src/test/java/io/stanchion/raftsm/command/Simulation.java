@@ -200,7 +200,7 @@ final class Simulation {
         List<Effect> effects = new ArrayList<>();
         List<ReplyProto> replies = new ArrayList<>();
         for (Command command : commands) {
-            Outcome outcome = oracle.apply(command, term, index, now);
+            CommandResult outcome = oracle.apply(command, term, index, now);
             replies.add(outcome.reply());
             effects.addAll(outcome.effects());
         }

@@ -10,7 +10,7 @@ import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.proto.record.SubscriptionRecord;
 import io.stanchion.proto.record.SubscriptionRow;
 import io.stanchion.raftsm.MemoryStore;
-import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.CorruptRowException;
 import io.stanchion.raftsm.model.row.IndexStore;
 import io.stanchion.raftsm.model.row.RowKeys;
@@ -23,9 +23,9 @@ import org.junit.jupiter.api.Test;
 final class StateLoaderTest {
     private static final long ORDERS = 7;
 
-    private final List<Changes.Row> rows = new ArrayList<>(List.of(
-            new Changes.Row(
-                    Changes.Table.CHANNELS,
+    private final List<ChangeSet.Row> rows = new ArrayList<>(List.of(
+            new ChangeSet.Row(
+                    ChangeSet.Table.CHANNELS,
                     RowKeys.of(ORDERS),
                     ChannelRecord.newBuilder()
                             .setName("orders")
@@ -33,8 +33,8 @@ final class StateLoaderTest {
                             .setLastSequence(9)
                             .build()
                             .toByteString()),
-            new Changes.Row(
-                    Changes.Table.SESSIONS,
+            new ChangeSet.Row(
+                    ChangeSet.Table.SESSIONS,
                     ByteString.copyFromUtf8("alice"),
                     SessionRecord.newBuilder()
                             .setClientId("alice")
@@ -54,8 +54,10 @@ final class StateLoaderTest {
     }
 
     private void add(long id, SubscriptionRow.Builder row) {
-        rows.add(new Changes.Row(
-                Changes.Table.SUBSCRIPTIONS, RowKeys.of(ORDERS, id), row.build().toByteString()));
+        rows.add(new ChangeSet.Row(
+                ChangeSet.Table.SUBSCRIPTIONS,
+                RowKeys.of(ORDERS, id),
+                row.build().toByteString()));
     }
 
     private Channel restoreOrders() {
@@ -113,7 +115,7 @@ final class StateLoaderTest {
 
     @Test
     void shouldCallARowCorruptThatCannotBeRead() {
-        rows.add(new Changes.Row(Changes.Table.CHANNELS, RowKeys.of(8), ByteString.copyFromUtf8("\u0001")));
+        rows.add(new ChangeSet.Row(ChangeSet.Table.CHANNELS, RowKeys.of(8), ByteString.copyFromUtf8("\u0001")));
 
         assertThatThrownBy(this::restoreOrders).isInstanceOf(CorruptRowException.class);
     }

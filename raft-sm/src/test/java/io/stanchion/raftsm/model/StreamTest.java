@@ -32,7 +32,7 @@ import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.effect.Effect;
-import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -61,7 +61,7 @@ class StreamTest {
         assertThat(BatchApplier.check(entry)).isEmpty();
         BatchApplier.Result result = BatchApplier.apply(1, index, entry, state);
         effects = result.effects();
-        Changes changes = state.drainChanges();
+        ChangeSet changes = state.drainChanges();
         indexWrites = changes.index().rows().size();
         store.write(changes);
         return StreamCommands.replyOf(result).getStream();

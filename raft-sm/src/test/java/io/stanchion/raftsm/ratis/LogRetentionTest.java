@@ -128,12 +128,12 @@ class LogRetentionTest {
         OptionalLong closed = OptionalLong.empty();
         assertThat(applyAndRelease(retention, 10_000, OptionalLong.of(100), 0, 0))
                 .isEqualTo(100);
-        nanos.addAndGet(CatchUpHold.PATIENCE_NANOS);
+        nanos.addAndGet(LogRetentionLease.PATIENCE_NANOS);
         assertThat(applyAndRelease(retention, 1000, closed, 0, 0))
                 .as("it installs")
                 .isEqualTo(100);
         for (long confirmed = 3000; confirmed <= 9000; confirmed += 3000) {
-            nanos.addAndGet(CatchUpHold.PATIENCE_NANOS);
+            nanos.addAndGet(LogRetentionLease.PATIENCE_NANOS);
             assertThat(applyAndRelease(retention, 1000, closed, confirmed, 0)).isBetween(confirmed - 20, confirmed);
         }
 
@@ -153,7 +153,7 @@ class LogRetentionTest {
         assertThat(applyAndRelease(retention, 1000, OptionalLong.empty(), confirmed))
                 .isLessThanOrEqualTo(3000);
 
-        nanos.addAndGet(CatchUpHold.PATIENCE_NANOS);
+        nanos.addAndGet(LogRetentionLease.PATIENCE_NANOS);
         assertThat(applyAndRelease(retention, 1000, OptionalLong.empty(), confirmed))
                 .isBetween(index - 1020, index - 1000);
     }

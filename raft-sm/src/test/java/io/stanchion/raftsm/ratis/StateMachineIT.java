@@ -14,7 +14,7 @@ import io.stanchion.proto.command.BatchReply;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.row.Digest;
 import io.stanchion.raftsm.model.view.ChannelStatus;
-import io.stanchion.raftsm.model.view.Listing;
+import io.stanchion.raftsm.model.view.ListPage;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import io.stanchion.raftsm.model.view.SessionStatus;
 import java.io.IOException;
@@ -111,7 +111,7 @@ class StateMachineIT {
                     .startsWith("c0001")
                     .endsWith("c1100");
             assertThat(view.channels(1_190, 1_000).items()).hasSize(10);
-            assertThat(view.channels(1_200, 10)).isEqualTo(new Listing<>(List.of(), 1_200));
+            assertThat(view.channels(1_200, 10)).isEqualTo(new ListPage<>(List.of(), 1_200));
             assertThat(view.totals().messages()).isEqualTo(1_200);
             assertThat(view.session("alice")).isEqualTo(new SessionStatus("alice", 1, "", 1, 0));
             assertThat(view.subscriptionsOf("alice")).isEqualTo(view.subscriptionsOn("c0000"));

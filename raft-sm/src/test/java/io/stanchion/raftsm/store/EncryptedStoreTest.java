@@ -11,8 +11,8 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.cipher.Plaintext;
 import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.row.Changes;
-import io.stanchion.raftsm.model.row.Changes.PutRun;
+import io.stanchion.raftsm.model.row.ChangeSet;
+import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
 import io.stanchion.raftsm.model.row.Digest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -138,8 +138,8 @@ class EncryptedStoreTest {
     @Test
     void shouldRefuseRowsThatWereChangedOrMovedToAnotherKey() throws Exception {
         write(ENCRYPTED);
-        Changes.Row session = new Changes.Row(
-                Changes.Table.SESSIONS, ByteString.copyFromUtf8("alice"), ByteString.copyFromUtf8("not a record"));
+        ChangeSet.Row session = new ChangeSet.Row(
+                ChangeSet.Table.SESSIONS, ByteString.copyFromUtf8("alice"), ByteString.copyFromUtf8("not a record"));
         StorageCodec codec = new EncryptedCodec(KEY);
         byte[] key = codec.key(session.table(), session.key());
         byte[] elsewhere = codec.key(session.table(), ByteString.copyFromUtf8("bob"));
@@ -151,7 +151,7 @@ class EncryptedStoreTest {
                 .hasMessage("a row of SESSIONS is corrupt, or not where it belongs");
     }
 
-    private void overwrite(Changes.Table table, byte[] key, byte[] value) throws IOException, RocksDBException {
+    private void overwrite(ChangeSet.Table table, byte[] key, byte[] value) throws IOException, RocksDBException {
         Database database = Database.open(directory.resolve("db"), StoreSettings.defaults(), ENCRYPTED);
         try (WriteBatch batch = new WriteBatch()) {
             batch.put(database.family(table), key, value);

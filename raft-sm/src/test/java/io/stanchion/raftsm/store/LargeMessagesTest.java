@@ -3,9 +3,9 @@ package io.stanchion.raftsm.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.Records;
-import io.stanchion.proto.Upload;
 import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LargeMessagesTest {
     private static final ByteString FIRST = data(1, (1 << 20) + 1);
-    private static final ByteString SECOND = data(2, 5 * Upload.CHUNK_BYTES);
+    private static final ByteString SECOND = data(2, 5 * LargeMessageUpload.CHUNK_BYTES);
 
     @TempDir
     private Path directory;
@@ -141,9 +141,9 @@ class LargeMessagesTest {
     }
 
     private static List<CommandProto> upload(long number, String channel, ByteString data) {
-        Upload upload = new Upload(number, data.size());
+        LargeMessageUpload upload = new LargeMessageUpload(number, data.size());
         List<CommandProto> commands = new ArrayList<>();
-        for (int offset = 0; offset < data.size(); offset += Upload.CHUNK_BYTES) {
+        for (int offset = 0; offset < data.size(); offset += LargeMessageUpload.CHUNK_BYTES) {
             commands.add(upload.chunk(offset, data.substring(offset, offset + upload.chunkBytes(offset))));
         }
         commands.add(append(channel, Records.of(ByteString.EMPTY))

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.raftsm.cipher.Encryption;
-import io.stanchion.raftsm.model.row.Changes.PutRun;
-import io.stanchion.raftsm.model.row.Changes.Trim;
+import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
+import io.stanchion.raftsm.model.row.ChangeSet.Trim;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
 import io.stanchion.testkit.SeededTest;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.stanchion.raftsm.store;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
-import io.stanchion.raftsm.model.row.Changes.PutRun;
+import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

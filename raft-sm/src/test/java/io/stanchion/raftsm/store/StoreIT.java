@@ -18,7 +18,7 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.Digest;
 import io.stanchion.testkit.SeededTest;
 import java.io.IOException;
@@ -467,7 +467,7 @@ class StoreIT {
         Database database = Database.open(directory.resolve("db"), SMALL, Encryption.off());
         try (WriteBatch batch = new WriteBatch()) {
             batch.put(
-                    database.family(Changes.Table.META),
+                    database.family(ChangeSet.Table.META),
                     TableKeys.FORMAT,
                     ByteBuffer.allocate(4).putInt(7).array());
             database.write(batch);

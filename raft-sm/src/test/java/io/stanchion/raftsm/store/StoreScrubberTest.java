@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stanchion.raftsm.cipher.Encryption;
-import io.stanchion.raftsm.model.row.Changes.PutRun;
+import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.SubjectFilter;
-import io.stanchion.proto.Upload;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.StoredMessage;
@@ -78,10 +78,10 @@ class StreamStorageTest extends BucketFixture {
     void shouldStoreALargeMessageAndDeleteItsChunksWithIt() throws IOException {
         try (StoredReplica replica = openBucket(NOTHING_IN_MEMORY)) {
             put(replica, IntStream.of(0), 1);
-            ByteString data = StreamCommands.utf8(value(Upload.CHUNK_BYTES + 7));
-            Upload upload = Upload.of(data.size());
-            replica.apply(upload.chunk(0, data.substring(0, Upload.CHUNK_BYTES)));
-            replica.apply(upload.chunk(Upload.CHUNK_BYTES, data.substring(Upload.CHUNK_BYTES)));
+            ByteString data = StreamCommands.utf8(value(LargeMessageUpload.CHUNK_BYTES + 7));
+            LargeMessageUpload upload = LargeMessageUpload.of(data.size());
+            replica.apply(upload.chunk(0, data.substring(0, LargeMessageUpload.CHUNK_BYTES)));
+            replica.apply(upload.chunk(LargeMessageUpload.CHUNK_BYTES, data.substring(LargeMessageUpload.CHUNK_BYTES)));
             long before = Store.storedBytes(replica.state());
             Message head = new Message("s.large", "NATS/1.0\r\n\r\n", "", PublishConditions.getDefaultInstance());
             replica.apply(StreamCommands.publish(List.of(head)).toBuilder()

@@ -1,8 +1,8 @@
 package io.stanchion.gateway.core.account;
 
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.ForwardingTable;
 import io.stanchion.gateway.core.router.Hop;
 import io.stanchion.gateway.core.router.InterestFilter;
@@ -141,7 +141,7 @@ public final class AccountLink implements AutoCloseable {
 
     /** Subscribes to the account's current stream imports, if the other server does not apply them itself. */
     synchronized void subscribeToImports() {
-        if (isClosed || !ForwardingTable.allows(kind(), Scope.IMPORT)) {
+        if (isClosed || !ForwardingTable.allows(kind(), SubscriptionScope.IMPORT)) {
             return;
         }
         imports.forEach(imported -> imported.close(Runnable::run));

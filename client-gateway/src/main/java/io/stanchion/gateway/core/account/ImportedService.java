@@ -6,11 +6,11 @@ import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishOrder;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
@@ -93,7 +93,7 @@ final class ImportedService implements Subscriber, AutoCloseable {
         this.there = definition.mapping().reversed();
         this.rules = definition.responses();
         this.replies = new ReplyPaths(exporter, importer, rules, newCharge, nanoTime);
-        this.requests = importer.subscribe(definition.mapping().target(), null, Scope.IMPORT, this);
+        this.requests = importer.subscribe(definition.mapping().target(), null, SubscriptionScope.IMPORT, this);
     }
 
     /**

@@ -4,10 +4,10 @@ import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Receiver;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.ExportGuard;
 import io.stanchion.gateway.core.memory.ShrinkingMap;
@@ -61,7 +61,8 @@ final class ImportedStream {
         if (exported == null || !admit(subscriber.receiver(), queueGroup)) {
             return null;
         }
-        Interest interest = exporter.subscribe(exported, queueGroup, Scope.CLUSTER, new Importing(subscriber));
+        Interest interest =
+                exporter.subscribe(exported, queueGroup, SubscriptionScope.CLUSTER, new Importing(subscriber));
         if (queueGroup == null) {
             return interest;
         }

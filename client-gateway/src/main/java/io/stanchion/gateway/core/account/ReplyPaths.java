@@ -4,9 +4,9 @@ import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Nuid;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.memory.ChargedMap;
 import io.stanchion.gateway.core.memory.MemoryCharge;
@@ -78,7 +78,7 @@ final class ReplyPaths implements AutoCloseable {
         this.rules = rules;
         this.nanoTime = nanoTime;
         this.opposite = opposite;
-        this.interest = there.subscribe(Subject.of(prefix + "*"), null, Scope.CLUSTER, this::bringBack);
+        this.interest = there.subscribe(Subject.of(prefix + "*"), null, SubscriptionScope.CLUSTER, this::bringBack);
     }
 
     /** Returns the reply subject for the service's account. If too many replies are pending, the oldest paths are evicted. */

@@ -1,6 +1,6 @@
 package io.stanchion.gateway.core.flow;
 
-/** Queued output that slows down the {@link Job}s that add to it. Thread-safe. */
+/** Queued output that slows down the {@link ResumableJob}s that add to it. Thread-safe. */
 public interface Backlog {
     /** Whether heavy publishers must wait. */
     boolean isCongested();

@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a {@link Job} waits for the queues that it fills. A queue reports to the job that runs on the calling thread, so the path of a
+ * Decides when a {@link ResumableJob} waits for the queues that it fills. A queue reports to the job that runs on the calling thread, so the path of a
  * message does not matter. Owned by the event loop of the job.
  *
  * <p>Each job may add 64 KB per second to congested backlogs. So a client that sends ten small messages per second is not paused because of a
@@ -84,7 +84,7 @@ public final class Backpressure {
 
     /** Any thread: the caller has added to a backlog. */
     public static void onAdded(Backlog backlog, int bytes) {
-        Job job = backlog.isCongested() ? Job.running() : null;
+        ResumableJob job = backlog.isCongested() ? ResumableJob.running() : null;
         if (job != null) {
             job.backpressure().add(job.share(), backlog, bytes);
         }
@@ -92,7 +92,7 @@ public final class Backpressure {
 
     /** Any thread: the caller has sent to a connection that is nearly a slow consumer. As in nats-server, a shared link does not wait for it. */
     public static void onSlowSubscriber(int bytes) {
-        Job job = Job.running();
+        ResumableJob job = ResumableJob.running();
         if (job != null && job.backpressure().policy != Policy.SHARED_LINK) {
             job.backpressure().addSlow(bytes);
         }
@@ -108,7 +108,7 @@ public final class Backpressure {
 
     /** Like {@link #export}, and returns the result of {@code send}. */
     public static boolean tryExport(BooleanSupplier send) {
-        Job job = Job.running();
+        ResumableJob job = ResumableJob.running();
         if (job == null) {
             return send.getAsBoolean();
         }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DeliveryQueue<T> {
     /** Changed by the loop, with the lock. */
-    private volatile LoopAccount account;
+    private volatile AccountTimeShares account;
 
     /** Guarded by this. Null if empty, like the batch, so that an idle connection keeps no array. */
     private @Nullable ArrayDeque<T> added;
@@ -20,11 +20,11 @@ public final class DeliveryQueue<T> {
     /** The batch counts in the account until all of it is written. */
     private int batchSize;
 
-    public DeliveryQueue(LoopAccount account) {
+    public DeliveryQueue(AccountTimeShares account) {
         this.account = account;
     }
 
-    public LoopAccount account() {
+    public AccountTimeShares account() {
         return account;
     }
 
@@ -59,7 +59,7 @@ public final class DeliveryQueue<T> {
         return next;
     }
 
-    public synchronized void moveTo(LoopAccount other) {
+    public synchronized void moveTo(AccountTimeShares other) {
         int count = batchSize + (added == null ? 0 : added.size());
         account.countDeliveries(-count);
         other.countDeliveries(count);

@@ -46,14 +46,14 @@ public final class ExportGuard {
      * @param receiver null if they belong to no connection
      */
     public static void onExported(Object exported, @Nullable Receiver receiver, int subscriptions) {
-        Job job = Job.running();
+        ResumableJob job = ResumableJob.running();
         ExportGuard guard = job == null ? RUNNING.getIfExists() : job.share().exports();
         if (guard != null && receiver != null) {
             guard.onMatches(exported, receiver, subscriptions);
         }
     }
 
-    /** Runs an operation of the exporter outside of a {@link Job}. */
+    /** Runs an operation of the exporter outside of a {@link ResumableJob}. */
     void run(Runnable operation, LongSupplier nanoTime) {
         long start = nanoTime.getAsLong();
         RUNNING.set(this);

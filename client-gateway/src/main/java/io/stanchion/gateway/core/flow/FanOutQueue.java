@@ -3,8 +3,8 @@ package io.stanchion.gateway.core.flow;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
-import io.stanchion.fair.Slots;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class FanOutQueue {
     private static final Logger log = LoggerFactory.getLogger(FanOutQueue.class);
-    private static final FairExecutor THREAD = new FairExecutor(Threads.numberedDaemons("fan-out"), Slots.of(1));
+    private static final FairExecutor THREAD =
+            new FairExecutor(Threads.numberedDaemons("fan-out"), ConcurrencyLimits.of(1));
     private static final AtomicLong NUMBERS = new AtomicLong();
 
     /** Further messages are dropped. */

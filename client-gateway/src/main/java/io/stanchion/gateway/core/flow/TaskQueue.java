@@ -3,16 +3,16 @@ package io.stanchion.gateway.core.flow;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Runs tasks in order as one {@link Job}. The caller bounds their number. Owned by the event loop. */
+/** Runs tasks in order as one {@link ResumableJob}. The caller bounds their number. Owned by the event loop. */
 public final class TaskQueue {
     /** Linked, so that it keeps no memory after a burst. */
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
-    private final Job job;
+    private final ResumableJob job;
     private boolean isRunning;
 
     public TaskQueue(TimeShare share, Backpressure.Policy policy) {
-        this.job = new Job(share, policy, this::runTasks);
+        this.job = new ResumableJob(share, policy, this::runTasks);
     }
 
     /** The task waits for {@link #run}. */
@@ -36,7 +36,7 @@ public final class TaskQueue {
         return tasks.isEmpty();
     }
 
-    /** See {@link Job#moveTo}. */
+    /** See {@link ResumableJob#moveTo}. */
     public void moveTo(TimeShare share) {
         job.moveTo(share);
     }

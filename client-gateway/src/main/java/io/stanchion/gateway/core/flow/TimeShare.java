@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The time of one account on an event loop. Its {@link Job}s run at once, without a queue, until they have used 10 ms. Then they wait in order
+ * The time of one account on an event loop. Its {@link ResumableJob}s run at once, without a queue, until they have used 10 ms. Then they wait in order
  * while the loop serves its other sockets, and each iteration grants another 10 ms. An operation of 50 ms so costs five iterations (deficit
  * round-robin). Owned by the event loop.
  *
@@ -24,7 +24,7 @@ public final class TimeShare {
 
     private final ScheduledExecutorService loop;
     private final LongSupplier nanoTime;
-    private final Set<Job> waiting = new LinkedHashSet<>();
+    private final Set<ResumableJob> waiting = new LinkedHashSet<>();
 
     /** The backlogs that jobs of this account have found full. */
     private final Set<Backlog> filled = new HashSet<>();
@@ -69,12 +69,12 @@ public final class TimeShare {
         return !filled.isEmpty();
     }
 
-    void add(Job job) {
+    void add(ResumableJob job) {
         waiting.add(job);
         scheduleTurn(0);
     }
 
-    void remove(Job job) {
+    void remove(ResumableJob job) {
         waiting.remove(job);
     }
 
@@ -95,7 +95,7 @@ public final class TimeShare {
         }
         leftNanos = Math.min(TURN_NANOS, leftNanos + TURN_NANOS);
         try {
-            for (Job job : waiting.toArray(Job[]::new)) {
+            for (ResumableJob job : waiting.toArray(ResumableJob[]::new)) {
                 if (leftNanos > 0 && job.isReady(now)) {
                     job.resume();
                 }

@@ -7,7 +7,7 @@ import static io.stanchion.gateway.core.router.Hop.MESH;
 import static io.stanchion.gateway.core.router.Hop.ROUTE;
 import static io.stanchion.gateway.core.router.Hop.SUPER_CLUSTER;
 
-import io.stanchion.gateway.core.Scope;
+import io.stanchion.gateway.core.SubscriptionScope;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -53,7 +53,7 @@ public final class ForwardingTable {
      * Servers behind a route or a gateway connection apply the imports of an account themselves, so a second import here would duplicate
      * the request.
      */
-    public static boolean allows(Hop message, Scope subscription) {
+    public static boolean allows(Hop message, SubscriptionScope subscription) {
         return switch (subscription) {
             case CLUSTER -> true;
             case SERVICE, NODE, STREAM -> message != MESH;

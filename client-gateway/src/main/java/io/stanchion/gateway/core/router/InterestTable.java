@@ -25,7 +25,7 @@ final class InterestTable {
     /** Guarded by the lock, like the next two fields. */
     private final InterestPropagator mesh = new InterestPropagator();
 
-    private final List<LinkView> views = new ArrayList<>();
+    private final List<LinkInterestView> views = new ArrayList<>();
 
     /** The {@link SubscriptionCost} of the interest of each peer. */
     private final Map<Peer, Long> peerBytes = new HashMap<>();
@@ -118,7 +118,7 @@ final class InterestTable {
      *
      * @param before null if the link has announced nothing yet
      */
-    void replace(@Nullable LinkView before, LinkView after) {
+    void replace(@Nullable LinkInterestView before, LinkInterestView after) {
         locked(() -> {
             views.remove(before);
             views.add(after);
@@ -132,7 +132,7 @@ final class InterestTable {
     }
 
     /** Ends the announcements on a link. */
-    void remove(LinkView view) {
+    void remove(LinkInterestView view) {
         locked(() -> views.remove(view));
     }
 

@@ -2,8 +2,8 @@ package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -210,8 +210,8 @@ final class LinkDelivery {
     }
 
     private boolean offer(LocalInterest local) {
-        Scope scope = local.scope();
-        return (scope == Scope.CLUSTER || (reachesServices && ForwardingTable.allows(origin.hop(), scope)))
+        SubscriptionScope scope = local.scope();
+        return (scope == SubscriptionScope.CLUSTER || (reachesServices && ForwardingTable.allows(origin.hop(), scope)))
                 && local.deliver(forSubscribers);
     }
 

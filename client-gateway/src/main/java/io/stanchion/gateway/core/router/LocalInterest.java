@@ -3,9 +3,9 @@ package io.stanchion.gateway.core.router;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.Login;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -19,7 +19,7 @@ final class LocalInterest implements Interest {
 
     private final Subject pattern;
     private final @Nullable Subject queueGroup;
-    private final Scope scope;
+    private final SubscriptionScope scope;
     private final Login login;
     private final long sinceNanos;
     private final AtomicReference<Subscriber> subscriber;
@@ -28,7 +28,7 @@ final class LocalInterest implements Interest {
     LocalInterest(
             Subject pattern,
             @Nullable Subject queueGroup,
-            Scope scope,
+            SubscriptionScope scope,
             Subscriber subscriber,
             long sinceNanos,
             Consumer<LocalInterest> onClose) {
@@ -50,7 +50,7 @@ final class LocalInterest implements Interest {
         return queueGroup;
     }
 
-    Scope scope() {
+    SubscriptionScope scope() {
         return scope;
     }
 
@@ -72,13 +72,13 @@ final class LocalInterest implements Interest {
      * second request as the reply inbox of a first one, and the reply would then do what the client itself may not.
      */
     boolean deliver(Message message) {
-        return (scope == Scope.CLUSTER || message.sender() != null)
+        return (scope == SubscriptionScope.CLUSTER || message.sender() != null)
                 && subscriber().deliver(message);
     }
 
     /** A page comes from the cluster itself, so a service does not receive it. */
     void deliver(MessagePage page) {
-        if (scope == Scope.CLUSTER) {
+        if (scope == SubscriptionScope.CLUSTER) {
             subscriber().deliver(page);
         }
     }

@@ -1,6 +1,6 @@
 package io.stanchion.gateway.core.router;
 
-import io.stanchion.gateway.core.Scope;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.Recipient;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,13 +23,13 @@ final class LocalInterestList {
     private final LocalInterest[][] chunks;
     private final int size;
 
-    /** The number of subscriptions with {@link Scope#SERVICE}. */
+    /** The number of subscriptions with {@link SubscriptionScope#SERVICE}. */
     private final int services;
 
-    /** The number of subscriptions with any scope but {@link Scope#CLUSTER}. */
+    /** The number of subscriptions with any scope but {@link SubscriptionScope#CLUSTER}. */
     private final int nodeOnly;
 
-    /** The number of subscriptions with {@link Scope#STREAM}. */
+    /** The number of subscriptions with {@link SubscriptionScope#STREAM}. */
     private final int streams;
 
     private LocalInterestList(LocalInterest[][] chunks, int size, int services, int nodeOnly, int streams) {
@@ -59,9 +59,9 @@ final class LocalInterestList {
     }
 
     /** The number of subscriptions with a wanted scope. */
-    int count(Predicate<Scope> isWanted) {
+    int count(Predicate<SubscriptionScope> isWanted) {
         if (nodeOnly == 0) {
-            return isWanted.test(Scope.CLUSTER) ? size : 0;
+            return isWanted.test(SubscriptionScope.CLUSTER) ? size : 0;
         }
         int count = 0;
         for (LocalInterest[] chunk : chunks) {
@@ -114,13 +114,13 @@ final class LocalInterestList {
         return copy;
     }
 
-    private LocalInterestList changed(LocalInterest[][] changed, Scope scope, int by) {
+    private LocalInterestList changed(LocalInterest[][] changed, SubscriptionScope scope, int by) {
         return new LocalInterestList(
                 changed,
                 size + by,
-                services + (scope == Scope.SERVICE ? by : 0),
-                nodeOnly + (scope == Scope.CLUSTER ? 0 : by),
-                streams + (scope == Scope.STREAM ? by : 0));
+                services + (scope == SubscriptionScope.SERVICE ? by : 0),
+                nodeOnly + (scope == SubscriptionScope.CLUSTER ? 0 : by),
+                streams + (scope == SubscriptionScope.STREAM ? by : 0));
     }
 
     /** Takes linear time: a subject with 15 tokens can match 32 768 patterns. */

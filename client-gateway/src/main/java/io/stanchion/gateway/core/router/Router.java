@@ -4,11 +4,11 @@ import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.StreamingGuard;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.flow.FanOutQueue;
 import io.stanchion.gateway.core.memory.ClientMemory;
@@ -85,7 +85,8 @@ public final class Router implements MessageBus {
 
     /** {@inheritDoc} The next publish on any thread sees it. */
     @Override
-    public Interest subscribe(Subject pattern, @Nullable Subject queueGroup, Scope scope, Subscriber subscriber) {
+    public Interest subscribe(
+            Subject pattern, @Nullable Subject queueGroup, SubscriptionScope scope, Subscriber subscriber) {
         if (!pattern.isPattern()) {
             throw new IllegalArgumentException("not a pattern: " + pattern);
         }

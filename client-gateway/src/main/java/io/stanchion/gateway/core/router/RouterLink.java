@@ -31,7 +31,7 @@ public final class RouterLink implements AutoCloseable {
     private final Map<Key, Integer> weights = new ShrinkingMap<>();
 
     private long interestBytes;
-    private @Nullable LinkView view;
+    private @Nullable LinkInterestView view;
 
     private volatile ServiceMode serviceMode;
     private volatile boolean isClosed;
@@ -135,7 +135,7 @@ public final class RouterLink implements AutoCloseable {
         if (view != null) {
             throw new IllegalStateException("the link is announcing already");
         }
-        show(new LinkView(origin, isBySpoke, listener, filter, serviceMode));
+        show(new LinkInterestView(origin, isBySpoke, listener, filter, serviceMode));
     }
 
     /** Announces the difference before it returns. Has no effect before {@link #announce}. */
@@ -163,7 +163,7 @@ public final class RouterLink implements AutoCloseable {
         outgoing.path = outgoing.newPath();
     }
 
-    private void show(LinkView changed) {
+    private void show(LinkInterestView changed) {
         if (!isClosed) {
             table.replace(view, changed);
             view = changed;

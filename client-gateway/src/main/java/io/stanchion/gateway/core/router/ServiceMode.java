@@ -1,8 +1,8 @@
 package io.stanchion.gateway.core.router;
 
-import io.stanchion.gateway.core.Scope;
+import io.stanchion.gateway.core.SubscriptionScope;
 
-/** Whether the services of this node take requests from one link. Services are the subscriptions without {@link Scope#CLUSTER}. */
+/** Whether the services of this node take requests from one link. Services are the subscriptions without {@link SubscriptionScope#CLUSTER}. */
 public enum ServiceMode {
     /** Neither announced nor served. */
     OFF,

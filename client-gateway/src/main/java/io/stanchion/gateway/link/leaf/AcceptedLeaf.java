@@ -53,7 +53,7 @@ final class AcceptedLeaf implements LinkDialect {
     private record Established(
             SpokeHello hello,
             Account account,
-            AcceptedRules rules,
+            AcceptedLeafRules rules,
             LeafTraffic traffic,
             SpokeInterest interest,
             ServedLink served) {}
@@ -135,8 +135,8 @@ final class AcceptedLeaf implements LinkDialect {
             return;
         }
         Account account = context.accounts().named(user.account());
-        AcceptedRules rules =
-                new AcceptedRules(account, login.identity(), user.permissions(), hello.deniedImports(), link::execute);
+        AcceptedLeafRules rules = new AcceptedLeafRules(
+                account, login.identity(), user.permissions(), hello.deniedImports(), link::execute);
         rules.chargeTo(owner);
         link.sendInfo(newInfo(account)
                 .put("connect_info", true)

@@ -49,7 +49,7 @@ final class DialledLeaf implements LinkDialect {
     /** Null until the link is established. */
     private @Nullable Established established;
 
-    private record Established(DialledRules rules, LeafTraffic traffic, ServedLink served) {}
+    private record Established(DialledLeafRules rules, LeafTraffic traffic, ServedLink served) {}
 
     /** What the link waits for. */
     private enum State {
@@ -143,7 +143,7 @@ final class DialledLeaf implements LinkDialect {
         hubExports = info.rules("export");
         discover(info);
         Account account = context.accounts().named(remote.account());
-        DialledRules rules = new DialledRules(account, remote, hubImports, hubExports);
+        DialledLeafRules rules = new DialledLeafRules(account, remote, hubImports, hubExports);
         LeafTraffic traffic = new LeafTraffic(context, link, account, "", rules, loops);
         // Not named by its URLs, which may differ between our nodes.
         // Under two names, two nodes would store each publish.

@@ -2,7 +2,7 @@ package io.stanchion.gateway.link.leaf;
 
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkListener;
-import io.stanchion.gateway.link.NodeFacts.Topic;
+import io.stanchion.gateway.link.NodeMetadata.Topic;
 import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.security.Authenticator;

@@ -1,7 +1,6 @@
 package io.stanchion.gateway.link.leaf;
 
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.security.tls.ClientTlsFiles;
 import java.util.List;
@@ -37,11 +36,6 @@ public record LeafRemote(
     /** @param isFirst whether the TLS handshake precedes the hub's INFO ({@code handshake_first}) */
     public record Tls(ClientTlsFiles files, long timeoutMillis, boolean isFirst) {}
 
-    /** A builder that starts with the defaults. */
-    public static Builder builder(List<LinkUrl> urls) {
-        return new Builder(urls);
-    }
-
     /** Whether a hub without TLS must be refused. */
     boolean requiresTls() {
         return tls != null || urls.stream().anyMatch(LinkUrl::isTls);
@@ -51,89 +45,5 @@ public record LeafRemote(
     @Override
     public String toString() {
         return urls.stream().map(LinkUrl::address).collect(Collectors.joining(",")) + " for account " + account;
-    }
-
-    /** Collects the values of a {@link LeafRemote}, which describes them. Not thread-safe. */
-    public static final class Builder {
-        private final List<LinkUrl> urls;
-        private String account = Account.GLOBAL;
-        private String credentialsFile = "";
-        private String nkeySeed = "";
-        private @Nullable Tls tls;
-        private List<Subject> denyImports = List.of();
-        private List<Subject> denyExports = List.of();
-        private boolean noRandomize;
-        private boolean ignoresDiscoveredServers;
-        private long firstInfoTimeoutMillis = FIRST_INFO_TIMEOUT_MILLIS;
-        private long dialTimeoutMillis = DIAL_TIMEOUT_MILLIS;
-
-        private Builder(List<LinkUrl> urls) {
-            this.urls = List.copyOf(urls);
-        }
-
-        public Builder account(String account) {
-            this.account = account;
-            return this;
-        }
-
-        public Builder credentialsFile(String credentialsFile) {
-            this.credentialsFile = credentialsFile;
-            return this;
-        }
-
-        public Builder nkeySeed(String nkeySeed) {
-            this.nkeySeed = nkeySeed;
-            return this;
-        }
-
-        public Builder tls(@Nullable Tls tls) {
-            this.tls = tls;
-            return this;
-        }
-
-        public Builder denyImports(List<Subject> denyImports) {
-            this.denyImports = denyImports;
-            return this;
-        }
-
-        public Builder denyExports(List<Subject> denyExports) {
-            this.denyExports = denyExports;
-            return this;
-        }
-
-        public Builder noRandomize(boolean noRandomize) {
-            this.noRandomize = noRandomize;
-            return this;
-        }
-
-        public Builder ignoresDiscoveredServers(boolean ignoresDiscoveredServers) {
-            this.ignoresDiscoveredServers = ignoresDiscoveredServers;
-            return this;
-        }
-
-        public Builder firstInfoTimeoutMillis(long firstInfoTimeoutMillis) {
-            this.firstInfoTimeoutMillis = firstInfoTimeoutMillis;
-            return this;
-        }
-
-        public Builder dialTimeoutMillis(long dialTimeoutMillis) {
-            this.dialTimeoutMillis = dialTimeoutMillis;
-            return this;
-        }
-
-        public LeafRemote build() {
-            return new LeafRemote(
-                    urls,
-                    account,
-                    credentialsFile,
-                    nkeySeed,
-                    tls,
-                    denyImports,
-                    denyExports,
-                    noRandomize,
-                    ignoresDiscoveredServers,
-                    firstInfoTimeoutMillis,
-                    dialTimeoutMillis);
-        }
     }
 }

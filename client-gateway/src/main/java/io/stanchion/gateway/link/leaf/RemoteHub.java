@@ -2,8 +2,8 @@ package io.stanchion.gateway.link.leaf;
 
 import io.stanchion.gateway.link.DialSettings;
 import io.stanchion.gateway.link.DialTls;
-import io.stanchion.gateway.link.Dialler;
 import io.stanchion.gateway.link.LinkContext;
+import io.stanchion.gateway.link.LinkDialler;
 import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.link.RetryPolicy;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
@@ -30,7 +30,7 @@ final class RemoteHub {
 
     // Guarded by this.
     private DialSettings dialSettings;
-    private @Nullable Dialler dialler;
+    private @Nullable LinkDialler dialler;
 
     /** A remote whose files have been read. */
     record Settings(LeafRemote remote, DialSettings dial) {}
@@ -88,7 +88,7 @@ final class RemoteHub {
     }
 
     /** For its links, which exist only after {@link #dial}. */
-    synchronized Dialler dialler() {
+    synchronized LinkDialler dialler() {
         return Objects.requireNonNull(dialler);
     }
 

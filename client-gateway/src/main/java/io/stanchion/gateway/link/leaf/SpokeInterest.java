@@ -20,7 +20,7 @@ final class SpokeInterest {
     private static final int ENTRY_BYTES = 112;
 
     private final Link link;
-    private final AcceptedRules rules;
+    private final AcceptedLeafRules rules;
     private final Consumer<InterestLine> router;
 
     /** The weights as the spoke has announced them, if some part is permitted. */
@@ -35,7 +35,7 @@ final class SpokeInterest {
         }
     }
 
-    SpokeInterest(Link link, AcceptedRules rules, Consumer<InterestLine> router) {
+    SpokeInterest(Link link, AcceptedLeafRules rules, Consumer<InterestLine> router) {
         this.link = link;
         this.rules = rules;
         this.router = router;

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.link.leaf;
 
 import io.stanchion.gateway.link.LinkContext;
-import io.stanchion.gateway.link.NodeFacts.Topic;
+import io.stanchion.gateway.link.NodeMetadata.Topic;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

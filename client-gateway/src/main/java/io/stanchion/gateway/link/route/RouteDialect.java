@@ -5,7 +5,7 @@ import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkDialect;
-import io.stanchion.gateway.link.NodeFacts.Topic;
+import io.stanchion.gateway.link.NodeMetadata.Topic;
 import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.LinkJson;
@@ -48,7 +48,7 @@ final class RouteDialect implements LinkDialect {
     private Credentials login = Credentials.NONE;
 
     private @Nullable Authenticator checkedBy;
-    private @Nullable Greeting sent;
+    private @Nullable RouteHandshake sent;
     private SubjectRules peerExports = SubjectRules.ALL;
     private long changedInfoBytes;
 
@@ -69,7 +69,7 @@ final class RouteDialect implements LinkDialect {
 
     @Override
     public void onOpen() {
-        Greeting greeting = routes.greeting();
+        RouteHandshake greeting = routes.greeting();
         if (link.isDialled()) {
             link.sendConnect(greeting.connect(Objects.requireNonNull(link.url())));
         }
@@ -78,7 +78,7 @@ final class RouteDialect implements LinkDialect {
         }
     }
 
-    private void sendFirstInfo(Greeting greeting) {
+    private void sendFirstInfo(RouteHandshake greeting) {
         if (sent == null) {
             sent = greeting;
             link.sendInfo(greeting.info());
@@ -95,7 +95,7 @@ final class RouteDialect implements LinkDialect {
             return;
         }
         login = connect.credentials();
-        Greeting greeting = routes.greeting();
+        RouteHandshake greeting = routes.greeting();
         if (routes.table().contains(connect.text("name"))) {
             sendFirstInfo(greeting);
         }
@@ -243,7 +243,7 @@ final class RouteDialect implements LinkDialect {
 
     /** Applies a reload, or tells the peer that this node is stopping. */
     void onSettingsChanged() {
-        Greeting present = routes.greeting();
+        RouteHandshake present = routes.greeting();
         if (accounts == null || present.equals(sent)) {
             return;
         }

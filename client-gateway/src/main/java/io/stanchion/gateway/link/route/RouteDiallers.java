@@ -1,14 +1,14 @@
 package io.stanchion.gateway.link.route;
 
 import io.stanchion.gateway.link.DialSettings;
-import io.stanchion.gateway.link.Dialler;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkDialect;
+import io.stanchion.gateway.link.LinkDialler;
 import io.stanchion.gateway.link.LinkUrl;
-import io.stanchion.gateway.link.NodeFacts.Topic;
+import io.stanchion.gateway.link.NodeMetadata.Topic;
 import io.stanchion.gateway.link.RetryPolicy;
-import io.stanchion.gateway.service.RateLimitedLog;
+import io.stanchion.gateway.service.RateLimitedLogger;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,7 +38,7 @@ final class RouteDiallers {
 
     private static final int TARGETS_MAX = 256;
 
-    private final RateLimitedLog refusals = new RateLimitedLog(log::warn);
+    private final RateLimitedLogger refusals = new RateLimitedLogger(log::warn);
     private final LinkContext context;
     private final Predicate<String> hasRoute;
     private final BiFunction<Link, Target, LinkDialect> dialects;
@@ -163,7 +163,7 @@ final class RouteDiallers {
         private volatile String serverId = "";
 
         /** Null while another route leads to the server. */
-        private @Nullable Dialler dialler;
+        private @Nullable LinkDialler dialler;
 
         private volatile boolean isOwnNode;
         private int unconfirmedRoutes;
@@ -205,7 +205,7 @@ final class RouteDiallers {
             if (dialler != null || isOwnNode || hasRoute.test(serverId)) {
                 return;
             }
-            Dialler started = context.dial(dialSettings(), link -> dialects.apply(link, this));
+            LinkDialler started = context.dial(dialSettings(), link -> dialects.apply(link, this));
             dialler = started;
             var unused = started.ended().thenRun(() -> {
                 if (started.equals(dialler)) { // it has given up
@@ -235,7 +235,7 @@ final class RouteDiallers {
         }
 
         private void stop() {
-            Dialler stopped = dialler;
+            LinkDialler stopped = dialler;
             dialler = null;
             if (stopped != null) {
                 stopped.close();

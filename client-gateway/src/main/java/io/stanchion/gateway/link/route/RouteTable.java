@@ -1,7 +1,7 @@
 package io.stanchion.gateway.link.route;
 
 import io.stanchion.gateway.link.LinkContext;
-import io.stanchion.gateway.link.NodeFacts.Topic;
+import io.stanchion.gateway.link.NodeMetadata.Topic;
 import io.stanchion.gateway.net.ClientAddresses;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.stanchion.gateway.link.route;
 
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkContext;
-import io.stanchion.gateway.link.NodeFacts.Topic;
+import io.stanchion.gateway.link.NodeMetadata.Topic;
 import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.net.ClientAddresses;
 import java.util.HashMap;

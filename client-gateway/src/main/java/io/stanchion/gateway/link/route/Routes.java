@@ -5,7 +5,7 @@ import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkDialect;
 import io.stanchion.gateway.link.LinkListener;
 import io.stanchion.gateway.link.LinkService;
-import io.stanchion.gateway.link.NodeFacts.Topic;
+import io.stanchion.gateway.link.NodeMetadata.Topic;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import java.io.IOException;
@@ -21,7 +21,7 @@ public final class Routes implements LinkService {
     private final LinkListener listener;
     private final RouteTable table;
     private final RouteDiallers diallers;
-    private volatile Greeting greeting;
+    private volatile RouteHandshake greeting;
 
     /** @throws IOException if a certificate is unusable, or the port is in use */
     public Routes(LinkContext context, RouteConfig config) throws IOException {
@@ -29,7 +29,7 @@ public final class Routes implements LinkService {
                 LoadedRouteConfig.load(config, context.limits().pingIntervalMillis());
         this.context = context;
         this.listener = context.reserve(LinkProtocol.ROUTE, config.host(), config.port());
-        this.greeting = new Greeting(context, settings, listener.port(), false);
+        this.greeting = new RouteHandshake(context, settings, listener.port(), false);
         this.table = new RouteTable(context, () -> !config().noAdvertise());
         this.diallers = new RouteDiallers(context, settings, table::contains, this::newDialect);
         listener.configure(settings.timeouts(), settings.tls());
@@ -104,7 +104,7 @@ public final class Routes implements LinkService {
         return greeting.settings().config();
     }
 
-    Greeting greeting() {
+    RouteHandshake greeting() {
         return greeting;
     }
 

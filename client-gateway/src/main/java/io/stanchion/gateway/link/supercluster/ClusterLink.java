@@ -10,7 +10,7 @@ import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkBinding;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkDialect;
-import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.link.ServedLink;
 import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.LinkJson;
@@ -71,7 +71,7 @@ abstract sealed class ClusterLink implements LinkDialect permits InboundLink, Ou
                     "Gateway requires interest-only mode",
                     CloseReason.MINIMUM_VERSION);
         } else if (serverName.equals(context.serverName())
-                || context.facts().ofOthers(NodeFacts.Topic.SERVER_NAME).contains(serverName)) {
+                || context.facts().ofOthers(NodeMetadata.Topic.SERVER_NAME).contains(serverName)) {
             link.fail(
                     "the other server has the name of a node of this cluster, \"" + serverName
                             + "\"; give each server its own server_name",

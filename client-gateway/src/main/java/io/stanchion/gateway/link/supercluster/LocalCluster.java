@@ -1,7 +1,7 @@
 package io.stanchion.gateway.link.supercluster;
 
 import io.stanchion.gateway.link.LinkContext;
-import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.link.wire.LinkJson;
 import java.util.List;
 
@@ -28,7 +28,7 @@ final class LocalCluster {
 
     /** Of all nodes that accept links. */
     List<String> addresses() {
-        return List.copyOf(context.facts().ofAll(NodeFacts.Topic.GATEWAY_URL));
+        return List.copyOf(context.facts().ofAll(NodeMetadata.Topic.GATEWAY_URL));
     }
 
     /** {@code gateway_nrp} stands for replies with a prefix, and {@code gateway_iom} for interest-only mode. */

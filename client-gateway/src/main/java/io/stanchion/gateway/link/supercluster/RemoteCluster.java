@@ -1,8 +1,8 @@
 package io.stanchion.gateway.link.supercluster;
 
 import io.stanchion.gateway.link.DialSettings;
-import io.stanchion.gateway.link.Dialler;
 import io.stanchion.gateway.link.LinkContext;
+import io.stanchion.gateway.link.LinkDialler;
 import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.link.RetryPolicy;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
@@ -22,7 +22,7 @@ final class RemoteCluster {
     private final RemoteClusters remotes;
     private final Set<InboundLink> inbound = new LinkedHashSet<>();
     private final RedialPolicy redials = new RedialPolicy();
-    private final Dialler dialler;
+    private final LinkDialler dialler;
 
     private DialSettings settings;
 

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.link.supercluster;
 
 import io.stanchion.gateway.link.LinkContext;
-import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
 import java.util.List;
 import java.util.Map;
@@ -156,7 +156,7 @@ final class RemoteClusters {
 
     private void readFacts() {
         Map<String, List<String>> told =
-                ClusterInfo.fromFacts(context.facts().ofOthers(NodeFacts.Topic.REMOTE_CLUSTER));
+                ClusterInfo.fromFacts(context.facts().ofOthers(NodeMetadata.Topic.REMOTE_CLUSTER));
         told.keySet().forEach(this::tryAdd);
         byName.forEach((name, cluster) -> cluster.setAddressesOfOtherNodes(told.getOrDefault(name, List.of())));
     }
@@ -165,7 +165,7 @@ final class RemoteClusters {
         List<String> facts = byName.values().stream()
                 .flatMap(cluster -> cluster.linked().toFacts())
                 .toList();
-        context.facts().set(NodeFacts.Topic.REMOTE_CLUSTER, facts);
+        context.facts().set(NodeMetadata.Topic.REMOTE_CLUSTER, facts);
     }
 
     private Stream<InboundLink> inbound() {
@@ -184,7 +184,7 @@ final class RemoteClusters {
         execute(() -> {
             isClosed = true;
             byName.values().forEach(RemoteCluster::stopDialling);
-            context.facts().set(NodeFacts.Topic.REMOTE_CLUSTER, List.of());
+            context.facts().set(NodeMetadata.Topic.REMOTE_CLUSTER, List.of());
         });
     }
 

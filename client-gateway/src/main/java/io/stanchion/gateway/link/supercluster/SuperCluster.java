@@ -6,7 +6,7 @@ import io.stanchion.gateway.core.router.ReplyPrefix;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkListener;
 import io.stanchion.gateway.link.LinkService;
-import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import java.io.IOException;
@@ -48,17 +48,17 @@ public final class SuperCluster implements LinkService {
         SuperClusterConfig config = local.config().config();
         List<String> addresses = listener.urls(config.advertise());
         Subject prefix = ReplyPrefix.of(config.name(), context.serverId());
-        NodeFacts facts = context.facts();
+        NodeMetadata facts = context.facts();
         registrations.add(context.accounts().listen(account -> account.router().acceptRoutedReplies(prefix)));
-        registrations.add(facts.listen(NodeFacts.Topic.GATEWAY_URL, remotes::onOwnAddressesChanged));
-        registrations.add(facts.listen(NodeFacts.Topic.REMOTE_CLUSTER, remotes::onFactsChanged));
+        registrations.add(facts.listen(NodeMetadata.Topic.GATEWAY_URL, remotes::onOwnAddressesChanged));
+        registrations.add(facts.listen(NodeMetadata.Topic.REMOTE_CLUSTER, remotes::onFactsChanged));
         listener.open(link -> new InboundLink(link, context, local, remotes));
         setOwnAddresses(addresses);
         remotes.onConfigured();
     }
 
     private void setOwnAddresses(List<String> addresses) {
-        context.facts().set(NodeFacts.Topic.GATEWAY_URL, addresses);
+        context.facts().set(NodeMetadata.Topic.GATEWAY_URL, addresses);
         remotes.onOwnAddressesChanged();
     }
 

@@ -6,8 +6,8 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.NoResponders;
 import io.stanchion.gateway.core.Nuid;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.stan.StanSubjects;
 import java.util.Optional;
@@ -45,14 +45,14 @@ public final class OverlapCheck {
      * @param channels not empty
      * @param patienceMillis the longest wait for a server that subscribes to that publish and does not answer
      */
-    public CompletableFuture<Optional<Overlap>> claim(PartitionPatterns channels, long patienceMillis) {
+    public CompletableFuture<Optional<PartitionOverlap>> claim(PartitionPatterns channels, long patienceMillis) {
         Claim claim = new Claim(channels, (int) (patienceMillis / ROUND_MILLIS));
         claim.nextRound();
         return claim.replies.result;
     }
 
     /** Checks channels that are served already. */
-    public CompletableFuture<Optional<Overlap>> announce(PartitionPatterns channels) {
+    public CompletableFuture<Optional<PartitionOverlap>> announce(PartitionPatterns channels) {
         CheckReplies replies = new CheckReplies();
         ChannelsMessage.requests(serverId, channels, true, bus.payloadMaxBytes())
                 .forEach(replies::request);
@@ -65,12 +65,12 @@ public final class OverlapCheck {
         private final String prefix = subjects.partitions() + ".reply." + UUID.randomUUID() + ".";
         private final Subject listInbox = Subject.of(prefix + "list");
         private final Subject publishInbox = Subject.of(prefix + "publish");
-        private final CompletableFuture<Optional<Overlap>> result = new CompletableFuture<>();
+        private final CompletableFuture<Optional<PartitionOverlap>> result = new CompletableFuture<>();
         private volatile boolean isPublishUnheard;
         private volatile boolean isPublishAnswered;
 
         CheckReplies() {
-            Interest interest = bus.subscribe(Subject.of(prefix + "*"), null, Scope.CLUSTER, this::onReply);
+            Interest interest = bus.subscribe(Subject.of(prefix + "*"), null, SubscriptionScope.CLUSTER, this::onReply);
             var unused = result.thenRun(interest::close);
         }
 
@@ -93,7 +93,7 @@ public final class OverlapCheck {
             if (message.subject().equals(listInbox)) {
                 ChannelsMessage reply = ChannelsMessage.parse(message);
                 if (reply != null && !reply.data().isEmpty()) {
-                    end(new Overlap(reply.data().toStringUtf8(), reply.serverId()));
+                    end(new PartitionOverlap(reply.data().toStringUtf8(), reply.serverId()));
                 }
             } else if (NoResponders.isStatusOf(message)) {
                 isPublishUnheard = true;
@@ -103,7 +103,7 @@ public final class OverlapCheck {
             return true;
         }
 
-        void end(@Nullable Overlap overlap) {
+        void end(@Nullable PartitionOverlap overlap) {
             result.complete(Optional.ofNullable(overlap));
         }
     }
@@ -132,7 +132,7 @@ public final class OverlapCheck {
             if (!bus.isConnected()) {
                 rounds = 0;
             } else if (isOver()) {
-                replies.end(replies.isPublishAnswered ? new Overlap(probed, "") : null);
+                replies.end(replies.isPublishAnswered ? new PartitionOverlap(probed, "") : null);
                 return;
             } else {
                 ask();

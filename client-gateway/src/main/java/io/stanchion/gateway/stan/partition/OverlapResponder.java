@@ -5,8 +5,8 @@ import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.stan.StanSubjects;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -51,7 +51,7 @@ public final class OverlapResponder {
     public static Interest start(
             StanSubjects subjects, MessageBus bus, Executor executor, String serverId, Channels own) {
         OverlapResponder responder = new OverlapResponder(bus, executor, serverId, own);
-        return bus.subscribe(Subject.of(subjects.partitions()), null, Scope.CLUSTER, responder::onRequest);
+        return bus.subscribe(Subject.of(subjects.partitions()), null, SubscriptionScope.CLUSTER, responder::onRequest);
     }
 
     private boolean onRequest(Message message) {

@@ -102,7 +102,7 @@ public final class Partition {
 
         @Override
         public void refuseAfterOthers(int keptBytes, Runnable refusal) {
-            held.delay(SessionWaits.WAIT_MILLIS, 2L * keptBytes, refusal);
+            held.delay(SessionWaiters.WAIT_MILLIS, 2L * keptBytes, refusal);
         }
 
         @Override

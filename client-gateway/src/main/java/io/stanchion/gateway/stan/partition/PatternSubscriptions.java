@@ -3,9 +3,9 @@ package io.stanchion.gateway.stan.partition;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionScope;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +47,7 @@ final class PatternSubscriptions implements Interest {
                         .filter(each -> each.pattern.intersect(pattern) != null)
                         .toList();
         Subscription subscription = new Subscription(pattern, older);
-        interests.put(subscription, bus.subscribe(pattern, null, Scope.SERVICE, subscription::onMessage));
+        interests.put(subscription, bus.subscribe(pattern, null, SubscriptionScope.SERVICE, subscription::onMessage));
     }
 
     @Override

@@ -2,8 +2,8 @@ package io.stanchion.gateway.stan.partition;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.Requests;
-import io.stanchion.gateway.core.Requests.Outcome;
+import io.stanchion.gateway.core.RequestClient;
+import io.stanchion.gateway.core.RequestClient.Outcome;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.ReplicatedLog;
@@ -41,11 +41,11 @@ final class SessionGate implements ReplicatedLog {
     private static final int MISSING_MAX = 1_024;
 
     private final ReplicatedLog log;
-    private final Requests requests;
+    private final RequestClient requests;
     private final SessionView view;
     private final SessionDirectory sessions;
     private final SessionLookup lookup;
-    private final SessionWaits waits;
+    private final SessionWaiters waits;
     private final HeldRequests held;
 
     /** The client IDs whose close is held. A new connect cancels the close, which would otherwise end the new session. */
@@ -66,7 +66,7 @@ final class SessionGate implements ReplicatedLog {
         this.view = context.sessions();
         this.sessions = sessions;
         this.lookup = lookup;
-        this.waits = new SessionWaits(lookup, context.timers());
+        this.waits = new SessionWaiters(lookup, context.timers());
         this.held = held;
     }
 

@@ -5,10 +5,10 @@ import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
-import io.stanchion.gateway.core.Requests;
-import io.stanchion.gateway.core.Scope;
+import io.stanchion.gateway.core.RequestClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.stan.ChannelNames;
 import io.stanchion.gateway.stan.StanRequestDecoder;
 import io.stanchion.gateway.stan.StanSubjects;
@@ -30,7 +30,7 @@ final class SessionLookup {
     private final Subject subject;
     private final String account;
     private final MessageBus bus;
-    private final Requests requests;
+    private final RequestClient requests;
     private final SessionDirectory sessions;
     private final boolean isEnabled;
 
@@ -39,7 +39,11 @@ final class SessionLookup {
 
     /** @param isEnabled whether this partition asks. It always answers */
     SessionLookup(
-            StanSubjects subjects, MessageBus bus, Requests requests, SessionDirectory sessions, boolean isEnabled) {
+            StanSubjects subjects,
+            MessageBus bus,
+            RequestClient requests,
+            SessionDirectory sessions,
+            boolean isEnabled) {
         this.subject = Subject.of(subjects.partitions() + ".sessions");
         this.account = subjects.account();
         this.bus = bus;
@@ -51,7 +55,7 @@ final class SessionLookup {
     /** @param opener opens the sessions that are found */
     Interest start(Subscriber opener) {
         connects = opener;
-        Interest questions = bus.subscribe(subject, null, Scope.NODE, this::onQuestion);
+        Interest questions = bus.subscribe(subject, null, SubscriptionScope.NODE, this::onQuestion);
         return () -> {
             connects = null;
             questions.close();

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.AccountRules.Limits;
 import io.stanchion.gateway.core.router.Origin;
 import io.stanchion.gateway.core.router.Peer;
@@ -94,9 +94,9 @@ class AccountTest {
     void shouldKnowWhatTheSubscriptionsOfOtherNodesCost() {
         Subject pattern = Subject.of("orders.*.>");
         Subject group = Subject.of("workers");
-        Interest plain = here.router().subscribe(pattern, null, Scope.CLUSTER, message -> true);
-        here.router().subscribe(pattern, group, Scope.CLUSTER, message -> true);
-        Interest member = here.router().subscribe(pattern, group, Scope.CLUSTER, message -> true);
+        Interest plain = here.router().subscribe(pattern, null, SubscriptionScope.CLUSTER, message -> true);
+        here.router().subscribe(pattern, group, SubscriptionScope.CLUSTER, message -> true);
+        Interest member = here.router().subscribe(pattern, group, SubscriptionScope.CLUSTER, message -> true);
         long ofGroup = SubscriptionCost.remote(pattern, group, Login.ANONYMOUS);
         assertThat(accountsOfB.peerInterestBytes())
                 .isEqualTo(SubscriptionCost.remote(pattern, null, Login.ANONYMOUS) + ofGroup);

@@ -6,11 +6,11 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.StubSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Import.Kind;
 import io.stanchion.gateway.core.account.Import.Responses;
 import io.stanchion.gateway.core.flow.Backpressure;
@@ -46,8 +46,8 @@ class ImportedServiceTest {
         Import definition = new Import(Kind.SERVICE, "NEWS", SubjectMapping.of("ask", "ask"), Responses.DEFAULT);
         List<Message> asked = new ArrayList<>();
         List<Message> answered = new ArrayList<>();
-        news.subscribe(Subject.of("ask"), null, Scope.CLUSTER, asked::add);
-        shop.subscribe(Subject.of("in"), null, Scope.CLUSTER, answered::add);
+        news.subscribe(Subject.of("ask"), null, SubscriptionScope.CLUSTER, asked::add);
+        shop.subscribe(Subject.of("in"), null, SubscriptionScope.CLUSTER, answered::add);
 
         try (ImportedService imported =
                 new ImportedService(definition, "SHOP", shop, news, ImportedServiceTest::newCharge, System::nanoTime)) {
@@ -68,7 +68,7 @@ class ImportedServiceTest {
         importAll("SHOP", "NEWS", List.of("a.b"));
         List<Message> asked = listen("NEWS");
         SendWindows windows = new SendWindows(64, 1, () -> false);
-        shop.subscribe(Subject.of("in"), null, Scope.CLUSTER, message -> {
+        shop.subscribe(Subject.of("in"), null, SubscriptionScope.CLUSTER, message -> {
             Backpressure.export(() -> {}); // a third account imports the reply
             windows.of("SHOP").plain().add(10);
             return true;
@@ -103,7 +103,11 @@ class ImportedServiceTest {
         List<Message> asked = listen("NEWS");
         CompletableFuture<Thread> routing = new CompletableFuture<>();
         for (int i = 0; i < 1_000; i++) {
-            shop.subscribe(Subject.of("in"), null, Scope.CLUSTER, message -> routing.complete(Thread.currentThread()));
+            shop.subscribe(
+                    Subject.of("in"),
+                    null,
+                    SubscriptionScope.CLUSTER,
+                    message -> routing.complete(Thread.currentThread()));
         }
         shop.publish(request(SUBJECT, Subject.of("in")));
 
@@ -132,7 +136,7 @@ class ImportedServiceTest {
         Import second = new Import(Kind.SERVICE, "SHOP", SubjectMapping.of("a.b", "second"), Responses.DEFAULT);
         List<Message> asked = listen("SHOP");
         List<Message> answered = new ArrayList<>();
-        shop.subscribe(Subject.of("in"), null, Scope.CLUSTER, answered::add);
+        shop.subscribe(Subject.of("in"), null, SubscriptionScope.CLUSTER, answered::add);
         Router middle = accounts.named(between).router();
 
         try (ImportedService out = new ImportedService(
@@ -168,7 +172,7 @@ class ImportedServiceTest {
         importAll("BETWEEN", "NEWS", List.of("a.b"));
         List<Message> asked = listen("NEWS");
         List<Message> answered = new ArrayList<>();
-        shop.subscribe(Subject.of("in"), null, Scope.CLUSTER, answered::add);
+        shop.subscribe(Subject.of("in"), null, SubscriptionScope.CLUSTER, answered::add);
 
         shop.publish(request(SUBJECT, Subject.of("in")));
         news.publish(request(asked.get(0).reply(), null));
@@ -186,7 +190,7 @@ class ImportedServiceTest {
 
     private List<Message> listen(String account) {
         List<Message> received = new ArrayList<>();
-        accounts.named(account).router().subscribe(SUBJECT, null, Scope.CLUSTER, received::add);
+        accounts.named(account).router().subscribe(SUBJECT, null, SubscriptionScope.CLUSTER, received::add);
         return received;
     }
 

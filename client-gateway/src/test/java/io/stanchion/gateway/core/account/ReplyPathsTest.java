@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
@@ -36,7 +36,7 @@ class ReplyPathsTest {
     @Test
     void shouldEvictTheOldestPathsWhenTooManyRepliesArePending() {
         Subject reply = Subject.of("inbox");
-        here.subscribe(reply, null, Scope.CLUSTER, message -> true);
+        here.subscribe(reply, null, SubscriptionScope.CLUSTER, message -> true);
         Subject first = paths.open(reply);
         Subject second = paths.open(reply);
         for (int i = 1; i < ReplyPaths.OPEN_MAX; i++) {
@@ -50,7 +50,7 @@ class ReplyPathsTest {
     @Test
     void shouldShareTheMemoryAmongAllImportsOfAnAccount() {
         Subject reply = Subject.of("x".repeat(REPLY_BYTES));
-        here.subscribe(reply, null, Scope.CLUSTER, message -> true);
+        here.subscribe(reply, null, SubscriptionScope.CLUSTER, message -> true);
         for (int i = 0; i < 3; i++) {
             ReplyPaths ofImport = new ReplyPaths(there, here, Import.Responses.DEFAULT, this::newCharge, () -> nanos);
             List<Subject> crossings = new ArrayList<>();
@@ -93,7 +93,7 @@ class ReplyPathsTest {
     void shouldAwaitAnAnswerForTheLongestTimeThatAJwtCanName() {
         Import.Responses endless = new Import.Responses(true, Long.MAX_VALUE / 1_000_000, false);
         Subject reply = Subject.of("inbox");
-        here.subscribe(reply, null, Scope.CLUSTER, message -> true);
+        here.subscribe(reply, null, SubscriptionScope.CLUSTER, message -> true);
         try (ReplyPaths unlimited = new ReplyPaths(there, here, endless, this::newCharge, () -> Long.MAX_VALUE / 2)) {
             Subject first = unlimited.open(reply);
             unlimited.removeExpired();

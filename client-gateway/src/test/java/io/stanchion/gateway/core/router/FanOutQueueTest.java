@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -30,7 +30,10 @@ class FanOutQueueTest {
                 .collect(Collectors.joining("", "inbox", ".never"));
         Subject pattern = kind.equals("wildcards") ? Subject.of(wildcards) : INBOX;
         return router.subscribe(
-                pattern, kind.equals("groups") ? Subject.of("g" + number) : null, Scope.CLUSTER, message -> true);
+                pattern,
+                kind.equals("groups") ? Subject.of("g" + number) : null,
+                SubscriptionScope.CLUSTER,
+                message -> true);
     }
 
     private void reply(int number) {
@@ -44,7 +47,7 @@ class FanOutQueueTest {
             router.subscribe(
                     INBOX,
                     Subject.of("workers"),
-                    Scope.CLUSTER,
+                    SubscriptionScope.CLUSTER,
                     message -> received.add(Thread.currentThread().getName()));
         }
 
@@ -57,9 +60,9 @@ class FanOutQueueTest {
     void shouldHoldBackOnlyTheSubjectsWithALargeFanOut() {
         Subject other = Subject.of("other");
         CompletableFuture<Boolean> checked = new CompletableFuture<>();
-        router.subscribe(other, null, Scope.CLUSTER, message -> true);
+        router.subscribe(other, null, SubscriptionScope.CLUSTER, message -> true);
         for (int i = 0; i < 1_000; i++) {
-            router.subscribe(INBOX, null, Scope.CLUSTER, message -> checked.join());
+            router.subscribe(INBOX, null, SubscriptionScope.CLUSTER, message -> checked.join());
         }
 
         router.publish(new Message(INBOX, null, 0, Unpooled.wrappedBuffer(new byte[1 << 20])));
@@ -79,7 +82,7 @@ class FanOutQueueTest {
     void shouldRouteExpensiveRepliesOnAnotherThreadAndKeepTheirOrder(String kind) {
         Thread caller = Thread.currentThread();
         CompletableFuture<Void> allSent = new CompletableFuture<>();
-        router.subscribe(INBOX, null, Scope.CLUSTER, message -> {
+        router.subscribe(INBOX, null, SubscriptionScope.CLUSTER, message -> {
             boolean isDirect = Thread.currentThread().equals(caller);
             if (!isDirect) {
                 allSent.join();

@@ -6,8 +6,8 @@ import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.NaiveRouter;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.testkit.SeededTest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ class InterestTrieTest {
         "Foo,foo,false",
     })
     void shouldMatchAsTheProtocolSays(String pattern, String subject, boolean expected) {
-        router.subscribe(Subject.of(pattern), null, Scope.CLUSTER, message -> true);
+        router.subscribe(Subject.of(pattern), null, SubscriptionScope.CLUSTER, message -> true);
 
         assertThat(router.hasInterest(Subject.of(subject))).isEqualTo(expected);
         assertThat(NaiveRouter.matches(pattern, subject)).isEqualTo(expected);
@@ -77,8 +77,10 @@ class InterestTrieTest {
     void shouldBeEmptyAgainWhenAllHaveGone() {
         List<Interest> interests = new ArrayList<>();
         for (int i = 0; i < 3000; i++) {
-            interests.add(router.subscribe(Subject.of("_INBOX." + i + ".*"), null, Scope.CLUSTER, message -> true));
-            interests.add(router.subscribe(Subject.of("q." + i + ".>"), Subject.of("g"), Scope.CLUSTER, m -> true));
+            interests.add(router.subscribe(
+                    Subject.of("_INBOX." + i + ".*"), null, SubscriptionScope.CLUSTER, message -> true));
+            interests.add(router.subscribe(
+                    Subject.of("q." + i + ".>"), Subject.of("g"), SubscriptionScope.CLUSTER, m -> true));
         }
         assertThat(router.hasInterest(Subject.of("_INBOX.2999.x"))).isTrue();
 
@@ -120,7 +122,11 @@ class InterestTrieTest {
                 String name = pattern + "#" + step;
                 if (Subject.of(pattern).isPattern()) {
                     live.put(
-                            router.subscribe(Subject.of(pattern), null, Scope.CLUSTER, message -> delivered.add(name)),
+                            router.subscribe(
+                                    Subject.of(pattern),
+                                    null,
+                                    SubscriptionScope.CLUSTER,
+                                    message -> delivered.add(name)),
                             name);
                 }
             } else {

@@ -10,9 +10,9 @@ import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLink;
@@ -48,7 +48,7 @@ class LinkForwardingTest {
         return new RecordingLink(account, Hop.LEAF, spokeCluster);
     }
 
-    private Interest subscribe(String pattern, String group, Scope scope) {
+    private Interest subscribe(String pattern, String group, SubscriptionScope scope) {
         return router.subscribe(
                 Subject.of(pattern), RecordingLink.subject(group), scope, message -> received.add(pattern));
     }
@@ -104,7 +104,7 @@ class LinkForwardingTest {
         RecordingLink east2 = leaf("east").join("jobs", "q", 3);
         RecordingLink west = leaf("west").announcing().join("jobs", "q", 10);
         RecordingLink far = link(Hop.SUPER_CLUSTER).announcing();
-        subscribe("jobs", "q", Scope.CLUSTER);
+        subscribe("jobs", "q", SubscriptionScope.CLUSTER);
 
         assertThat(east1.announced).containsOnly(entry("jobs q", 11));
         assertThat(west.announced).containsOnly(entry("jobs q", 6));
@@ -122,7 +122,7 @@ class LinkForwardingTest {
         RecordingLink west = leaf("west").announcing();
         RecordingLink north = leaf("north").announcing();
         leaf("east").subscribe("$LDS.east");
-        subscribe("$LDS.client", null, Scope.CLUSTER);
+        subscribe("$LDS.client", null, SubscriptionScope.CLUSTER);
         assertThat(hub.announced).containsOnlyKeys("$LDS.east");
         assertThat(List.of(east, west, north)).allMatch(spoke -> spoke.announced.isEmpty());
 
@@ -140,7 +140,7 @@ class LinkForwardingTest {
         int count = 60_000;
         RecordingLink hub = link(Hop.HUB).announcing();
         RecordingLink leaf = leaf("east");
-        IntStream.range(0, 20).forEach(i -> subscribe("jobs", "q" + i, Scope.CLUSTER));
+        IntStream.range(0, 20).forEach(i -> subscribe("jobs", "q" + i, SubscriptionScope.CLUSTER));
         IntStream.range(0, count).forEach(i -> leaf.join("jobs", "q" + i, 1));
         IntStream.range(count / 2, count).forEach(i -> leaf.join("jobs", "q" + i, 0));
 
@@ -183,7 +183,7 @@ class LinkForwardingTest {
         route.link.announceBySpoke(InterestFilter.ALL, route);
         RecordingLink east = leaf("east").announcing().subscribe("a");
         RecordingLink west = leaf("west").announcing();
-        subscribe("a", null, Scope.CLUSTER);
+        subscribe("a", null, SubscriptionScope.CLUSTER);
         route.link.onInterest(Subject.of("b"), null, "east", 1);
 
         route.link.deliver(message("a", null), List.of(), "east");
@@ -199,14 +199,14 @@ class LinkForwardingTest {
 
     @Test
     void shouldAnnounceTheDifferenceWhenTheFilterChanges() {
-        Stream.of("a", "b.*", "c.>").forEach(pattern -> subscribe(pattern, null, Scope.CLUSTER));
+        Stream.of("a", "b.*", "c.>").forEach(pattern -> subscribe(pattern, null, SubscriptionScope.CLUSTER));
         router.announceClients(() -> 1);
         RecordingLink leaf = leaf("");
         leaf.link.announce((pattern, group) -> pattern.byteAt(0) != 'c', leaf);
         assertThat(leaf.announced).containsOnlyKeys("a", "b.*");
 
         leaf.link.changeFilter((pattern, group) -> pattern.byteAt(0) != 'a');
-        subscribe("a.new", null, Scope.CLUSTER);
+        subscribe("a.new", null, SubscriptionScope.CLUSTER);
 
         assertThat(leaf.announced).containsOnlyKeys("b.*", "c.>");
     }
@@ -218,7 +218,7 @@ class LinkForwardingTest {
         RecordingLink near = link(Hop.SUPER_CLUSTER).join("jobs", "q", 1);
         near.roundTripNanos = 5;
         RecordingLink leaf = leaf("").join("jobs", "q", 100);
-        Interest member = subscribe("jobs", "q", Scope.CLUSTER);
+        Interest member = subscribe("jobs", "q", SubscriptionScope.CLUSTER);
 
         publish("jobs", 10);
         member.close();
@@ -235,7 +235,7 @@ class LinkForwardingTest {
     /** The limits are more than nine standard deviations from the means. */
     @Test
     void shouldShareAQueueByWeightWithinARank() {
-        subscribe("near", "q", Scope.CLUSTER);
+        subscribe("near", "q", SubscriptionScope.CLUSTER);
         RecordingLink route = link(Hop.ROUTE).join("near", "q", 3);
         RecordingLink light = leaf("").join("far", "q", 1);
         RecordingLink heavy = link(Hop.HUB).join("far", "q", 3);
@@ -249,8 +249,8 @@ class LinkForwardingTest {
 
     @Test
     void shouldServeOnlyTheNamedQueueGroupsAndEachOnce() {
-        subscribe("jobs", "named", Scope.CLUSTER);
-        subscribe("*", "other", Scope.CLUSTER);
+        subscribe("jobs", "named", SubscriptionScope.CLUSTER);
+        subscribe("*", "other", SubscriptionScope.CLUSTER);
         RecordingLink leaf = leaf("").join("jobs", "remote", 1).join("jobs", "unnamed", 1);
 
         link(Hop.HUB).publish("jobs", "named", "remote", "named", "unknown");
@@ -262,7 +262,7 @@ class LinkForwardingTest {
     @ParameterizedTest
     @EnumSource(names = {"HUB", "ROUTE"})
     void shouldAnnounceAndServeServicesAsTheModeOfTheLinkSays(Hop kind) {
-        subscribe("service", null, Scope.SERVICE);
+        subscribe("service", null, SubscriptionScope.SERVICE);
         RecordingLink link = link(kind).announcing();
         link.publish("service");
         assertThat(link.announced).isEmpty();
@@ -283,7 +283,7 @@ class LinkForwardingTest {
     @ParameterizedTest
     @CsvSource({"LEAF, 1", "HUB, 1", "ROUTE, 0", "SUPER_CLUSTER, 0"})
     void shouldOfferImportedServicesOnLeafLinksOnly(Hop kind, int expected) {
-        subscribe("imported", null, Scope.IMPORT);
+        subscribe("imported", null, SubscriptionScope.IMPORT);
         RecordingLink link = link(kind).announcing();
         link.link.setServiceMode(ServiceMode.SERVED);
 
@@ -295,7 +295,7 @@ class LinkForwardingTest {
 
     @Test
     void shouldNotPassARequestForTheStreamingServiceOnToALink() {
-        subscribe("service", null, Scope.SERVICE);
+        subscribe("service", null, SubscriptionScope.SERVICE);
         RecordingLink rival = leaf("").subscribe(">").join("service", "q", 1);
 
         publish("service", 1);
@@ -342,7 +342,7 @@ class LinkForwardingTest {
 
     @Test
     void shouldGiveEachAnnouncementOfAnInboxADestinationOfItsOwn() {
-        subscribe(">", null, Scope.CLUSTER);
+        subscribe(">", null, SubscriptionScope.CLUSTER);
         RecordingLink hub = link(Hop.HUB).subscribe("inbox");
         Object first = router.destination(INBOX, null);
         hub.subscribe("other").subscribe("inbox");
@@ -372,7 +372,7 @@ class LinkForwardingTest {
     void shouldIgnoreALinkAfterItIsClosed() {
         RecordingLink leaf = leaf("").announcing().subscribe("before");
         leaf.link.close();
-        subscribe("a", null, Scope.CLUSTER);
+        subscribe("a", null, SubscriptionScope.CLUSTER);
 
         leaf.subscribe("after").publish("a");
 

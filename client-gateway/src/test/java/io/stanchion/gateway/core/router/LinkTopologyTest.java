@@ -4,8 +4,8 @@ import static io.stanchion.gateway.core.router.RecordingLink.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.Interest;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.SimulatedNetwork.Server;
 import io.stanchion.testkit.Seeds;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ class LinkTopologyTest {
         private final Subject pattern = Subject.of(network.any(PATTERNS));
         private final String group = network.any(GROUPS);
         private final Interest interest = server.router.subscribe(
-                pattern, RecordingLink.subject(group), Scope.CLUSTER, message -> receivers.add(this));
+                pattern, RecordingLink.subject(group), SubscriptionScope.CLUSTER, message -> receivers.add(this));
 
         @Override
         public String toString() {
@@ -108,11 +108,14 @@ class LinkTopologyTest {
         Interest service = responder.router.subscribe(
                 Subject.of("service"),
                 null,
-                Scope.CLUSTER,
+                SubscriptionScope.CLUSTER,
                 request -> responder.router.publish(message(request.reply().toString(), null)));
         network.settle();
         Interest reply = requester.router.subscribe(
-                Subject.of(inbox), null, Scope.CLUSTER, answer -> answers.add(RecordingLink.describe(answer)));
+                Subject.of(inbox),
+                null,
+                SubscriptionScope.CLUSTER,
+                answer -> answers.add(RecordingLink.describe(answer)));
 
         requester.router.publish(message("service", inbox));
         network.settle();

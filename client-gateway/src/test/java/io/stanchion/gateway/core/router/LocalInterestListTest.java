@@ -2,15 +2,15 @@ package io.stanchion.gateway.core.router;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.testkit.SeededTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
 class LocalInterestListTest {
-    private static LocalInterest interest(Scope scope) {
+    private static LocalInterest interest(SubscriptionScope scope) {
         return new LocalInterest(Subject.of("a"), null, scope, message -> true, 0, closed -> {});
     }
 
@@ -33,13 +33,14 @@ class LocalInterestListTest {
             if (!expected.isEmpty() && random.nextInt(4) < (isShrinking ? 3 : 1)) {
                 list = list.without(expected.remove(random.nextInt(expected.size())));
             } else {
-                LocalInterest added = interest(random.nextInt(500) == 0 ? Scope.SERVICE : Scope.CLUSTER);
+                LocalInterest added =
+                        interest(random.nextInt(500) == 0 ? SubscriptionScope.SERVICE : SubscriptionScope.CLUSTER);
                 expected.add(added);
                 list = list.with(added);
             }
             assertThat(list.size()).isEqualTo(expected.size());
             assertThat(list.hasService())
-                    .isEqualTo(expected.stream().anyMatch(local -> local.scope() == Scope.SERVICE));
+                    .isEqualTo(expected.stream().anyMatch(local -> local.scope() == SubscriptionScope.SERVICE));
         }
         assertThat(content(list)).isEqualTo(expected);
         for (int i = 0; i < expected.size(); i++) {
@@ -48,7 +49,7 @@ class LocalInterestListTest {
             assertThat(list.anyMatch(i + 1, list.size(), expected.get(i), Object::equals))
                     .isFalse();
         }
-        assertThat(list.without(interest(Scope.CLUSTER))).isSameAs(list);
+        assertThat(list.without(interest(SubscriptionScope.CLUSTER))).isSameAs(list);
         assertThat(content(LocalInterestList.concat(List.of(list, list)))).hasSize(2 * expected.size());
     }
 }

@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ class MatchCacheTest {
     }
 
     private WeakReference<Object> subscribeFindAndClose() {
-        Interest interest = router.subscribe(Subject.of("a"), null, Scope.CLUSTER, message -> true);
+        Interest interest = router.subscribe(Subject.of("a"), null, SubscriptionScope.CLUSTER, message -> true);
         find("a");
         interest.close();
         return new WeakReference<>(interest);
@@ -42,8 +42,8 @@ class MatchCacheTest {
     @Test
     void shouldMatchAgainWhenTheMergedSubscribersWereCollected() {
         List<Message> received = new ArrayList<>();
-        router.subscribe(Subject.of("a"), null, Scope.CLUSTER, received::add);
-        router.subscribe(Subject.of("*"), null, Scope.CLUSTER, received::add);
+        router.subscribe(Subject.of("a"), null, SubscriptionScope.CLUSTER, received::add);
+        router.subscribe(Subject.of("*"), null, SubscriptionScope.CLUSTER, received::add);
         SubjectMatch match = find("a");
         System.gc();
 
@@ -54,7 +54,7 @@ class MatchCacheTest {
 
     @Test
     void shouldKeepItsSubjectsWhileAcksOfJetStreamPass() {
-        router.subscribe(Subject.of("$JS.ACK.>"), null, Scope.NODE, message -> true);
+        router.subscribe(Subject.of("$JS.ACK.>"), null, SubscriptionScope.NODE, message -> true);
         SubjectMatch match = find("a");
 
         for (int i = 0; i < 1_000; i++) {

@@ -4,8 +4,8 @@ import static io.stanchion.gateway.core.router.RecordingLink.describe;
 import static io.stanchion.gateway.core.router.RecordingLink.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.ClientMemory;
@@ -33,7 +33,7 @@ class RoutedRepliesTest {
         return new RecordingLink(account, kind, "").subscribe(pattern.toString());
     }
 
-    private void subscribe(Router at, String pattern, Scope scope) {
+    private void subscribe(Router at, String pattern, SubscriptionScope scope) {
         at.subscribe(Subject.of(pattern), null, scope, message -> received.add(describe(message)));
     }
 
@@ -55,7 +55,7 @@ class RoutedRepliesTest {
         RouterLink link = new RouterLink(timed, Hop.SUPER_CLUSTER, "", Login.ANONYMOUS, far);
         Stream.of(ReplyPrefix.patternOfCluster("G"), Subject.of("far.*"))
                 .forEach(pattern -> link.onInterest(pattern, null, "", 1));
-        subscribe(timed, "near", Scope.CLUSTER);
+        subscribe(timed, "near", SubscriptionScope.CLUSTER);
         for (int i = 0; i < 100; i++) {
             link.deliver(message("near", FAR + "far." + i), null, List.of(), "");
         }
@@ -77,7 +77,7 @@ class RoutedRepliesTest {
     void shouldHideThePrefixAndAnswerWithoutInterest(Hop kind) {
         RecordingLink monitor = link(Hop.SUPER_CLUSTER, Subject.of(">"));
         RecordingLink far = link(kind, kind == Hop.HUB ? ReplyPrefix.ANY : ReplyPrefix.patternOfCluster("G"));
-        subscribe(router, "service", Scope.CLUSTER);
+        subscribe(router, "service", SubscriptionScope.CLUSTER);
 
         far.request("service", FAR + "inbox");
 
@@ -107,8 +107,8 @@ class RoutedRepliesTest {
     @Test
     void shouldNotLetAPrefixDivertTheMessagesOfThisCluster() {
         RecordingLink far = link(Hop.SUPER_CLUSTER, ReplyPrefix.patternOfCluster("G"));
-        subscribe(router, "orders.*", Scope.CLUSTER);
-        subscribe(router, "payments", Scope.CLUSTER);
+        subscribe(router, "orders.*", SubscriptionScope.CLUSTER);
+        subscribe(router, "payments", SubscriptionScope.CLUSTER);
         link(Hop.LEAF, Subject.of("other")).request("orders.0", FAR + "orders.1");
         far.request("orders.0", FAR + "payments");
         received.clear();
@@ -125,8 +125,8 @@ class RoutedRepliesTest {
         router.acceptRoutedReplies(OWN);
         RecordingLink member = link(Hop.ROUTE, ReplyPrefix.patternOfServer("S", "member"));
         RecordingLink far = link(Hop.SUPER_CLUSTER, ReplyPrefix.patternOfCluster("G"));
-        subscribe(router, "*", Scope.CLUSTER);
-        subscribe(router, "own", Scope.SERVICE);
+        subscribe(router, "*", SubscriptionScope.CLUSTER);
+        subscribe(router, "own", SubscriptionScope.SERVICE);
 
         far.publish(OWN + "own");
         far.publish(ReplyPrefix.of("S", "member") + "routed");

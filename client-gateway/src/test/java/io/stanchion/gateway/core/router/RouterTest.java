@@ -7,10 +7,10 @@ import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
@@ -173,8 +173,9 @@ class RouterTest {
     void shouldKeepAServiceToThisNodesOwnMessages() {
         List<String> received = new ArrayList<>();
         List<String> announced = announcements();
-        router.subscribe(Subject.of("_STAN.>"), null, Scope.SERVICE, message -> received.add("service"));
-        router.subscribe(Subject.of("_STAN.>"), Subject.of("q"), Scope.SERVICE, message -> received.add("group"));
+        router.subscribe(Subject.of("_STAN.>"), null, SubscriptionScope.SERVICE, message -> received.add("service"));
+        router.subscribe(
+                Subject.of("_STAN.>"), Subject.of("q"), SubscriptionScope.SERVICE, message -> received.add("group"));
 
         router.deliverFromPeer(message("_STAN.pub"), List.of(Subject.of("q")), Origin.MESH);
         assertThat(received).isEmpty();
@@ -244,7 +245,7 @@ class RouterTest {
         for (String name : List.of("SHOP", "STORE")) {
             accounts.named(name)
                     .router()
-                    .subscribe(Subject.of("a"), null, Scope.CLUSTER, message -> received.add(name));
+                    .subscribe(Subject.of("a"), null, SubscriptionScope.CLUSTER, message -> received.add(name));
         }
         MatchCache cache = new MatchCache(1);
         for (String name : List.of("SHOP", "STORE", "STORE", "SHOP", Account.GLOBAL)) {
@@ -277,7 +278,7 @@ class RouterTest {
 
     private Interest subscribe(String pattern, @Nullable String group, Subscriber subscriber) {
         return router.subscribe(
-                Subject.of(pattern), group == null ? null : Subject.of(group), Scope.CLUSTER, subscriber);
+                Subject.of(pattern), group == null ? null : Subject.of(group), SubscriptionScope.CLUSTER, subscriber);
     }
 
     private List<String> announcements() {
@@ -305,7 +306,7 @@ class RouterTest {
     void shouldSendAPageOnceToEachNodeAndToPlainSubscribersOfThisOne() {
         List<String> received = new ArrayList<>();
         subscribe("inbox", null, message -> received.add(text(message)));
-        router.subscribe(Subject.of("inbox"), null, Scope.SERVICE, message -> received.add("to a service"));
+        router.subscribe(Subject.of("inbox"), null, SubscriptionScope.SERVICE, message -> received.add("to a service"));
         router.onPeerInterest(peer, Subject.of("inbox"), null, Login.ANONYMOUS, 2);
         router.publish(page(7));
         router.publish(page(6)); // of an earlier leader
@@ -333,7 +334,7 @@ class RouterTest {
     @ValueSource(booleans = {false, true})
     void shouldNotTakeASubscriberOfAnotherUserForTheRecipient(boolean isInGroup) {
         Subject inbox = Subject.of("inbox");
-        router.subscribe(inbox, isInGroup ? Subject.of("group") : null, Scope.CLUSTER, new Subscriber() {
+        router.subscribe(inbox, isInGroup ? Subject.of("group") : null, SubscriptionScope.CLUSTER, new Subscriber() {
             @Override
             public boolean deliver(Message message) {
                 return false;

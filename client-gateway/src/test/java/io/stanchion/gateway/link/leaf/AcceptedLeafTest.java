@@ -11,12 +11,12 @@ import io.stanchion.gateway.core.ChannelPermissions;
 import io.stanchion.gateway.core.FixedStreamingGuard;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountRules;
-import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.proto.Login;
@@ -291,7 +291,7 @@ class AcceptedLeafTest {
                 .subscribe(
                         publishes,
                         null,
-                        Scope.SERVICE,
+                        SubscriptionScope.SERVICE,
                         request -> users.add(request.sender().user()));
         return users;
     }
@@ -355,7 +355,7 @@ class AcceptedLeafTest {
         ScriptedPeer spoke = link();
         spoke.sync();
 
-        hub.facts().setPeer("b", Map.of(NodeFacts.Topic.LEAF_URL, Set.of("b:7422")));
+        hub.facts().setPeer("b", Map.of(NodeMetadata.Topic.LEAF_URL, Set.of("b:7422")));
         assertThat(spoke.readLine()).contains("'leafnode_urls':['127.0.0.1:" + hub.leafPort() + "','b:7422']");
 
         hub.leafNodes().becomeLameDuck();

@@ -40,12 +40,12 @@ final class LeafNetwork implements AutoCloseable {
         return new LeafConfig(listener, List.of(remotes), RECONNECT_MILLIS, 0, 0, 0);
     }
 
-    static LeafRemote.Builder remote(int port) {
+    static LeafRemoteBuilder remote(int port) {
         return remote(LOOPBACK + ":" + port);
     }
 
-    static LeafRemote.Builder remote(String url) {
-        return LeafRemote.builder(List.of(LinkUrl.parse(url, LeafConfig.PORT).orElseThrow()))
+    static LeafRemoteBuilder remote(String url) {
+        return new LeafRemoteBuilder(List.of(LinkUrl.parse(url, LeafConfig.PORT).orElseThrow()))
                 .firstInfoTimeoutMillis(TIMEOUT_MILLIS)
                 .dialTimeoutMillis(TIMEOUT_MILLIS);
     }
@@ -87,7 +87,7 @@ final class LeafNetwork implements AutoCloseable {
         return node("hub", clients, hubConfig(TlsSettings.OFF));
     }
 
-    TestLeafNode spoke(LeafRemote.Builder remote) throws IOException {
+    TestLeafNode spoke(LeafRemoteBuilder remote) throws IOException {
         return node("spoke", Authenticator.OPEN, config(Listener.OFF, remote.build()));
     }
 

@@ -217,7 +217,7 @@ class ReferenceAccessTest {
                         more);
     }
 
-    private LeafRemote.Builder tlsRemote(TestKeys trusted, boolean isFirst) throws Exception {
+    private LeafRemoteBuilder tlsRemote(TestKeys trusted, boolean isFirst) throws Exception {
         ClientTlsFiles files = new ClientTlsFiles(
                 new Named("cert_file", spokeKeys.certificateFile()),
                 new Named("key_file", spokeKeys.keyFile()),

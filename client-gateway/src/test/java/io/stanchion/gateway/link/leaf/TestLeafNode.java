@@ -3,13 +3,13 @@ package io.stanchion.gateway.link.leaf;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.link.LinkContext;
-import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.GatewayConfig;
@@ -22,7 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** One node with leaf links, without a mesh and without streaming. */
 final class TestLeafNode implements AutoCloseable {
     private final Accounts accounts = new Accounts();
-    private final NodeFacts facts = new NodeFacts();
+    private final NodeMetadata facts = new NodeMetadata();
     private final GatewayConfig gateway;
     private final NatsServer server;
     private final LinkContext context;
@@ -59,7 +59,7 @@ final class TestLeafNode implements AutoCloseable {
         return leafNodes;
     }
 
-    NodeFacts facts() {
+    NodeMetadata facts() {
         return facts;
     }
 
@@ -100,7 +100,7 @@ final class TestLeafNode implements AutoCloseable {
         router().subscribe(
                         Subject.of(pattern),
                         null,
-                        Scope.CLUSTER,
+                        SubscriptionScope.CLUSTER,
                         message -> received.add(message.subject().toString()));
         return received;
     }

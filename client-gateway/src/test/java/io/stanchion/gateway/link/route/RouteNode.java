@@ -8,7 +8,7 @@ import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkTimeouts;
 import io.stanchion.gateway.link.LinkUrl;
-import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.GatewayConfig;
@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 final class RouteNode implements AutoCloseable {
     static final String CLUSTER = "east";
 
-    final NodeFacts facts = new NodeFacts();
+    final NodeMetadata facts = new NodeMetadata();
     final NatsServer server;
     final LinkContext context;
     private final Routes routes;
@@ -161,7 +161,9 @@ final class RouteNode implements AutoCloseable {
 
     /** How many routes both sides have accepted. */
     int confirmedRoutes() {
-        return facts.own().getOrDefault(NodeFacts.Topic.ROUTED_SERVER, Set.of()).size();
+        return facts.own()
+                .getOrDefault(NodeMetadata.Topic.ROUTED_SERVER, Set.of())
+                .size();
     }
 
     long failedHandshakes() {

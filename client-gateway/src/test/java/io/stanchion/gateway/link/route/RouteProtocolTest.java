@@ -9,12 +9,12 @@ import static org.awaitility.Awaitility.await;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.memory.MemoryCharge;
-import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.link.RawPeer;
 import io.stanchion.gateway.link.Resources;
 import io.stanchion.gateway.link.leaf.LeafConfig;
@@ -79,7 +79,7 @@ class RouteProtocolTest {
                 .subscribe(
                         Subject.of(pattern),
                         null,
-                        Scope.CLUSTER,
+                        SubscriptionScope.CLUSTER,
                         message -> received.add(message.subject().toString()));
     }
 
@@ -351,13 +351,13 @@ class RouteProtocolTest {
 
         peer.say("INFO {\"server_id\":\"G\",\"gateway\":\"west\",\"gateway_urls\":[\"w:7222\"],\"gateway_cmd\":1}");
         peer.roundTrip();
-        node.facts.set(NodeFacts.Topic.REMOTE_CLUSTER, List.of("south s:7222"));
+        node.facts.set(NodeMetadata.Topic.REMOTE_CLUSTER, List.of("south s:7222"));
 
         assertThat(json(peer.readLine()).texts("gateway_urls")).containsExactly("s:7222");
-        assertThat(node.facts.ofOthers(NodeFacts.Topic.LEAF_URL)).containsExactly("r:7422");
-        assertThat(node.facts.ofOthers(NodeFacts.Topic.GATEWAY_URL)).containsExactly("r:7222");
-        assertThat(node.facts.ofOthers(NodeFacts.Topic.REMOTE_CLUSTER)).containsExactly("west w:7222");
+        assertThat(node.facts.ofOthers(NodeMetadata.Topic.LEAF_URL)).containsExactly("r:7422");
+        assertThat(node.facts.ofOthers(NodeMetadata.Topic.GATEWAY_URL)).containsExactly("r:7222");
+        assertThat(node.facts.ofOthers(NodeMetadata.Topic.REMOTE_CLUSTER)).containsExactly("west w:7222");
         peer.close();
-        await().until(() -> node.facts.ofOthers(NodeFacts.Topic.LEAF_URL).isEmpty());
+        await().until(() -> node.facts.ofOthers(NodeMetadata.Topic.LEAF_URL).isEmpty());
     }
 }

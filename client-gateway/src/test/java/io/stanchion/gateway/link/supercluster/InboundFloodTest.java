@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nats.client.Connection;
 import io.nats.client.Subscription;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.link.Resources;
 import io.stanchion.gateway.link.Traffic;
 import io.stanchion.testkit.InSuite;
@@ -99,7 +99,7 @@ class InboundFloodTest {
                 .accounts()
                 .named("A")
                 .router()
-                .subscribe(Subject.of("flood"), null, Scope.CLUSTER, this::deliverSlowly);
+                .subscribe(Subject.of("flood"), null, SubscriptionScope.CLUSTER, this::deliverSlowly);
         Traffic.sync(from, to);
         for (int i = 0; i < MESSAGES; i++) {
             from.publish("flood", null);

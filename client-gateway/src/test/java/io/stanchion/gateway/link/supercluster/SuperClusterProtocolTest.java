@@ -12,7 +12,7 @@ import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
 import io.stanchion.gateway.core.router.ReplyPrefix;
-import io.stanchion.gateway.link.NodeFacts.Topic;
+import io.stanchion.gateway.link.NodeMetadata.Topic;
 import io.stanchion.gateway.link.Resources;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.testkit.LoopbackPorts;

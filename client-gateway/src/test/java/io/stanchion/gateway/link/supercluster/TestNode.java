@@ -6,7 +6,7 @@ import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkTimeouts;
 import io.stanchion.gateway.link.LinkUrl;
-import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.link.Resources;
 import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /** The client port and the gateway port of one node. The users {@code A} and {@code B} have the password {@code p}, and an account each. */
 final class TestNode implements AutoCloseable {
-    final NodeFacts facts = new NodeFacts();
+    final NodeMetadata facts = new NodeMetadata();
     final NatsServer server;
     private final LinkContext context;
     private final SuperCluster superCluster;

@@ -4,7 +4,7 @@ import io.stanchion.node.cli.command.CommandTree;
 import io.stanchion.node.cli.logging.LogSetup;
 import io.stanchion.node.cli.process.SignalSender;
 import io.stanchion.node.config.InvalidConfigException;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -23,8 +23,8 @@ public final class Main {
         // Java reads this once, before the first TLS connection. A client that begins TLS 1.2 anew again and again
         // would take all processor time.
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
-        Program program = Program.of(System.getProperty(NAME_PROPERTY, ""));
-        if (program == Program.STANCHION && arguments.length > 0 && isCommand(arguments[0])) {
+        ProgramName program = ProgramName.of(System.getProperty(NAME_PROPERTY, ""));
+        if (program == ProgramName.STANCHION && arguments.length > 0 && isCommand(arguments[0])) {
             System.exit(CommandTree.execute(arguments));
         }
         try {
@@ -41,7 +41,7 @@ public final class Main {
         return !firstArgument.isEmpty() && !firstArgument.startsWith("-");
     }
 
-    private static void obey(ConfigLoader.Action action, Program program, String... arguments)
+    private static void obey(ConfigLoader.Action action, ProgramName program, String... arguments)
             throws IOException, InterruptedException {
         if (action instanceof ConfigLoader.Run run) {
             LogSetup.apply(run.config().log());
@@ -73,7 +73,7 @@ public final class Main {
         }
     }
 
-    private static void show(ConfigLoader.ShowConfig shown, Program program) {
+    private static void show(ConfigLoader.ShowConfig shown, ProgramName program) {
         shown.config().report().warnings().forEach(errors()::println);
         List<String> problems = PathValidator.problems(shown.config());
         if (!problems.isEmpty()) {
@@ -82,14 +82,14 @@ public final class Main {
         for (String file : shown.files()) {
             errors().println(program.executable() + ": configuration file " + file + " is valid");
         }
-        if (program == Program.STANCHION) {
+        if (program == ProgramName.STANCHION) {
             shown.config().report().effective().forEach(terminal()::println);
         }
     }
 
     /** Under the name nats-streaming-server the error is logged in the words of that program, because scripts look for them. */
-    private static void refuse(Program program, List<String> problems) {
-        if (program == Program.NATS_STREAMING_SERVER) {
+    private static void refuse(ProgramName program, List<String> problems) {
+        if (program == ProgramName.NATS_STREAMING_SERVER) {
             NodeProcess.logStartFailure(problems);
         } else {
             problems.forEach(errors()::println);

@@ -11,7 +11,7 @@ import io.stanchion.node.config.NodeConfig.LogConfig;
 import io.stanchion.node.config.NodeConfig.LogFile;
 import io.stanchion.node.config.NodeConfig.LogTime;
 import io.stanchion.node.config.NodeConfig.Store;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.lifecycle.ListenAddresses;
 import io.stanchion.node.server.DrainDeadline;
 import io.stanchion.node.server.ExternalFailure;
@@ -55,7 +55,7 @@ final class NodeProcess implements NodeSupervisor.Host {
     private static final long STOP_SECONDS_MAX = 60;
     private static final String FAILED = "STREAM: Failed to start: {}";
 
-    private final Program program;
+    private final ProgramName program;
     private final NodeConfig config;
     private final EndpointFile endpointFile = new EndpointFile();
     private final ConfigReloader configReloader;
@@ -78,7 +78,7 @@ final class NodeProcess implements NodeSupervisor.Host {
         NodeConfig load() throws InvalidConfigException;
     }
 
-    NodeProcess(Program program, NodeConfig config, ConfigSource source) {
+    NodeProcess(ProgramName program, NodeConfig config, ConfigSource source) {
         this.program = program;
         this.config = config;
         this.files = new ProcessFiles(program);
@@ -122,7 +122,7 @@ final class NodeProcess implements NodeSupervisor.Host {
                 "STREAM: Starting {}[{}] version {}",
                 program.title(),
                 config.streaming().clusterId(),
-                Program.VERSION);
+                ProgramName.VERSION);
         log.info(
                 "Java {} profile={} cpus={} heap={}MB peak_need={}MB",
                 Runtime.version(),
@@ -169,7 +169,7 @@ final class NodeProcess implements NodeSupervisor.Host {
         ProcessSignals signals = new ProcessSignals(endpointFile);
         signals.on("INT", () -> stopOnSignal(SIGINT, STATUS_STOPPED));
         int terminated =
-                program == Program.NATS_STREAMING_SERVER ? ProcessSignals.STATUS_BASE + SIGTERM : STATUS_STOPPED;
+                program == ProgramName.NATS_STREAMING_SERVER ? ProcessSignals.STATUS_BASE + SIGTERM : STATUS_STOPPED;
         signals.on("TERM", () -> stopOnSignal(SIGTERM, terminated));
         signals.on("USR2", this::becomeLameDuck);
         signals.on("HUP", () -> {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.wire.Json;
 import io.stanchion.node.config.NodeConfig.RunFiles;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.io.IoErrors;
 import io.stanchion.node.lifecycle.ListenAddresses;
 import io.stanchion.node.lifecycle.ListenAddresses.LinkPort;
@@ -28,7 +28,7 @@ final class ProcessFiles implements AutoCloseable {
     private static final String PORTS_FILE_DIR = "ports_file_dir";
     private static final RunFiles NONE = new RunFiles("", "");
 
-    private final Program program;
+    private final ProgramName program;
     private final long pid = ProcessHandle.current().pid();
     private final Object changing = new Object();
 
@@ -40,7 +40,7 @@ final class ProcessFiles implements AutoCloseable {
      * @param program the program that this process runs as: test harnesses written for nats-streaming-server look for the name of its
      *     executable
      */
-    ProcessFiles(Program program) {
+    ProcessFiles(ProgramName program) {
         this.program = program;
     }
 

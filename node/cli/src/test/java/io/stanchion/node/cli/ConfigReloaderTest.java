@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.node.cli.process.EndpointFile;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ class ConfigReloaderTest {
                 %s
                 streaming { cluster { node_id: a, peers: ["a=127.0.0.1:6222", "b=127.0.0.1:6232"] %s } }
                 """.formatted(top, cluster));
-        return ((ConfigLoader.Run) new ConfigLoader(Program.STANCHION).load("-c", file.toString())).config();
+        return ((ConfigLoader.Run) new ConfigLoader(ProgramName.STANCHION).load("-c", file.toString())).config();
     }
 
     @ParameterizedTest

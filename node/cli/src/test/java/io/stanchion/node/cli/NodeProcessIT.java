@@ -13,7 +13,7 @@ import io.nats.client.Options;
 import io.nats.streaming.NatsStreaming;
 import io.nats.streaming.StreamingConnection;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
@@ -53,7 +53,7 @@ class NodeProcessIT {
             config = new AtomicReference<>(first);
             status = CompletableFuture.supplyAsync(
                     () -> {
-                        NodeProcess running = new NodeProcess(Program.STANCHION, first, config::get);
+                        NodeProcess running = new NodeProcess(ProgramName.STANCHION, first, config::get);
                         process.set(running);
                         return running.run();
                     },
@@ -113,8 +113,8 @@ class NodeProcessIT {
                 cluster { nats_routes: true, listen: "127.0.0.1:%d" }
                 streaming { store: memory }
                 """.formatted(port, directory, port + 1, port + 2, port + 3));
-        Path ports = directory.resolve(
-                Program.STANCHION.serverName() + "_" + ProcessHandle.current().pid() + ".ports");
+        Path ports = directory.resolve(ProgramName.STANCHION.serverName() + "_"
+                + ProcessHandle.current().pid() + ".ports");
 
         try (Running running = new Running(load(file))) {
             await().ignoreExceptions()
@@ -162,7 +162,7 @@ class NodeProcessIT {
     }
 
     private static NodeConfig load(Path file) throws Exception {
-        return ((ConfigLoader.Run) new ConfigLoader(Program.STANCHION).load("-c", file.toString())).config();
+        return ((ConfigLoader.Run) new ConfigLoader(ProgramName.STANCHION).load("-c", file.toString())).config();
     }
 
     /** Returns when the server knows the client. */

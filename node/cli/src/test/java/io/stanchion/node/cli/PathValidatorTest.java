@@ -3,7 +3,7 @@ package io.stanchion.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,6 +50,6 @@ class PathValidatorTest {
         line[0] = "-dir";
         line[1] = directory.resolve(dataDirectory).toString();
         System.arraycopy(flags, 0, line, 2, flags.length);
-        return ((ConfigLoader.Run) new ConfigLoader(Program.STANCHION, name -> null).load(line)).config();
+        return ((ConfigLoader.Run) new ConfigLoader(ProgramName.STANCHION, name -> null).load(line)).config();
     }
 }

@@ -3,7 +3,7 @@ package io.stanchion.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.node.config.NodeConfig.RunFiles;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.lifecycle.ListenAddresses;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +16,7 @@ class ProcessFilesTest {
     /** A JVM cannot change its umask, so the files exist already with the mode that a node would give them. */
     @Test
     void shouldLetAllUsersReadTheProcessIdAndThePorts(@TempDir Path directory) throws Exception {
-        Program program = Program.STANCHION;
+        ProgramName program = ProgramName.STANCHION;
         Path pid = directory.resolve("pid");
         Path ports = directory.resolve(
                 program.serverName() + "_" + ProcessHandle.current().pid() + ".ports");

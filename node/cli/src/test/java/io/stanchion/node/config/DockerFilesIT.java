@@ -49,7 +49,7 @@ class DockerFilesIT {
         Path mounted = Files.writeString(directory.resolve("stanchion.conf"), text);
         Files.writeString(directory.resolve("secret.conf"), "secret: \"" + SECRET + "\"\n");
 
-        ConfigLoader.Action checked = new ConfigLoader(Program.STANCHION, VARIABLES::get)
+        ConfigLoader.Action checked = new ConfigLoader(ProgramName.STANCHION, VARIABLES::get)
                 .load("-t", "-c", mounted.toString(), "-cluster_node_id", "b");
 
         NodeConfig config = ((ConfigLoader.ShowConfig) checked).config();

@@ -41,7 +41,7 @@ class LegacyConfigFileTest {
         Files.createFile(store.resolve("server.dat"));
         Path file = Files.writeString(
                 directory.resolve("old.conf"), "streaming { store: file, dir: \"%s\"\n%s\n}".formatted(store, more));
-        return ((ConfigLoader.ShowConfig) new ConfigLoader(Program.STANCHION).load("-c", file.toString(), "-t"))
+        return ((ConfigLoader.ShowConfig) new ConfigLoader(ProgramName.STANCHION).load("-c", file.toString(), "-t"))
                 .config();
     }
 }

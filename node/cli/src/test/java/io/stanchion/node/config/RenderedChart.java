@@ -85,7 +85,7 @@ record RenderedChart(String manifests, Path directory) {
                             .findFirst()
                             .orElse(outside));
         }
-        return new ConfigLoader(Program.STANCHION, variables::get);
+        return new ConfigLoader(ProgramName.STANCHION, variables::get);
     }
 
     /** Writes the rendered configuration, and only the secrets that the pod mounts. Returns the name of the configuration file. */

@@ -19,7 +19,7 @@ import io.stanchion.node.cli.backup.BackupDirectory;
 import io.stanchion.node.cli.backup.BackupReader;
 import io.stanchion.node.cli.command.CommandTree;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.node.sql.ChannelRow;
 import io.stanchion.node.sql.DirectoryLoader;
@@ -322,7 +322,7 @@ class SqlTransferIT {
         node.stopAbruptly();
         node.loseData();
         NodeConfig config =
-                new ConfigLoader(Program.STANCHION).loadAny(node.file().toString());
+                new ConfigLoader(ProgramName.STANCHION).loadAny(node.file().toString());
         new DirectoryLoader(config, node.data()).load(database.sqlSource(), "", List.of());
         node.start();
         node.awaitReady();

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.stanchion.embedded.NodeListener;
 import io.stanchion.embedded.Stanchion;
 import io.stanchion.node.config.InvalidConfigException;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.node.server.StanchionNode;
 import io.stanchion.node.storage.DiskSpaceMonitor;
@@ -143,7 +143,7 @@ final class TestNode {
     void reload(UnaryOperator<String> change) throws IOException, InvalidConfigException {
         Path file = directory.resolve("stanchion.conf");
         Files.writeString(file, change.apply(Files.readString(file)));
-        ConfigLoader.Action action = new ConfigLoader(Program.STANCHION).load("-c", file.toString());
+        ConfigLoader.Action action = new ConfigLoader(ProgramName.STANCHION).load("-c", file.toString());
         node().orElseThrow().reconfigureClients(((ConfigLoader.Run) action).config());
         node().orElseThrow().reconfigureLinks(((ConfigLoader.Run) action).config());
         node().orElseThrow().reconfigure(((ConfigLoader.Run) action).config());

@@ -7,7 +7,7 @@ import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.node.config.InvalidConfigException;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.testkit.ExternalProgram;
 import io.stanchion.testkit.LoopbackPorts;
@@ -57,8 +57,8 @@ record Comparison(List<String> reference, List<String> ours, String details) {
     private static List<String> runOurs(Path file, Probe[] probes, StringBuilder details) throws Exception {
         NatsServer server;
         try {
-            var order =
-                    (ConfigLoader.Run) new ConfigLoader(Program.STANCHION, name -> null).load("-c", file.toString());
+            var order = (ConfigLoader.Run)
+                    new ConfigLoader(ProgramName.STANCHION, name -> null).load("-c", file.toString());
             GatewayConfig config = order.config().gateway().toBuilder()
                     .address("127.0.0.1", 0)
                     .threads(1)

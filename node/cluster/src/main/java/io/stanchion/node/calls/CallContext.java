@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  */
 public record CallContext(
         String nodeId,
-        CallMesh mesh,
+        CallTransport mesh,
         Supplier<String> leader,
         LongSupplier term,
         Predicate<Set<String>> isQuorum,

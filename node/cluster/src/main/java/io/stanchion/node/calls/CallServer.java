@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CallServer implements AutoCloseable {
     private final CallContext context;
-    private final LeaderWork work;
+    private final LeaderRequestHandler work;
     private final ReadQueue reads;
     private final CatalogBarriers barriers;
     private final Map<String, ReceivedCall.Replies> repliesByGateway = new ConcurrentHashMap<>();
@@ -29,7 +29,7 @@ public final class CallServer implements AutoCloseable {
     private volatile @Nullable TermProbes probes;
 
     /** @param ownGateway receives the replies to this node's requests */
-    public CallServer(CallContext context, LeaderWork work, Consumer<NumberedReply> ownGateway) {
+    public CallServer(CallContext context, LeaderRequestHandler work, Consumer<NumberedReply> ownGateway) {
         this.context = context;
         this.work = work;
         this.reads = new ReadQueue(context, this::read);

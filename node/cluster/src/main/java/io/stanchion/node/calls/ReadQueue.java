@@ -1,7 +1,7 @@
 package io.stanchion.node.calls;
 
+import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
-import io.stanchion.fair.Slots;
 import io.stanchion.thread.Threads;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -26,13 +26,13 @@ final class ReadQueue implements AutoCloseable {
     private final CallContext context;
     private final BiConsumer<ReceivedCall, BooleanSupplier> reader;
     private final ThreadFactory threads = Threads.numberedDaemons("leader-read");
-    private final FairExecutor shortReads = new FairExecutor(threads, new Slots(4, 3, 2));
-    private final FairExecutor longReads = new FairExecutor(threads, new Slots(6, 4, 2));
+    private final FairExecutor shortReads = new FairExecutor(threads, new ConcurrencyLimits(4, 3, 2));
+    private final FairExecutor longReads = new FairExecutor(threads, new ConcurrencyLimits(6, 4, 2));
     private final AtomicBoolean isPolling = new AtomicBoolean();
 
     private volatile boolean isClosed;
 
-    /** @param reader answers a query, as {@link LeaderWork#read} does */
+    /** @param reader answers a query, as {@link LeaderRequestHandler#read} does */
     ReadQueue(CallContext context, BiConsumer<ReceivedCall, BooleanSupplier> reader) {
         this.context = context;
         this.reader = reader;

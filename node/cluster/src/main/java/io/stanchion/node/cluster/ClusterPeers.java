@@ -2,10 +2,10 @@ package io.stanchion.node.cluster;
 
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
-import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.security.tls.TlsIdentity;
-import io.stanchion.node.calls.CallMesh;
+import io.stanchion.node.calls.CallTransport;
 import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.peer.AdminCalls;
@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * components, with no peers. Thread-safe, except where a method says otherwise.
  */
 public final class ClusterPeers
-        implements Membership.Peers, QuorumMonitor.Contacts, MeshFrames, CallMesh, AutoCloseable {
+        implements Membership.Peers, QuorumMonitor.Contacts, MeshFrames, CallTransport, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterPeers.class);
 
     private static final String LOOPBACK = "127.0.0.1";
@@ -307,7 +307,7 @@ public final class ClusterPeers
     }
 
     /** What the nodes tell each other for their links to other servers. */
-    public NodeFacts facts() {
+    public NodeMetadata facts() {
         return mesh.facts();
     }
 

@@ -98,7 +98,7 @@ final class LeadershipTransfer {
 
     /** Writes pause during a transfer, so the transferee must be reachable and nearly caught up. */
     private void requireAbleToLead(RaftServer.Division running, String nodeId) throws IOException {
-        requireHeard(Followers.of(node, running).contactWith(nodeId), nodeId, "it cannot lead");
+        requireHeard(FollowerStates.of(node, running).contactWith(nodeId), nodeId, "it cannot lead");
         long last = running.getRaftLog().getNextIndex() - 1;
         long match = candidates(running).stream()
                 .filter(candidate -> candidate.nodeId().equals(nodeId))
@@ -111,7 +111,8 @@ final class LeadershipTransfer {
         }
     }
 
-    private static void requireHeard(Followers.Contact contact, String nodeId, String consequence) throws IOException {
+    private static void requireHeard(FollowerStates.Contact contact, String nodeId, String consequence)
+            throws IOException {
         switch (contact) {
             case HEARD -> {}
             case UNKNOWN -> throw new RaftAdmin.TooSoonException(List.of(nodeId));
@@ -201,6 +202,6 @@ final class LeadershipTransfer {
 
     private List<TransfereeSelector.Candidate> candidates(RaftServer.Division running)
             throws RaftAdmin.NotLeaderException {
-        return Followers.of(node, running).candidates(node::statsOf);
+        return FollowerStates.of(node, running).candidates(node::statsOf);
     }
 }

@@ -1,7 +1,7 @@
 package io.stanchion.node.cluster;
 
-import io.stanchion.gateway.link.LinkServing;
-import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.link.NodeMetadata;
+import io.stanchion.gateway.link.ServedLinks;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.node.lifecycle.DoublingTimeout;
 import io.stanchion.node.lifecycle.PeriodicTask;
@@ -41,8 +41,8 @@ public final class LinkAssigner {
     private final RaftAdmin group;
     private final ReplicatedLog raftLog;
     private final ReplicaView replica;
-    private final LinkServing serving;
-    private final NodeFacts facts;
+    private final ServedLinks serving;
+    private final NodeMetadata facts;
     private final long incarnation;
     private final ServingNodeSelector selector;
     private final DoublingTimeout missingLinks = new DoublingTimeout();
@@ -58,8 +58,8 @@ public final class LinkAssigner {
             RaftAdmin group,
             ReplicatedLog raftLog,
             ReplicaView replica,
-            LinkServing serving,
-            NodeFacts facts,
+            ServedLinks serving,
+            NodeMetadata facts,
             long incarnation) {
         this.raft = raft;
         this.group = group;
@@ -88,13 +88,13 @@ public final class LinkAssigner {
     private boolean isHandedOver() {
         Map<String, Long> own = ownEpochs();
         return !raft.canStore()
-                || parse(facts.ofOthers(NodeFacts.Topic.LINK_REACH)).stream()
+                || parse(facts.ofOthers(NodeMetadata.Topic.LINK_REACH)).stream()
                         .noneMatch(reach -> own.containsKey(reach.group().name()));
     }
 
     private void poll() {
         report();
-        List<LinkReach> reaches = parse(facts.ofAll(NodeFacts.Topic.LINK_REACH));
+        List<OpenLinkCount> reaches = parse(facts.ofAll(NodeMetadata.Topic.LINK_REACH));
         if (!reaches.isEmpty() || !epochs.isEmpty()) {
             follow();
         }
@@ -107,13 +107,15 @@ public final class LinkAssigner {
 
     private void report() {
         List<String> own = serving.reach().entrySet().stream()
-                .map(links -> new LinkReach(raft.nodeId(), incarnation, links.getKey(), links.getValue()).toText())
+                .map(links -> new OpenLinkCount(raft.nodeId(), incarnation, links.getKey(), links.getValue()).toText())
                 .toList();
-        facts.set(NodeFacts.Topic.LINK_REACH, isStopping ? List.of() : own);
+        facts.set(NodeMetadata.Topic.LINK_REACH, isStopping ? List.of() : own);
     }
 
-    private static List<LinkReach> parse(Collection<String> texts) {
-        return texts.stream().flatMap(text -> LinkReach.parse(text).stream()).toList();
+    private static List<OpenLinkCount> parse(Collection<String> texts) {
+        return texts.stream()
+                .flatMap(text -> OpenLinkCount.parse(text).stream())
+                .toList();
     }
 
     private void follow() {
@@ -150,7 +152,7 @@ public final class LinkAssigner {
     }
 
     /** @param reaches empty unless this node leads */
-    private void lead(List<LinkReach> reaches) {
+    private void lead(List<OpenLinkCount> reaches) {
         long now = System.nanoTime();
         boolean mayPropose = !isProposing; // read first: the assignments then include the last proposal
         List<AssignLinks> changes = selector.select(reaches, replica.linkAssignments(), now);

@@ -2,7 +2,7 @@ package io.stanchion.node.cluster;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.node.cluster.discovery.Discovery;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.digest.ComparisonStatus;
 import io.stanchion.node.peer.BackupSource;
 import io.stanchion.node.peer.PeerService;
@@ -202,7 +202,7 @@ public final class PeerRequestHandler implements PeerService {
         ComparisonStatus compared = comparison.get();
         StatusReply.Builder reply = StatusReply.newBuilder()
                 .setNodeId(data.nodeId())
-                .setVersion(Program.VERSION)
+                .setVersion(ProgramName.VERSION)
                 .setFeatureLevel(FeatureLevel.known())
                 .setNotReadyReason(notReadyReason.get())
                 .setDiskLow(isDiskShort.getAsBoolean())

@@ -70,13 +70,14 @@ public final class RaftAdmin {
 
     /** The other members, as this leader sees them. */
     public List<TransfereeSelector.Candidate> followers() throws IOException {
-        return Followers.of(node, RaftAdminRequest.leading(node)).candidates(node::statsOf);
+        return FollowerStates.of(node, RaftAdminRequest.leading(node)).candidates(node::statsOf);
     }
 
     /** Whether this node leads, and has waited in vain for an answer of that node. */
     public boolean isSilent(String nodeId) {
         try {
-            return Followers.of(node, RaftAdminRequest.leading(node)).contactWith(nodeId) == Followers.Contact.SILENT;
+            return FollowerStates.of(node, RaftAdminRequest.leading(node)).contactWith(nodeId)
+                    == FollowerStates.Contact.SILENT;
         } catch (IOException e) {
             return false;
         }
@@ -110,7 +111,7 @@ public final class RaftAdmin {
 
     /** A member without a log does not run its replica, so a member that answers this leader still has its log. */
     private void requireGone(RaftServer.Division running, String nodeId) throws IOException {
-        switch (Followers.of(node, running).contactWith(nodeId)) {
+        switch (FollowerStates.of(node, running).contactWith(nodeId)) {
             case HEARD -> throw new IOException("node " + nodeId + " still answers; stop it first");
             case UNKNOWN -> throw new TooSoonException(List.of(nodeId));
             case SILENT -> {}
@@ -273,16 +274,16 @@ public final class RaftAdmin {
 
     /** The listed members that have not answered the leader recently. */
     private List<String> absent(RaftServer.Division running, MemberList asked) throws IOException {
-        Followers followers = Followers.of(node, running);
+        FollowerStates followers = FollowerStates.of(node, running);
         return asked.nodeIds().stream()
-                .filter(id -> !id.equals(selfId) && followers.contactWith(id) != Followers.Contact.HEARD)
+                .filter(id -> !id.equals(selfId) && followers.contactWith(id) != FollowerStates.Contact.HEARD)
                 .toList();
     }
 
     private void refuseIfTooSoon(RaftServer.Division running, List<String> absent) throws IOException {
-        Followers followers = Followers.of(node, running);
+        FollowerStates followers = FollowerStates.of(node, running);
         List<String> unknown = absent.stream()
-                .filter(id -> followers.contactWith(id) == Followers.Contact.UNKNOWN)
+                .filter(id -> followers.contactWith(id) == FollowerStates.Contact.UNKNOWN)
                 .toList();
         if (!unknown.isEmpty()) {
             throw new TooSoonException(unknown);

@@ -1,6 +1,6 @@
 package io.stanchion.node.cluster;
 
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.peer.BackupSource;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.node.storage.DataDirectory;
@@ -58,7 +58,7 @@ final class ReplicaBackups implements BackupSource {
         return CheckpointOrigin.newBuilder()
                 .setNodeId(data.nodeId())
                 .setDirectoryId(data.directoryId())
-                .setVersion(Program.VERSION)
+                .setVersion(ProgramName.VERSION)
                 .setFoundedNanos(machine.view().foundedNanos())
                 .setEncrypted(!data.keyCheck().isEmpty())
                 .setTimeMillis(System.currentTimeMillis())

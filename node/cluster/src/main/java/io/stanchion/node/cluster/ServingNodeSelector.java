@@ -42,10 +42,10 @@ final class ServingNodeSelector {
     }
 
     /** Removes the reaches of the nodes that have been silent for several calls in a row. */
-    List<LinkReach> answering(List<LinkReach> reaches, Predicate<String> isSilent) {
+    List<OpenLinkCount> answering(List<OpenLinkCount> reaches, Predicate<String> isSilent) {
         Map<String, Integer> before = silentPolls;
         silentPolls = reaches.stream()
-                .map(LinkReach::nodeId)
+                .map(OpenLinkCount::nodeId)
                 .distinct()
                 .filter(nodeId -> !nodeId.equals(leader) && isSilent.test(nodeId))
                 .collect(toMap(nodeId -> nodeId, nodeId -> before.getOrDefault(nodeId, 0) + 1));
@@ -59,7 +59,7 @@ final class ServingNodeSelector {
      *
      * @param reaches of the nodes that answer this leader, and its own
      */
-    List<AssignLinks> select(List<LinkReach> reaches, List<LinkAssignment> assignments, long nowNanos) {
+    List<AssignLinks> select(List<OpenLinkCount> reaches, List<LinkAssignment> assignments, long nowNanos) {
         Map<String, LinkAssignment> current = assignments.stream().collect(toMap(LinkAssignment::name, each -> each));
         Map<String, Long> stillFewer = new HashMap<>();
         List<AssignLinks> changes = new ArrayList<>();
@@ -67,7 +67,7 @@ final class ServingNodeSelector {
                 .filter(reach -> reach.group().hasServingNode())
                 .collect(groupingBy(reach -> reach.group().name()))
                 .forEach((name, candidates) -> {
-                    LinkReach best = best(candidates);
+                    OpenLinkCount best = best(candidates);
                     LinkAssignment assignment = current.get(name);
                     int links = linksOf(assignment, candidates);
                     if (links == best.links()) {
@@ -86,18 +86,18 @@ final class ServingNodeSelector {
     }
 
     /** Prefers a follower: if it dies, no election delays its replacement, and if the leader dies, no request is lost. */
-    private LinkReach best(List<LinkReach> candidates) {
+    private OpenLinkCount best(List<OpenLinkCount> candidates) {
         return Collections.max(
                 candidates,
-                Comparator.comparingInt(LinkReach::links)
+                Comparator.comparingInt(OpenLinkCount::links)
                         .thenComparing(reach -> !reach.nodeId().equals(leader))
-                        .thenComparing(LinkReach::nodeId, Comparator.reverseOrder()));
+                        .thenComparing(OpenLinkCount::nodeId, Comparator.reverseOrder()));
     }
 
-    private static int linksOf(@Nullable LinkAssignment assignment, List<LinkReach> candidates) {
+    private static int linksOf(@Nullable LinkAssignment assignment, List<OpenLinkCount> candidates) {
         return candidates.stream()
                 .filter(reach -> assignment != null && assignment.isFor(reach.nodeId(), reach.incarnation()))
-                .mapToInt(LinkReach::links)
+                .mapToInt(OpenLinkCount::links)
                 .sum();
     }
 
@@ -105,9 +105,10 @@ final class ServingNodeSelector {
      * The nodes that have all links of the leader, and more. A leader delivers only through its own links. Leadership cannot move in a circle,
      * because each transfer gains a link and loses none.
      */
-    Set<String> betterLeaders(List<LinkReach> reaches) {
+    Set<String> betterLeaders(List<OpenLinkCount> reaches) {
         Map<String, Map<LinkGroup, Integer>> byNode = reaches.stream()
-                .collect(groupingBy(LinkReach::nodeId, toMap(LinkReach::group, LinkReach::links, Math::max)));
+                .collect(groupingBy(
+                        OpenLinkCount::nodeId, toMap(OpenLinkCount::group, OpenLinkCount::links, Math::max)));
         Map<LinkGroup, Integer> own = byNode.getOrDefault(leader, Map.of());
         Set<String> better = new TreeSet<>();
         byNode.forEach((nodeId, links) -> {

@@ -1,7 +1,7 @@
 package io.stanchion.node.delivery;
 
 import io.stanchion.gateway.core.MessageBus;
-import io.stanchion.gateway.core.Requests;
+import io.stanchion.gateway.core.RequestClient;
 import io.stanchion.proto.QualifiedName;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -17,7 +17,7 @@ public final class AccountBuses implements AutoCloseable {
     private final ConcurrentMap<String, Path> others = new ConcurrentHashMap<>();
 
     /** @param requests sent over this bus */
-    public record Path(MessageBus bus, Requests requests) {}
+    public record Path(MessageBus bus, RequestClient requests) {}
 
     /**
      * @param home the path to the clients of the home account

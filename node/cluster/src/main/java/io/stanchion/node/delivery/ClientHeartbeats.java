@@ -1,8 +1,8 @@
 package io.stanchion.node.delivery;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.Requests;
-import io.stanchion.gateway.core.Requests.Outcome;
+import io.stanchion.gateway.core.RequestClient;
+import io.stanchion.gateway.core.RequestClient.Outcome;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.stan.StanSubjects;
 import io.stanchion.proto.Login;
@@ -41,7 +41,7 @@ final class ClientHeartbeats {
     private final Mailbox mailbox;
     private final Clocks clocks;
     private final long intervalNanos;
-    private final Turns<Session> turns;
+    private final TimeSlicedQueue<Session> turns;
     private final Map<String, Session> sessions = new HashMap<>();
     private final Deadlines<Session> due = new Deadlines<>();
 
@@ -51,7 +51,7 @@ final class ClientHeartbeats {
         this.proposer = proposer;
         this.mailbox = mailbox;
         this.clocks = clocks;
-        this.turns = new Turns<>(clocks, () -> true, this::ask);
+        this.turns = new TimeSlicedQueue<>(clocks, () -> true, this::ask);
         this.intervalNanos = settings.heartbeatIntervalMillis() * NANOS_PER_MILLI;
     }
 
@@ -128,7 +128,7 @@ final class ClientHeartbeats {
             return;
         }
         AtomicBoolean sent = new AtomicBoolean();
-        Requests requests = clients.to(session.clientId).requests();
+        RequestClient requests = clients.to(session.clientId).requests();
         requests.request(
                 session.inbox,
                 session.owner,

@@ -1,7 +1,7 @@
 package io.stanchion.node.delivery;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.gateway.service.RateLimitedLog;
+import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.stan.DeliverySize;
 import io.stanchion.gateway.stan.StanCounters;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DeadLetters {
     private static final Logger logger = LoggerFactory.getLogger(DeadLetters.class);
-    private static final RateLimitedLog warnings = new RateLimitedLog(logger::warn);
+    private static final RateLimitedLogger warnings = new RateLimitedLogger(logger::warn);
 
     /** Keeps a log entry short. A single letter may be longer. */
     private static final int BYTES_MAX = 256 * 1024;

@@ -29,7 +29,7 @@ import io.stanchion.raftsm.effect.Effect.MemberLeft;
 import io.stanchion.raftsm.effect.Effect.MessagesChanged;
 import io.stanchion.raftsm.effect.Effect.StreamMessagesChanged;
 import io.stanchion.raftsm.effect.Effect.TermBegun;
-import io.stanchion.raftsm.model.view.Listing;
+import io.stanchion.raftsm.model.view.ListPage;
 import io.stanchion.thread.ThreadOwner;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -85,7 +85,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
     private final Deadlines<Long> ackDeadlines = new Deadlines<>();
 
     /** What an account causes besides sending: dispatching, acks, ack deadlines, and requests for JetStream consumers. */
-    private final Turns<Runnable> tasks;
+    private final TimeSlicedQueue<Runnable> tasks;
 
     /** The subscriptions whose deadline has passed, and waits for its turn. */
     private final Set<Long> expiring = new HashSet<>();
@@ -105,7 +105,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
             BooleanSupplier mayDeliver) {
         this.proposer = proposer;
         this.clocks = context.clocks();
-        this.tasks = new Turns<>(clocks, () -> true, Runnable::run);
+        this.tasks = new TimeSlicedQueue<>(clocks, () -> true, Runnable::run);
         this.counters = context.counters();
         this.rules = settings.deadLetters();
         this.dispatchers = new Dispatchers(
@@ -347,9 +347,9 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
     }
 
     /** The next consumers, see {@link Dispatchers#statusesAfter}, and how many there are in all; empty until the term has begun. */
-    Optional<Listing<ConsumerStatus>> statusAfter(long channelId, long after) {
+    Optional<ListPage<ConsumerStatus>> statusAfter(long channelId, long after) {
         return dispatchers.isActive()
-                ? Optional.of(new Listing<>(dispatchers.statusesAfter(channelId, after), dispatchers.count(channelId)))
+                ? Optional.of(new ListPage<>(dispatchers.statusesAfter(channelId, after), dispatchers.count(channelId)))
                 : Optional.empty();
     }
 

@@ -12,7 +12,7 @@ import io.stanchion.proto.Recipient;
 import io.stanchion.proto.StreamRecords;
 import io.stanchion.proto.Varints;
 import io.stanchion.raftsm.delivery.Delivery;
-import io.stanchion.raftsm.delivery.state.Span;
+import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import io.stanchion.raftsm.store.MessageReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -48,7 +48,7 @@ final class DeliveryPage implements MessageReader.ReferenceSink {
     private long[] sequences = new long[16];
     private int count;
     private long channelId;
-    private Span wanted = Span.of(0, 0);
+    private SequenceSpan wanted = SequenceSpan.of(0, 0);
     private int redeliveryCount;
     private String channel = "";
     private @Nullable LargeMessage large;
@@ -59,8 +59,9 @@ final class DeliveryPage implements MessageReader.ReferenceSink {
 
     /** Reads and encodes what is still stored of {@code first..last}, without the gaps of the delivery, unless this page holds just that. */
     void load(Delivery delivery, long first, long last) {
-        Span span =
-                delivery.gaps() == 0 ? Span.of(first, last) : delivery.span().part(first, last);
+        SequenceSpan span = delivery.gaps() == 0
+                ? SequenceSpan.of(first, last)
+                : delivery.span().part(first, last);
         if (bytes.length > 0
                 && channelId == delivery.channelId()
                 && wanted.equals(span)

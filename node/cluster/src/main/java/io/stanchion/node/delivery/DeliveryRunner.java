@@ -21,7 +21,7 @@ import java.util.function.LongBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers messages: in order within a subscription, and page by page in {@link Turns}, so that one long backlog delays neither
+ * Delivers messages: in order within a subscription, and page by page in {@link TimeSlicedQueue}, so that one long backlog delays neither
  * other subscriptions nor timers. Owned by the thread {@code leader-term}.
  *
  * <p>The leader does not learn whether a message arrived. If it did not, its ack is missing, and the message is redelivered.
@@ -45,7 +45,7 @@ final class DeliveryRunner {
     private final Map<Long, SubscriptionBacklog> backlogs = new HashMap<>();
 
     /** The subscriptions in {@link #backlogs}, and some that have left it since. */
-    private final Turns<Long> turns;
+    private final TimeSlicedQueue<Long> turns;
 
     /** Backlogs of subscriptions whose client is not connected at the moment, whose next page is being loaded, or that wait for a large message. */
     private final Map<Long, SubscriptionBacklog> suspended = new LinkedHashMap<>();
@@ -72,7 +72,7 @@ final class DeliveryRunner {
         this.trace = trace;
         this.mayDeliver = mayDeliver;
         this.counters = context.counters();
-        this.turns = new Turns<>(context.clocks(), mayDeliver, this::takeTurn);
+        this.turns = new TimeSlicedQueue<>(context.clocks(), mayDeliver, this::takeTurn);
         this.reader = context.reader();
         this.loader = new PageLoader(reader, mailbox, this::resume);
         this.page = new DeliveryPage(reader);

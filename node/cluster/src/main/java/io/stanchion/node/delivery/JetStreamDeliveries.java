@@ -21,7 +21,7 @@ import io.stanchion.raftsm.delivery.jetstream.JetStreamSink;
 import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
 import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.delivery.jetstream.ScanResult;
-import io.stanchion.raftsm.delivery.jetstream.Status;
+import io.stanchion.raftsm.delivery.jetstream.StatusMessage;
 import io.stanchion.raftsm.model.ConsumerScan;
 import io.stanchion.raftsm.store.MessageReader;
 import io.stanchion.thread.Threads;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Connects the {@link JetStreamConsumers} with the store, the routers and the clock. The timers and turns of the members share
- * one slice of {@link Turns}; a turn sends about one page. A member has no turn while it waits for the disk, and a
+ * one slice of {@link TimeSlicedQueue}; a turn sends about one page. A member has no turn while it waits for the disk, and a
  * connection gets nothing while a large message is on its way to it. Nothing is sent unless the leader may deliver, which is asked again
  * after each read. Owned by the thread {@code leader-term}.
  */
@@ -63,7 +63,7 @@ final class JetStreamDeliveries implements JetStreamSink {
     private final Deadlines<Long> timers = new Deadlines<>();
 
     /** It may have steps of members that are gone. They do nothing. */
-    private final Turns<Step> steps;
+    private final TimeSlicedQueue<Step> steps;
 
     private final Set<Long> loading = new HashSet<>();
 
@@ -103,7 +103,7 @@ final class JetStreamDeliveries implements JetStreamSink {
             LargeMessageMemory largeMemory,
             Clocks clocks,
             Mailbox mailbox,
-            Turns<Runnable> tasks,
+            TimeSlicedQueue<Runnable> tasks,
             BooleanSupplier mayDeliver,
             Consumer<CommandProto> propose) {}
 
@@ -115,7 +115,7 @@ final class JetStreamDeliveries implements JetStreamSink {
         consumers = new JetStreamConsumers(leader.dispatchers, term.number(), leader.clocks::logNanos, this);
         loader = new PageLoader(reader, leader.mailbox, this::onLoaded);
         scans = new ScanQueue(scanThreads, leader.mailbox, leader.clocks::monotonicNanos);
-        steps = new Turns<>(leader.clocks, leader.mayDeliver, this::run);
+        steps = new TimeSlicedQueue<>(leader.clocks, leader.mayDeliver, this::run);
         // Each iteration flushes the outboxes, and the consumers poll a congested destination.
         large = new LargeDeliveries(reader, leader.largeMemory, loader.threads(), leader.mailbox::post, outbox -> {});
         views = new ViewLookups(
@@ -280,7 +280,7 @@ final class JetStreamDeliveries implements JetStreamSink {
     }
 
     @Override
-    public void send(long member, Destination destination, Status status) {
+    public void send(long member, Destination destination, StatusMessage status) {
         outboxOf(member, destination).add(destination, status);
     }
 

@@ -5,7 +5,7 @@ import io.stanchion.fair.FairExecutor;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.ClientMemory.Owner;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
-import io.stanchion.gateway.service.RateLimitedLog;
+import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.raftsm.store.MessageReader;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  * subscription holds at most one. Owned by the thread {@code leader-term}.
  */
 final class LargeDeliveries {
-    private static final RateLimitedLog errors =
-            new RateLimitedLog(LoggerFactory.getLogger(LargeDeliveries.class)::error);
+    private static final RateLimitedLogger errors =
+            new RateLimitedLogger(LoggerFactory.getLogger(LargeDeliveries.class)::error);
 
     private final MessageReader reader;
     private final FairExecutor loaders;

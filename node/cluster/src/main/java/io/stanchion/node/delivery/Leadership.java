@@ -8,7 +8,7 @@ import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.proto.peer.AcksFrame;
 import io.stanchion.raftsm.delivery.ConsumerStatus;
 import io.stanchion.raftsm.effect.Effect;
-import io.stanchion.raftsm.model.view.Listing;
+import io.stanchion.raftsm.model.view.ListPage;
 import io.stanchion.thread.Threads;
 import java.util.ArrayList;
 import java.util.List;
@@ -237,7 +237,7 @@ public final class Leadership implements AutoCloseable {
      * @return by ID; empty if this node does not lead, or has not begun its term yet
      * @throws TimeoutException if this node leads and is overloaded
      */
-    public Optional<Listing<ConsumerStatus>> consumers(long channelId, int max)
+    public Optional<ListPage<ConsumerStatus>> consumers(long channelId, int max)
             throws InterruptedException, TimeoutException {
         LeaderTerm leading = current.get();
         if (leading == null) {
@@ -247,7 +247,7 @@ public final class Leadership implements AutoCloseable {
         List<ConsumerStatus> found = new ArrayList<>();
         while (true) {
             long after = found.isEmpty() ? 0 : found.get(found.size() - 1).id();
-            Optional<Listing<ConsumerStatus>> step =
+            Optional<ListPage<ConsumerStatus>> step =
                     ask(leading, deliveries -> deliveries.statusAfter(channelId, after), end - System.nanoTime());
             if (step.isEmpty()) {
                 return step;
@@ -255,7 +255,7 @@ public final class Leadership implements AutoCloseable {
             found.addAll(step.get().items());
             if (step.get().items().isEmpty() || found.size() >= max) {
                 List<ConsumerStatus> oldest = found.subList(0, Math.min(found.size(), max));
-                return Optional.of(new Listing<>(oldest, step.get().total()));
+                return Optional.of(new ListPage<>(oldest, step.get().total()));
             }
         }
     }

@@ -12,7 +12,7 @@ import io.stanchion.gateway.core.Term;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.raftsm.delivery.jetstream.Destination;
 import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
-import io.stanchion.raftsm.delivery.jetstream.Status;
+import io.stanchion.raftsm.delivery.jetstream.StatusMessage;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -145,7 +145,7 @@ final class Outbox {
         }
     }
 
-    void add(Destination destination, Status status) {
+    void add(Destination destination, StatusMessage status) {
         if (isWaiting && items.size() >= WAITING_ITEMS_MAX) {
             return;
         }

@@ -1,8 +1,8 @@
 package io.stanchion.node.delivery;
 
+import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.fair.FairQueue;
-import io.stanchion.fair.Slots;
 import io.stanchion.raftsm.store.MessageReader;
 import io.stanchion.thread.Threads;
 import java.util.HashMap;
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PageLoader {
     private static final Logger log = LoggerFactory.getLogger(PageLoader.class);
-    private static final Slots LOADS = new Slots(12, 8, 8);
+    private static final ConcurrencyLimits LOADS = new ConcurrencyLimits(12, 8, 8);
 
     private final MessageReader reader;
     private final Mailbox mailbox;

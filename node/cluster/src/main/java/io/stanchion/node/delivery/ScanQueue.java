@@ -1,7 +1,7 @@
 package io.stanchion.node.delivery;
 
+import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairQueue;
-import io.stanchion.fair.Slots;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.model.WorkBudget;
 import java.util.HashMap;
@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 final class ScanQueue {
     static final long TURN_NANOS = 25_000_000;
 
-    private static final Slots SHORT_SCANS = new Slots(4, 3, 3);
-    private static final Slots LONG_SCANS = new Slots(6, 4, 3);
+    private static final ConcurrencyLimits SHORT_SCANS = new ConcurrencyLimits(4, 3, 3);
+    private static final ConcurrencyLimits LONG_SCANS = new ConcurrencyLimits(6, 4, 3);
 
     static final int THREADS = SHORT_SCANS.total() + LONG_SCANS.total();
 

@@ -1,7 +1,7 @@
 package io.stanchion.node.delivery;
 
 import io.stanchion.raftsm.delivery.Delivery;
-import io.stanchion.raftsm.delivery.state.Span;
+import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -44,7 +44,7 @@ final class SubscriptionBacklog {
                 && before.gaps() == 0
                 && delivery.gaps() == 0) {
             owed.remove(before.last());
-            put(delivery.of(Span.of(before.first(), delivery.last())));
+            put(delivery.of(SequenceSpan.of(before.first(), delivery.last())));
         } else {
             put(delivery);
         }

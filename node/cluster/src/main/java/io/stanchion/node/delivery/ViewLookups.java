@@ -6,7 +6,7 @@ import io.stanchion.proto.SubjectFilter;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.SkippedMessages;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import io.stanchion.raftsm.delivery.state.Span;
+import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import io.stanchion.raftsm.model.StreamContent;
 import io.stanchion.raftsm.model.WorkBudget;
 import io.stanchion.raftsm.store.StreamReader;
@@ -89,7 +89,7 @@ final class ViewLookups {
     private void finish(long subscription, List<Result> results) {
         for (Result result : results) {
             Delivery delivery = result.request.delivery;
-            Span span = delivery.span();
+            SequenceSpan span = delivery.span();
             for (int i = 0; i < result.matches.ranges(); i++) {
                 if (span.ceiling(result.matches.first(i)) <= result.matches.last(i)) {
                     result.request.send.accept(delivery.of(span.part(result.matches.first(i), result.matches.last(i))));

@@ -41,7 +41,7 @@ final class BackupSender implements Runnable {
         this.request = request;
         this.who = request.getCaller() + " (" + address + ")";
         this.receiver = receiver;
-        this.chunks = new ChunkStream(receiver, new SlowCopyLimit(System::nanoTime, source::isDiskShort));
+        this.chunks = new ChunkStream(receiver, new SlowBackupGuard(System::nanoTime, source::isDiskShort));
     }
 
     @Override

@@ -5,7 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import io.stanchion.gateway.security.ClientNetwork;
-import io.stanchion.gateway.service.RateLimitedLog;
+import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.raftsm.transport.TransportSettings;
 import java.net.InetAddress;
 import java.util.Collections;
@@ -30,7 +30,7 @@ final class ConnectionQuota implements TransportSettings.Quota {
     static final int HANDSHAKES_MAX = 1_000;
 
     private static final Logger log = LoggerFactory.getLogger(ConnectionQuota.class);
-    private static final RateLimitedLog REFUSALS = new RateLimitedLog(log::warn);
+    private static final RateLimitedLogger REFUSALS = new RateLimitedLogger(log::warn);
 
     /** A flood can bring connections faster than the event loops begin and close their handshakes. */
     private final Semaphore sockets = new Semaphore(2 * HANDSHAKES_MAX);

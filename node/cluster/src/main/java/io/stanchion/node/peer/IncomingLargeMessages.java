@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.ClientMemory.Owner;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
-import io.stanchion.gateway.service.RateLimitedLog;
+import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.proto.peer.LargeChunk;
 import io.stanchion.proto.peer.LargeOffer;
 import io.stanchion.proto.peer.MeshReply;
@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /** Assembles the large messages of one stream from a peer, see {@link OutgoingLargeMessages}. Thread-safe, because any thread may end the stream. */
 final class IncomingLargeMessages {
-    private static final RateLimitedLog errors =
-            new RateLimitedLog(LoggerFactory.getLogger(IncomingLargeMessages.class)::error);
+    private static final RateLimitedLogger errors =
+            new RateLimitedLogger(LoggerFactory.getLogger(IncomingLargeMessages.class)::error);
 
     private final LargeMessageMemory memory;
     private final Consumer<MeshReply> answers;

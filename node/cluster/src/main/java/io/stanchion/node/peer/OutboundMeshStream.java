@@ -13,8 +13,8 @@ import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.gateway.core.router.Origin;
 import io.stanchion.gateway.core.router.Peer;
-import io.stanchion.gateway.link.NodeFacts;
-import io.stanchion.gateway.service.RateLimitedLog;
+import io.stanchion.gateway.link.NodeMetadata;
+import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.proto.peer.Hello;
 import io.stanchion.proto.peer.Interest;
 import io.stanchion.proto.peer.InterestFrame;
@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  */
 final class OutboundMeshStream implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(OutboundMeshStream.class);
-    private static final RateLimitedLog drops = new RateLimitedLog(log::warn);
+    private static final RateLimitedLogger drops = new RateLimitedLogger(log::warn);
 
     private static final long RETRY_MILLIS_MIN = 50;
     private static final long RETRY_MILLIS_MAX = 1_000;
@@ -58,7 +58,7 @@ final class OutboundMeshStream implements AutoCloseable {
     private final String nodeId;
     private final ManagedChannel channel;
     private final AnnouncedInterest interest;
-    private final NodeFacts facts;
+    private final NodeMetadata facts;
     private final MeshSettings settings;
     private final Consumer<Interest> announcer = this::announce;
     private final EventLoop loop;
@@ -71,8 +71,8 @@ final class OutboundMeshStream implements AutoCloseable {
     private volatile @Nullable MeshQueue queue;
 
     private volatile @Nullable Instant since;
-    private final MessageCount sent = new MessageCount();
-    private final MessageCount received = new MessageCount();
+    private final MeshTrafficCounter sent = new MeshTrafficCounter();
+    private final MeshTrafficCounter received = new MeshTrafficCounter();
 
     // Owned by the loop
     private final OutgoingLargeMessages large = new OutgoingLargeMessages();
@@ -86,7 +86,7 @@ final class OutboundMeshStream implements AutoCloseable {
             ManagedChannel channel,
             EventLoop loop,
             AnnouncedInterest interest,
-            NodeFacts facts,
+            NodeMetadata facts,
             MeshSettings settings) {
         this.self = self;
         this.nodeId = nodeId;
@@ -150,7 +150,7 @@ final class OutboundMeshStream implements AutoCloseable {
     }
 
     /** Counts what the peer sends on its own stream. */
-    MessageCount received() {
+    MeshTrafficCounter received() {
         return received;
     }
 
@@ -271,7 +271,7 @@ final class OutboundMeshStream implements AutoCloseable {
         answered.send(MeshFrame.newBuilder()
                 .setClientUrls(self.get().clientUrlsProto())
                 .build());
-        answered.send(FactFrames.of(facts));
+        answered.send(NodeMetadataCodec.of(facts));
         InterestFrame.Builder all = InterestFrame.newBuilder();
         for (Interest present : interest.all()) {
             all.addInterest(present);

@@ -8,7 +8,7 @@ import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.gateway.core.router.Origin;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.Login;
@@ -50,7 +50,7 @@ public final class PeerMesh implements AutoCloseable {
     private final Accounts accounts;
     private final Events events;
     private final AnnouncedInterest interest = new AnnouncedInterest();
-    private final NodeFacts facts = new NodeFacts();
+    private final NodeMetadata facts = new NodeMetadata();
     private final PeerChannels channels;
     private final MeshSettings settings;
     private final Map<String, LinkedPeer> links = new ConcurrentSkipListMap<>();
@@ -154,7 +154,7 @@ public final class PeerMesh implements AutoCloseable {
 
     private void forgetInterest(OutboundMeshStream link) {
         facts.setPeer(link.nodeId(), Map.of());
-        accounts.all().forEach(account -> account.router().onPeerGone(new PeerInAccount(link, account.name())));
+        accounts.all().forEach(account -> account.router().onPeerGone(new AccountScopedPeer(link, account.name())));
     }
 
     /** Whether every peer is connected in both directions and has sent all its interest, so that the router knows every subscriber. */
@@ -303,7 +303,7 @@ public final class PeerMesh implements AutoCloseable {
     private static void onInterest(OutboundMeshStream link, Account account, Interest changed) {
         account.router()
                 .onPeerInterest(
-                        new PeerInAccount(link, account.name()),
+                        new AccountScopedPeer(link, account.name()),
                         OutboundMeshStream.subject(changed.getPattern()),
                         OutboundMeshStream.subjectOrNull(changed.getQueueGroup()),
                         Login.of(changed.getUser(), changed.getRestricted()),
@@ -318,7 +318,7 @@ public final class PeerMesh implements AutoCloseable {
 
     void onFacts(InboundMeshStream session, OutboundMeshStream link, FactsFrame frame) {
         change(session, link, caller -> {
-            facts.setPeer(link.nodeId(), FactFrames.valuesOf(frame));
+            facts.setPeer(link.nodeId(), NodeMetadataCodec.valuesOf(frame));
             return caller;
         });
     }
@@ -402,14 +402,14 @@ public final class PeerMesh implements AutoCloseable {
     }
 
     /** What this node and its peers tell each other for their links to other servers. */
-    public NodeFacts facts() {
+    public NodeMetadata facts() {
         return facts;
     }
 
     private void announceFacts() {
         announcing.lock();
         try {
-            send(FactFrames.of(facts));
+            send(NodeMetadataCodec.of(facts));
         } finally {
             announcing.unlock();
         }

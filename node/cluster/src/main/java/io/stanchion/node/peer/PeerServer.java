@@ -49,7 +49,7 @@ public final class PeerServer implements AutoCloseable {
     private final String clusterId;
     private final PeerService service;
     private final PeerMesh mesh;
-    private final @Nullable LimitedPort limited;
+    private final @Nullable ConnectionLimitedPort limited;
     private final Server server;
     private volatile Instant lastBackup = Instant.EPOCH;
 
@@ -83,7 +83,7 @@ public final class PeerServer implements AutoCloseable {
         this.clusterId = clusterId;
         this.service = service;
         this.mesh = mesh;
-        MeshOnLoop meshOnLoop = new MeshOnLoop();
+        MeshExecutorSelector meshOnLoop = new MeshExecutorSelector();
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
                 .addService(new Service())
                 .executor(GrpcThreads.POOL)
@@ -97,7 +97,7 @@ public final class PeerServer implements AutoCloseable {
                 .keepAliveTime(1, TimeUnit.SECONDS)
                 .keepAliveTimeout(2, TimeUnit.SECONDS);
         tls.secure(builder);
-        this.limited = tls.isOn() ? new LimitedPort() : null;
+        this.limited = tls.isOn() ? new ConnectionLimitedPort() : null;
         if (limited != null) {
             limited.limit(builder);
         }
@@ -135,7 +135,7 @@ public final class PeerServer implements AutoCloseable {
     private final class Service extends PeerGrpc.PeerImplBase {
         @Override
         public StreamObserver<MeshFrame> mesh(StreamObserver<MeshReply> answers) {
-            return new InboundMeshStream(mesh, answers, MeshOnLoop.currentLoop(), System::nanoTime);
+            return new InboundMeshStream(mesh, answers, MeshExecutorSelector.currentLoop(), System::nanoTime);
         }
 
         @Override

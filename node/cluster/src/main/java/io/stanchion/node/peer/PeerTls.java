@@ -12,7 +12,7 @@ import io.stanchion.gateway.net.Transport;
 import io.stanchion.gateway.security.tls.ReloadableIdentity;
 import io.stanchion.gateway.security.tls.TlsErrors;
 import io.stanchion.gateway.security.tls.TlsIdentity;
-import io.stanchion.gateway.service.RateLimitedLog;
+import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.raftsm.transport.TransportSettings;
 import io.stanchion.raftsm.transport.TransportSettings.Security;
 import io.stanchion.raftsm.transport.TransportSettings.Sockets;
@@ -41,7 +41,7 @@ public final class PeerTls {
     public static final PeerTls OFF = new PeerTls(null);
 
     private static final Logger log = LoggerFactory.getLogger(PeerTls.class);
-    private static final RateLimitedLog REFUSALS = new RateLimitedLog(log::warn);
+    private static final RateLimitedLogger REFUSALS = new RateLimitedLogger(log::warn);
 
     /**
      * A resumed TLS session is not checked again, so after a renewal a node with an old certificate could return with it. Sessions

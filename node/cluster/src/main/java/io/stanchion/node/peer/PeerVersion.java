@@ -1,7 +1,7 @@
 package io.stanchion.node.peer;
 
 import io.stanchion.memory.MemoryPlan;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.proto.peer.Hello;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 
@@ -17,7 +17,7 @@ public record PeerVersion(String version, int featureLevel, long heapBytes) {
 
     /** The version of this node. */
     public static PeerVersion own(MemoryPlan memory) {
-        return new PeerVersion(Program.VERSION, FeatureLevel.known(), memory.totalBytes());
+        return new PeerVersion(ProgramName.VERSION, FeatureLevel.known(), memory.totalBytes());
     }
 
     public static PeerVersion of(Hello hello) {

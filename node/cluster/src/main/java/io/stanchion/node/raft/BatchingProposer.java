@@ -7,8 +7,8 @@ import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.node.raft.BatchSubmitter.Answer;
 import io.stanchion.node.storage.IncarnationCounter;
+import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.Refusals;
-import io.stanchion.proto.Upload;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
@@ -158,8 +158,8 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
             return;
         }
         if (item instanceof ProposalItem.Publish publish && publish.upload() != null) {
-            Upload upload = publish.upload();
-            for (int offset = 0; offset < upload.bytes(); offset += Upload.CHUNK_BYTES) {
+            LargeMessageUpload upload = publish.upload();
+            for (int offset = 0; offset < upload.bytes(); offset += LargeMessageUpload.CHUNK_BYTES) {
                 add(new ProposalItem.Chunk(publish.publication(), upload, offset, item.queuedNanos()));
             }
         }

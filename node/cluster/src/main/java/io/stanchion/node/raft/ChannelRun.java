@@ -1,7 +1,7 @@
 package io.stanchion.node.raft;
 
 import io.stanchion.gateway.service.ChannelPublication;
-import io.stanchion.proto.Upload;
+import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.AppendReply;
 import io.stanchion.proto.command.CommandProto;
@@ -28,7 +28,7 @@ final class ChannelRun extends MessageRun<ChannelPublication> {
     }
 
     /** A run of one large message. */
-    ChannelRun(ChannelPublication publication, Upload upload) {
+    ChannelRun(ChannelPublication publication, LargeMessageUpload upload) {
         this.channel = publication.channel();
         this.others = CommandProto.newBuilder().setUpload(upload.toProto()).build();
         add(publication);

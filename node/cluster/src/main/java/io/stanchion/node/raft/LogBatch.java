@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.StreamPublication;
+import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.Refusals;
-import io.stanchion.proto.Upload;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.Refusal;
@@ -67,7 +67,7 @@ final class LogBatch {
         }
     }
 
-    private void add(ChannelPublication publication, @Nullable Upload upload) {
+    private void add(ChannelPublication publication, @Nullable LargeMessageUpload upload) {
         if (hasReconnected(publication) || upload != null) {
             openRuns.clear();
         }
@@ -78,7 +78,7 @@ final class LogBatch {
         }
     }
 
-    private void add(StreamPublication publication, @Nullable Upload upload) {
+    private void add(StreamPublication publication, @Nullable LargeMessageUpload upload) {
         connections.putIfAbsent(publication.publisher(), 0L);
         StreamRun open = openStreamRuns.get(publication.channel());
         if (upload == null && open != null && open.tryAdd(publication)) {

@@ -7,8 +7,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.stanchion.gateway.service.LoggedMessage;
 import io.stanchion.gateway.service.ReplicatedLog;
+import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.QualifiedName;
-import io.stanchion.proto.Upload;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
@@ -73,7 +73,7 @@ sealed interface ProposalItem {
             LoggedMessage publication,
             int bytes,
             long queuedNanos,
-            @Nullable Upload upload) implements ProposalItem {
+            @Nullable LargeMessageUpload upload) implements ProposalItem {
         /** Names and answer of usual length. */
         private static final int OVERHEAD_BYTES = 64;
 
@@ -85,9 +85,9 @@ sealed interface ProposalItem {
                     uploadOf(publication));
         }
 
-        private static @Nullable Upload uploadOf(LoggedMessage publication) {
+        private static @Nullable LargeMessageUpload uploadOf(LoggedMessage publication) {
             ByteBuf data = publication.largeData();
-            return data == null ? null : Upload.of(data.readableBytes());
+            return data == null ? null : LargeMessageUpload.of(data.readableBytes());
         }
 
         @Override
@@ -122,7 +122,8 @@ sealed interface ProposalItem {
     }
 
     /** A part of the data of a large message. If a chunk is refused, the log refuses the message, so a chunk needs no answer. */
-    record Chunk(LoggedMessage publication, Upload upload, int offset, long queuedNanos) implements ProposalItem {
+    record Chunk(LoggedMessage publication, LargeMessageUpload upload, int offset, long queuedNanos)
+            implements ProposalItem {
         private static final int OVERHEAD_BYTES = 64;
 
         @Override

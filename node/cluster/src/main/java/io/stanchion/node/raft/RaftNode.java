@@ -72,7 +72,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
     private final RaftGroupId groupId;
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callIds = new AtomicLong();
-    private final Readiness readiness;
+    private final ReplicaReadiness readiness;
     private final AddressBook addresses = new AddressBook();
     private final AtomicLong leadershipTransfers = new AtomicLong();
     private volatile boolean wasStarted;
@@ -94,7 +94,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
         this.tls = tls;
         this.data = data;
         this.machine = machine;
-        this.readiness = new Readiness(machine::appliedIndex);
+        this.readiness = new ReplicaReadiness(machine::appliedIndex);
         this.groupId = RaftGroupId.valueOf(RaftIds.groupId(settings.clusterId()));
     }
 

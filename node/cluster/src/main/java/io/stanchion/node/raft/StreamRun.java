@@ -1,7 +1,7 @@
 package io.stanchion.node.raft;
 
 import io.stanchion.gateway.service.StreamPublication;
-import io.stanchion.proto.Upload;
+import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.stream.PublishConditions;
@@ -29,7 +29,7 @@ final class StreamRun extends MessageRun<StreamPublication> {
     private int streamBytes;
 
     /** @param upload null unless the first message is large, and so the only one */
-    StreamRun(StreamPublication first, @Nullable Upload upload) {
+    StreamRun(StreamPublication first, @Nullable LargeMessageUpload upload) {
         CommandProto.Builder command = CommandProto.newBuilder().setLinkEpoch(first.linkEpoch());
         this.stream = first.command();
         this.others = (upload == null ? command : command.setUpload(upload.toProto())).build();

@@ -63,12 +63,12 @@ class CallsTest {
         return LeaderRequest.newBuilder().setConsumer(request).build();
     }
 
-    private final class Node implements CallMesh, LeaderWork {
+    private final class Node implements CallTransport, LeaderRequestHandler {
         final String id;
         final CallForwarder forwarder;
         final CallServer server;
         final CallContext context;
-        final FollowerAnswers answers;
+        final ProbeResponder answers;
         final List<ConsumerRequest> received = new ArrayList<>();
         final List<NumberedReply> receivedReplies = new ArrayList<>();
         boolean isWritable = true;
@@ -105,7 +105,7 @@ class CallsTest {
             this.server = new CallServer(
                     context, this, reply -> nodes.get(id).forwarder.onReplies(List.of(reply)));
             this.forwarder = new CallForwarder(context, frame -> server.onFrame(id, frame), 10_000, 1);
-            this.answers = new FollowerAnswers(context, () -> true);
+            this.answers = new ProbeResponder(context, () -> true);
             nodes.put(id, this);
         }
 

@@ -8,7 +8,7 @@ import io.stanchion.gateway.security.tls.CertificateAuthority;
 import io.stanchion.gateway.security.tls.TlsIdentity;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.raftsm.ratis.GroupMember;
@@ -62,7 +62,7 @@ class ClusterPeersTest {
     }
 
     private static NodeConfig load(String... arguments) throws InvalidConfigException {
-        return ((ConfigLoader.Run) new ConfigLoader(Program.STANCHION).load(arguments)).config();
+        return ((ConfigLoader.Run) new ConfigLoader(ProgramName.STANCHION).load(arguments)).config();
     }
 
     private static ClusterPeers links() throws IOException, InvalidConfigException {

@@ -42,7 +42,7 @@ class ServingNodeSelectorTest {
 
     @Test
     void shouldGiveARestartedNodeANewEpoch() {
-        assertThat(leaderA.select(List.of(new LinkReach("b", 2, HUB, 1)), servedBy("b", HUB), 0))
+        assertThat(leaderA.select(List.of(new OpenLinkCount("b", 2, HUB, 1)), servedBy("b", HUB), 0))
                 .containsExactly(new AssignLinks("hub", "b", 2, 5));
     }
 
@@ -53,8 +53,8 @@ class ServingNodeSelectorTest {
 
     @Test
     void shouldReplaceAServingNodeThatReachesFewerServersForASecondInARow() {
-        List<LinkReach> fewer = List.of(reach("b", ROUTES, 1), reach("c", ROUTES, 2));
-        List<LinkReach> equal = List.of(reach("b", ROUTES, 2), reach("c", ROUTES, 2));
+        List<OpenLinkCount> fewer = List.of(reach("b", ROUTES, 1), reach("c", ROUTES, 2));
+        List<OpenLinkCount> equal = List.of(reach("b", ROUTES, 2), reach("c", ROUTES, 2));
         List<LinkAssignment> assignments = servedBy("b", ROUTES);
 
         assertThat(leaderA.select(fewer, assignments, 0)).isEmpty();
@@ -81,7 +81,7 @@ class ServingNodeSelectorTest {
 
     @Test
     void shouldIgnoreANodeOnlyAfterItWasSilentInSeveralPollsInARow() {
-        List<LinkReach> all = List.of(reach("a", HUB, 1), reach("b", HUB, 1), reach("b", ROUTES, 1));
+        List<OpenLinkCount> all = List.of(reach("a", HUB, 1), reach("b", HUB, 1), reach("b", ROUTES, 1));
         for (int silence = 0; silence < 2; silence++) {
             assertThat(leaderA.answering(all, nodeId -> false)).isEqualTo(all);
             for (int poll = 0; poll < ServingNodeSelector.SILENT_POLLS_MAX; poll++) {
@@ -94,14 +94,14 @@ class ServingNodeSelectorTest {
 
     @Test
     void shouldReadWhatAnotherNodeReports() {
-        LinkReach reach = new LinkReach("node b", 17, new LinkGroup("gateway two\nlines", false), 3);
+        OpenLinkCount reach = new OpenLinkCount("node b", 17, new LinkGroup("gateway two\nlines", false), 3);
 
-        assertThat(LinkReach.parse(reach.toText())).contains(reach);
-        assertThat(LinkReach.parse("b\nlater\nversion\ntrue\nhub")).isEmpty();
+        assertThat(OpenLinkCount.parse(reach.toText())).contains(reach);
+        assertThat(OpenLinkCount.parse("b\nlater\nversion\ntrue\nhub")).isEmpty();
     }
 
-    private static LinkReach reach(String nodeId, LinkGroup group, int links) {
-        return new LinkReach(nodeId, 1, group, links);
+    private static OpenLinkCount reach(String nodeId, LinkGroup group, int links) {
+        return new OpenLinkCount(nodeId, 1, group, links);
     }
 
     private static List<LinkAssignment> servedBy(String nodeId, LinkGroup group) {

@@ -3,8 +3,8 @@ package io.stanchion.node.delivery;
 import static io.stanchion.node.delivery.LeaderFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.peer.AcksFrame;
 import io.stanchion.proto.stan.MsgProto;
@@ -33,7 +33,7 @@ class AccountTurnsTest {
         leader.other.subscribe(
                 Subject.of("inbox"),
                 null,
-                Scope.CLUSTER,
+                SubscriptionScope.CLUSTER,
                 message -> ofBystander.add(LeaderFixture.parsed(message).getSequence()));
         leader.perform(new Effect.TermBegun(0, List.of()));
         leader.perform(IntStream.rangeClosed(1, CROWD)

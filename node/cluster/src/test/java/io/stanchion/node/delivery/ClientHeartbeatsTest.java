@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.command.SettingsProto;
 import io.stanchion.raftsm.effect.Effect;
@@ -156,7 +156,7 @@ class ClientHeartbeatsTest {
     @Test
     void shouldCountTheAnswerToAnEarlierQuestion() {
         List<Message> questions = new ArrayList<>();
-        leader.router.subscribe(Subject.of("heart.me"), null, Scope.CLUSTER, questions::add);
+        leader.router.subscribe(Subject.of("heart.me"), null, SubscriptionScope.CLUSTER, questions::add);
         leader.perform(opened("me", 1));
         leader.pass(INTERVAL);
         leader.perform(new HeartbeatNow("me", 1));
@@ -173,7 +173,7 @@ class ClientHeartbeatsTest {
         leader.router.subscribe(
                 Subject.of("heart.*"),
                 null,
-                Scope.CLUSTER,
+                SubscriptionScope.CLUSTER,
                 m -> asked.add(m.subject().toString()));
         Effect[] all = new Effect[10];
         for (int i = 0; i < all.length; i++) {
@@ -191,7 +191,7 @@ class ClientHeartbeatsTest {
     @Test
     void shouldNotCallItAMissWhenItCouldNotAsk() {
         LeaderFixture busy = new LeaderFixture(SettingsProto.getDefaultInstance(), 1);
-        busy.router.subscribe(Subject.of("heart.*"), null, Scope.CLUSTER, m -> asked.add("asked"));
+        busy.router.subscribe(Subject.of("heart.*"), null, SubscriptionScope.CLUSTER, m -> asked.add("asked"));
         busy.perform(opened("a", 1));
         busy.perform(opened("b", 2));
         busy.pass(INTERVAL);
@@ -233,7 +233,7 @@ class ClientHeartbeatsTest {
         leader.router.subscribe(
                 Subject.of(inbox),
                 null,
-                Scope.CLUSTER,
+                SubscriptionScope.CLUSTER,
                 m -> asked.add(m.subject().toString()));
     }
 

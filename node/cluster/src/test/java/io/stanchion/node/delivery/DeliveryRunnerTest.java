@@ -7,14 +7,14 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.MemberState;
-import io.stanchion.raftsm.delivery.state.Span;
+import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import io.stanchion.raftsm.effect.Effect;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,10 @@ class DeliveryRunnerTest {
     void shouldSendTheBytesThatProtobufWouldHaveSent() {
         List<byte[]> received = new ArrayList<>();
         leader.router.subscribe(
-                Subject.of("inbox"), null, Scope.CLUSTER, m -> received.add(ByteBufUtil.getBytes(m.content())));
+                Subject.of("inbox"),
+                null,
+                SubscriptionScope.CLUSTER,
+                m -> received.add(ByteBufUtil.getBytes(m.content())));
         leader.store(300, "reply.to", "hello");
         leader.store(301, "", "");
         leader.deliver(deliver(1, "inbox", 300, 301, 0));
@@ -67,7 +70,7 @@ class DeliveryRunnerTest {
         long gaps = ~(1L | 1L << 2 | 1L << 40 | 1L << 63);
 
         leader.deliver(
-                deliver(1, "scattered", 1, 64, 1).of(new Span(1, 64, gaps)),
+                deliver(1, "scattered", 1, 64, 1).of(new SequenceSpan(1, 64, gaps)),
                 deliver(1, "scattered", 65, 65, 1),
                 deliver(2, "whole", 1, 3, 1));
 
@@ -80,7 +83,10 @@ class DeliveryRunnerTest {
         List<MsgProto> home = leader.subscribe("inbox");
         List<MsgProto> billing = new ArrayList<>();
         leader.other.subscribe(
-                Subject.of("inbox"), null, Scope.CLUSTER, message -> billing.add(LeaderFixture.parsed(message)));
+                Subject.of("inbox"),
+                null,
+                SubscriptionScope.CLUSTER,
+                message -> billing.add(LeaderFixture.parsed(message)));
         leader.store(1, "", "a");
         leader.deliver(new Delivery(1, "inbox", 9, "BILLING/orders", 1, 1, 0, null));
 
@@ -180,7 +186,7 @@ class DeliveryRunnerTest {
     @Test
     void shouldNotLetALongBacklogHoldUpOthers() {
         List<MsgProto> behind = new ArrayList<>();
-        leader.router.subscribe(Subject.of("behind"), null, Scope.CLUSTER, message -> {
+        leader.router.subscribe(Subject.of("behind"), null, SubscriptionScope.CLUSTER, message -> {
             leader.idle(LeaderFixture.MILLI / 100);
             return behind.add(LeaderFixture.parsed(message));
         });
@@ -202,7 +208,7 @@ class DeliveryRunnerTest {
     @Test
     void shouldWaitForASubscriberWhoseWayIsFullAndServeTheOthersMeanwhile() {
         NarrowSubscriber narrow = new NarrowSubscriber(20);
-        leader.router.subscribe(Subject.of("narrow"), null, Scope.CLUSTER, narrow);
+        leader.router.subscribe(Subject.of("narrow"), null, SubscriptionScope.CLUSTER, narrow);
         List<MsgProto> other = leader.subscribe("other");
         for (int i = 1; i <= 100; i++) {
             leader.store(i, "", "x");
@@ -222,7 +228,7 @@ class DeliveryRunnerTest {
     @Test
     void shouldSendOnceWhatWasDueAgainBeforeThereWasRoomForIt() {
         NarrowSubscriber narrow = new NarrowSubscriber(0);
-        leader.router.subscribe(Subject.of("narrow"), null, Scope.CLUSTER, narrow);
+        leader.router.subscribe(Subject.of("narrow"), null, SubscriptionScope.CLUSTER, narrow);
         for (int i = 1; i <= 5; i++) {
             leader.store(i, "", "x");
         }
@@ -266,7 +272,7 @@ class DeliveryRunnerTest {
     /** The way to this subscriber is full after the first page. */
     private NarrowSubscriber serveSlowly(int messages) {
         NarrowSubscriber narrow = new NarrowSubscriber(1);
-        leader.router.subscribe(Subject.of("narrow"), null, Scope.CLUSTER, narrow);
+        leader.router.subscribe(Subject.of("narrow"), null, SubscriptionScope.CLUSTER, narrow);
         for (int i = 1; i <= messages; i++) {
             leader.store(i, "", "x");
         }
@@ -312,7 +318,7 @@ class DeliveryRunnerTest {
         leader.router.subscribe(
                 Subject.of("inbox"),
                 null,
-                Scope.CLUSTER,
+                SubscriptionScope.CLUSTER,
                 m -> kept.add(m.content().retain()));
         leader.store(1, "", "a");
         leader.store(2, "", "b");

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
 import io.stanchion.proto.peer.AcksFrame;
@@ -38,7 +38,7 @@ class GroupPrefetchPermissionsTest {
 
         Listener(Login login) {
             this.login = login;
-            this.interest = leader.router.subscribe(Subject.of(INBOX), null, Scope.CLUSTER, this);
+            this.interest = leader.router.subscribe(Subject.of(INBOX), null, SubscriptionScope.CLUSTER, this);
         }
 
         @Override

@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Origin;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.proto.Login;
@@ -230,7 +230,7 @@ class InboxMonitorTest {
     }
 
     private Interest listen(String pattern) {
-        return leader.router.subscribe(Subject.of(pattern), null, Scope.CLUSTER, message -> true);
+        return leader.router.subscribe(Subject.of(pattern), null, SubscriptionScope.CLUSTER, message -> true);
     }
 
     private static List<Long> sequences(List<MsgProto> messages) {

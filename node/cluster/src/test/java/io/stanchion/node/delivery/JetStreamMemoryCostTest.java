@@ -27,7 +27,7 @@ import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.StoreSettings;
@@ -137,7 +137,7 @@ final class JetStreamMemoryCostTest {
             addOne.run();
         }
         store.flush(state);
-        List<Changes.Row> rows = state.rows();
+        List<ChangeSet.Row> rows = state.rows();
         long used = MemoryCostTest.usedHeapWith(List.of(this, rows)) - empty;
 
         assertThat(state.budget().bytes() - chargedBefore).isBetween(used, factorMax * used);

@@ -8,9 +8,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Requests;
-import io.stanchion.gateway.core.Scope;
+import io.stanchion.gateway.core.RequestClient;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.ReplicatedLog;
@@ -104,8 +104,8 @@ final class LeaderFixture implements ReplicatedLog, AckSources, MessageReader {
         return LeaderSettings.of(machine, INTERVAL_MILLIS, TIMEOUT_MILLIS, ELECTION_MILLIS);
     }
 
-    private Requests newRequests(Router bus, int requestsMax) {
-        return new Requests(
+    private RequestClient newRequests(Router bus, int requestsMax) {
+        return new RequestClient(
                 bus,
                 (delayMillis, task) -> {
                     requestTimers.add(task);
@@ -115,7 +115,7 @@ final class LeaderFixture implements ReplicatedLog, AckSources, MessageReader {
     }
 
     LeaderContext context(int requestsMax) {
-        Requests requests = newRequests(router, requestsMax);
+        RequestClient requests = newRequests(router, requestsMax);
         Clocks clocks = new Clocks(() -> nowNanos, () -> nowNanos, () -> nowNanos / MILLI + suspendedMillis);
         return new LeaderContext(
                 new AccountBuses(
@@ -293,13 +293,13 @@ final class LeaderFixture implements ReplicatedLog, AckSources, MessageReader {
 
     List<MsgProto> subscribe(String inbox) {
         List<MsgProto> received = new ArrayList<>();
-        router.subscribe(Subject.of(inbox), null, Scope.CLUSTER, message -> received.add(parsed(message)));
+        router.subscribe(Subject.of(inbox), null, SubscriptionScope.CLUSTER, message -> received.add(parsed(message)));
         return received;
     }
 
     /** A client that answers heartbeats. */
     void answerOn(String inbox) {
-        router.subscribe(Subject.of(inbox), null, Scope.CLUSTER, message -> {
+        router.subscribe(Subject.of(inbox), null, SubscriptionScope.CLUSTER, message -> {
             router.publish(new Message(message.reply(), null, 0, Unpooled.EMPTY_BUFFER));
             return true;
         });

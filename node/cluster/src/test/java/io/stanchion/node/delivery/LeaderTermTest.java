@@ -6,8 +6,8 @@ import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ReplyProto;
@@ -67,7 +67,7 @@ class LeaderTermTest {
         for (int i = 2; i <= 40; i++) {
             leader.store(i, "", "b");
         }
-        leader.router.subscribe(Subject.of("inbox"), null, Scope.CLUSTER, message -> {
+        leader.router.subscribe(Subject.of("inbox"), null, SubscriptionScope.CLUSTER, message -> {
             if (received.size() == 1) {
                 leader.idle(300 * MILLI);
             }
@@ -361,7 +361,7 @@ class LeaderTermTest {
     private static LeaderContext contextReading(MessageReader reader) {
         LeaderFixture world = new LeaderFixture();
         LeaderContext context = world.context(10);
-        context.clients().in("").bus().subscribe(Subject.of("inbox"), null, Scope.CLUSTER, message -> true);
+        context.clients().in("").bus().subscribe(Subject.of("inbox"), null, SubscriptionScope.CLUSTER, message -> true);
         return new LeaderContext(
                 context.clients(),
                 world,

@@ -3,8 +3,8 @@ package io.stanchion.node.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.SettingsProto;
 import io.stanchion.proto.peer.AcksFrame;
@@ -93,7 +93,7 @@ class LeadershipTest {
         world.store(1, "", "a");
         AtomicReference<String> thread = new AtomicReference<>("");
         AtomicLong received = new AtomicLong();
-        world.router.subscribe(Subject.of("inbox"), null, Scope.CLUSTER, message -> {
+        world.router.subscribe(Subject.of("inbox"), null, SubscriptionScope.CLUSTER, message -> {
             thread.set(Thread.currentThread().getName());
             received.incrementAndGet();
             return true;

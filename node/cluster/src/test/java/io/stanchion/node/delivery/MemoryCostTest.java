@@ -14,7 +14,7 @@ import io.stanchion.proto.command.OpenSessionProto;
 import io.stanchion.proto.command.PublisherProto;
 import io.stanchion.proto.command.StartDeliveryProto;
 import io.stanchion.proto.command.SubscribeProto;
-import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
 import java.lang.management.ManagementFactory;
@@ -139,7 +139,7 @@ final class MemoryCostTest {
             addOne.run();
         }
         answerLeader();
-        List<Changes.Row> rows = machine.state().rows();
+        List<ChangeSet.Row> rows = machine.state().rows();
         long used = usedHeapWith(List.of(this, rows)) - empty;
 
         assertThat(machine.state().budget().bytes() - chargedBefore).isBetween(used, factorMax * used);

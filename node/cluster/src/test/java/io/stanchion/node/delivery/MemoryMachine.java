@@ -14,7 +14,7 @@ import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.IndexStore;
 import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.store.MessageReader;
@@ -35,7 +35,7 @@ import java.util.function.LongSupplier;
 
 /** The real machine behind a log of one node that commits whatever it is given as soon as the test says so; one command per entry. */
 final class MemoryMachine implements ReplicatedLog, MessageReader, RunIndex {
-    private final Map<Long, NavigableMap<Long, Changes.PutRun>> channels = new TreeMap<>();
+    private final Map<Long, NavigableMap<Long, ChangeSet.PutRun>> channels = new TreeMap<>();
     private final MachineState state = MachineState.restore(this, IndexStore.EMPTY, List.of());
     private final Queue<Entry> queued = new ArrayDeque<>();
     private final LongSupplier clockNanos;
@@ -150,7 +150,7 @@ final class MemoryMachine implements ReplicatedLog, MessageReader, RunIndex {
     @Override
     public void read(long channelId, long first, long last, Sink sink) {
         Long from = runs(channelId).floorKey(first);
-        for (Changes.PutRun run : runs(channelId)
+        for (ChangeSet.PutRun run : runs(channelId)
                 .subMap(from == null ? first : from, true, last, true)
                 .values()) {
             try {
@@ -169,7 +169,7 @@ final class MemoryMachine implements ReplicatedLog, MessageReader, RunIndex {
 
     @Override
     public Run runAt(long channelId, long sequence) {
-        for (Changes.PutRun run : runs(channelId).values()) {
+        for (ChangeSet.PutRun run : runs(channelId).values()) {
             if (run.first() + run.count() > sequence) {
                 return summary(run);
             }
@@ -179,7 +179,7 @@ final class MemoryMachine implements ReplicatedLog, MessageReader, RunIndex {
 
     @Override
     public Run firstRunSince(long channelId, long fromSequence, long timestampNanos) {
-        for (Changes.PutRun run : runs(channelId).values()) {
+        for (ChangeSet.PutRun run : runs(channelId).values()) {
             if (run.first() + run.count() > fromSequence && run.timestampNanos() >= timestampNanos) {
                 return summary(run);
             }
@@ -187,12 +187,12 @@ final class MemoryMachine implements ReplicatedLog, MessageReader, RunIndex {
         return null;
     }
 
-    private static Run summary(Changes.PutRun run) {
+    private static Run summary(ChangeSet.PutRun run) {
         return new Run(
                 run.first(), run.count(), run.timestampNanos(), run.records().size());
     }
 
-    private NavigableMap<Long, Changes.PutRun> runs(long channelId) {
+    private NavigableMap<Long, ChangeSet.PutRun> runs(long channelId) {
         return channels.computeIfAbsent(channelId, id -> new TreeMap<>());
     }
 }

@@ -12,9 +12,9 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Requests;
-import io.stanchion.gateway.core.Scope;
+import io.stanchion.gateway.core.RequestClient;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.AckSink;
@@ -79,7 +79,7 @@ class OneNodeTest {
         due.add(task);
         return () -> due.remove(task);
     };
-    private final Requests requests = new Requests(router, timers, 100);
+    private final RequestClient requests = new RequestClient(router, timers, 100);
     private final Map<Long, AcksFrame> kept = new TreeMap<>();
     private long frames;
     private long termNumber;
@@ -123,11 +123,11 @@ class OneNodeTest {
                 () -> true,
                 MemoryPlan.ofWholeHeap());
         new StanService(new StanSubjects("c", StanSubjects.DISCOVER_PREFIX), context, new StanCounters()).start();
-        router.subscribe(Subject.of(REPLY), null, Scope.CLUSTER, message -> {
+        router.subscribe(Subject.of(REPLY), null, SubscriptionScope.CLUSTER, message -> {
             order.add("reply");
             return wire.add(ByteBufUtil.getBytes(message.content()));
         });
-        router.subscribe(Subject.of(INBOX), null, Scope.CLUSTER, message -> {
+        router.subscribe(Subject.of(INBOX), null, SubscriptionScope.CLUSTER, message -> {
             order.add("delivery");
             return received.add(parsed(message.content()));
         });
@@ -362,7 +362,7 @@ class OneNodeTest {
     }
 
     private Interest answerHeartbeats(String name) {
-        return router.subscribe(Subject.of("heart." + name), null, Scope.CLUSTER, message -> {
+        return router.subscribe(Subject.of("heart." + name), null, SubscriptionScope.CLUSTER, message -> {
             router.publish(new Message(message.reply(), null, 0, Unpooled.EMPTY_BUFFER));
             return true;
         });

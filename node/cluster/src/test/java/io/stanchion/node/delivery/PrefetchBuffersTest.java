@@ -6,8 +6,8 @@ import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.gateway.core.router.Origin;
@@ -36,7 +36,7 @@ class PrefetchBuffersTest {
         return router.subscribe(
                 Subject.of("inbox"),
                 null,
-                Scope.CLUSTER,
+                SubscriptionScope.CLUSTER,
                 message -> received.add(message.content().toString(StandardCharsets.UTF_8)));
     }
 

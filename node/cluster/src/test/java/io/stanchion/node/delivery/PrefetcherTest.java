@@ -3,8 +3,8 @@ package io.stanchion.node.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.Interest;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.peer.AcksFrame;
 import io.stanchion.proto.peer.PrefetchFrame;
@@ -226,14 +226,15 @@ class PrefetcherTest {
     @Test
     void shouldBeginAnotherBufferWhenTheSubscriberHasReconnected() {
         store(6, 10);
-        Interest second = leader.router.subscribe(Subject.of("second"), null, Scope.CLUSTER, message -> true);
+        Interest second =
+                leader.router.subscribe(Subject.of("second"), null, SubscriptionScope.CLUSTER, message -> true);
         leader.perform(new MemberChanged(
                 new ConsumerState(1, 9, "orders", 1, 6, "d", "", 0, 4_096),
                 new MemberState(1, 1, "second", "ack", 1, 30 * LeaderFixture.SECOND, true, false)));
         long number = lastFrame().getNumber();
         second.close();
         leader.pass(LeaderFixture.SECOND);
-        leader.router.subscribe(Subject.of("second"), null, Scope.CLUSTER, message -> true);
+        leader.router.subscribe(Subject.of("second"), null, SubscriptionScope.CLUSTER, message -> true);
         leader.pass(LeaderFixture.SECOND);
 
         assertThat(lastFrame().getNumber()).isEqualTo(number);

@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.Requests;
+import io.stanchion.gateway.core.RequestClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.Origin;
 import io.stanchion.gateway.core.router.Peer;
@@ -295,7 +295,7 @@ final class SimulatedCluster implements AckSources {
         frozenUntil = 0;
         unheardUntil = 0;
         AccountBuses.Path clients =
-                new AccountBuses.Path(leader.router, new Requests(leader.router, (delay, task) -> () -> {}, 100));
+                new AccountBuses.Path(leader.router, new RequestClient(leader.router, (delay, task) -> () -> {}, 100));
         LeaderContext context = new LeaderContext(
                 new AccountBuses(clients, account -> clients),
                 machine,

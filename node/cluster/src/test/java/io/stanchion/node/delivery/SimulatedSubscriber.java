@@ -4,9 +4,9 @@ import static io.stanchion.node.delivery.LeaderFixture.MILLI;
 
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.node.delivery.SimulatedCluster.Node;
 import io.stanchion.node.delivery.SimulatedCluster.Wire;
@@ -107,7 +107,7 @@ final class SimulatedSubscriber {
 
         void listen(Subject inbox) {
             unsubscribe.run();
-            Interest interest = router.subscribe(inbox, null, Scope.CLUSTER, this);
+            Interest interest = router.subscribe(inbox, null, SubscriptionScope.CLUSTER, this);
             node.announce(inbox, 1);
             unsubscribe = () -> {
                 interest.close();

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.DefaultEventLoop;
 import io.stanchion.gateway.core.EventLoopIteration;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.peer.AcksFrame;
@@ -141,7 +141,7 @@ class UncommittedAcksTest {
     /** A subscriber that has its next message already does not wait for the leader. */
     @Test
     void shouldSendAcksTogetherWhileTheSubscriberIsServedFromItsBuffer() {
-        router.subscribe(Subject.of("inbox"), null, Scope.CLUSTER, message -> true);
+        router.subscribe(Subject.of("inbox"), null, SubscriptionScope.CLUSTER, message -> true);
         PrefetchFrame.Builder frame = PrefetchFrame.newBuilder()
                 .setNumber(9)
                 .setAckInbox(INBOX)

@@ -6,8 +6,8 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.flow.TimeShare;
@@ -172,7 +172,7 @@ class InboundMeshStreamIT {
         Router shop = accounts.named("SHOP").router();
         Received global = subscribe("orders");
         Received ofShop = new Received();
-        shop.subscribe(Subject.of("orders"), null, Scope.CLUSTER, ofShop);
+        shop.subscribe(Subject.of("orders"), null, SubscriptionScope.CLUSTER, ofShop);
         UnknownPeer b = newPeer("b");
         b.say(interest("global", 1));
         b.say(MeshFrame.newBuilder()
@@ -206,7 +206,7 @@ class InboundMeshStreamIT {
     void shouldLetOtherAccountsPassOneWhoseMessagesTakeLong() {
         Received slow = subscribeSlowly();
         Received ofShop = new Received();
-        accounts.named("SHOP").router().subscribe(Subject.of("orders"), null, Scope.CLUSTER, ofShop);
+        accounts.named("SHOP").router().subscribe(Subject.of("orders"), null, SubscriptionScope.CLUSTER, ofShop);
         MeshFrame.Builder toShop = routed("orders", "fast").toBuilder();
         toShop.getRoutedBuilder().getMessagesBuilder(0).setAccount("SHOP");
         UnknownPeer b = newPeer("b");
@@ -241,7 +241,7 @@ class InboundMeshStreamIT {
 
     private Received subscribeSlowly() {
         loop.freezeTime();
-        router.subscribe(Subject.of("slow"), null, Scope.CLUSTER, message -> {
+        router.subscribe(Subject.of("slow"), null, SubscriptionScope.CLUSTER, message -> {
             nowNanos += TimeShare.TURN_NANOS;
             return true;
         });
@@ -250,8 +250,8 @@ class InboundMeshStreamIT {
 
     private Received subscribe(String subject) {
         Received received = new Received();
-        received.interest = router.subscribe(Subject.of(subject), null, Scope.SERVICE, message -> false);
-        router.subscribe(Subject.of(subject), null, Scope.CLUSTER, received);
+        received.interest = router.subscribe(Subject.of(subject), null, SubscriptionScope.SERVICE, message -> false);
+        router.subscribe(Subject.of(subject), null, SubscriptionScope.CLUSTER, received);
         return received;
     }
 

@@ -3,9 +3,9 @@ package io.stanchion.node.peer;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.net.ClientAddresses;
@@ -98,7 +98,7 @@ public final class MeshNode implements AutoCloseable {
     public Received subscribeIn(String account, String pattern) {
         Received received = new Received();
         Router ofAccount = accounts.named(account).router();
-        received.interest = ofAccount.subscribe(Subject.of(pattern), null, Scope.CLUSTER, received);
+        received.interest = ofAccount.subscribe(Subject.of(pattern), null, SubscriptionScope.CLUSTER, received);
         return received;
     }
 
@@ -114,7 +114,7 @@ public final class MeshNode implements AutoCloseable {
 
     private Interest subscribe(String pattern, String queueGroup, Received received) {
         Subject group = queueGroup == null ? null : Subject.of(queueGroup);
-        return router.subscribe(Subject.of(pattern), group, Scope.CLUSTER, received);
+        return router.subscribe(Subject.of(pattern), group, SubscriptionScope.CLUSTER, received);
     }
 
     public boolean publish(String subject, String text) {

@@ -10,7 +10,7 @@ import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.peer.Hello;
@@ -41,7 +41,7 @@ class OutboundMeshStreamIT {
             Objects.requireNonNull(channels.to("b")),
             Objects.requireNonNull(channels.loopTo("b")),
             new AnnouncedInterest(),
-            new NodeFacts(),
+            new NodeMetadata(),
             MeshSettings.defaults(Account.GLOBAL));
     private Server peer;
 

@@ -8,11 +8,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Term;
-import io.stanchion.gateway.link.NodeFacts.Topic;
+import io.stanchion.gateway.link.NodeMetadata.Topic;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.proto.peer.AcksRequest;
 import io.stanchion.proto.peer.MeshFrame;
@@ -130,7 +130,7 @@ class PeerMeshIT {
                 .subscribe(
                         Subject.of("$SYS.REQ.>"),
                         null,
-                        Scope.CLUSTER,
+                        SubscriptionScope.CLUSTER,
                         message -> users.add(message.sender().user()));
         cluster.settle();
         PeerAddress there = new PeerAddress("b", "127.0.0.1", 6222);
@@ -307,7 +307,7 @@ class PeerMeshIT {
 
     @Test
     void shouldTurnToAnotherNodeWhenTheMembersHereRefuse() {
-        a.router.subscribe(Subject.of("jobs"), Subject.of("workers"), Scope.CLUSTER, message -> false);
+        a.router.subscribe(Subject.of("jobs"), Subject.of("workers"), SubscriptionScope.CLUSTER, message -> false);
         Received member = b.join("jobs", "workers");
         cluster.settle();
         for (int i = 0; i < 200; i++) {
@@ -322,7 +322,7 @@ class PeerMeshIT {
     void shouldCarryReplySubjectAndHeadersUnchanged() {
         AtomicReference<String> seen = new AtomicReference<>();
         AtomicReference<Term> term = new AtomicReference<>();
-        c.router.subscribe(Subject.of("größe"), null, Scope.CLUSTER, message -> {
+        c.router.subscribe(Subject.of("größe"), null, SubscriptionScope.CLUSTER, message -> {
             ByteBuf content = message.content();
             seen.set(message.subject() + " " + message.reply() + " "
                     + content.toString(0, message.headerBytes(), StandardCharsets.UTF_8) + "|"
@@ -347,7 +347,7 @@ class PeerMeshIT {
 
     @Test
     void shouldLetAReplyFindAnInboxThatWasOpenedJustBeforeTheRequest() {
-        b.router.subscribe(Subject.of("echo"), null, Scope.CLUSTER, request -> {
+        b.router.subscribe(Subject.of("echo"), null, SubscriptionScope.CLUSTER, request -> {
             b.router.publish(new Message(request.reply(), null, 0, request.content()));
             return true;
         });
@@ -412,8 +412,9 @@ class PeerMeshIT {
     @Test
     void shouldKeepTheServicesOfANodeToItself() {
         Set<String> served = new HashSet<>();
-        a.router.subscribe(Subject.of("service.>"), null, Scope.SERVICE, message -> served.add("a"));
-        a.router.subscribe(Subject.of("service.>"), Subject.of("q"), Scope.SERVICE, message -> served.add("a"));
+        a.router.subscribe(Subject.of("service.>"), null, SubscriptionScope.SERVICE, message -> served.add("a"));
+        a.router.subscribe(
+                Subject.of("service.>"), Subject.of("q"), SubscriptionScope.SERVICE, message -> served.add("a"));
         a.subscribe("service.announced"); // so that something does come over
         cluster.settle();
 

@@ -99,7 +99,7 @@ class SubscriptionCostTest {
         there.global()
                 .router()
                 .onPeerInterest(
-                        new PeerInAccount(null, Account.GLOBAL),
+                        new AccountScopedPeer(null, Account.GLOBAL),
                         OutboundMeshStream.subject(interest.getPattern()),
                         OutboundMeshStream.subjectOrNull(interest.getQueueGroup()),
                         Login.of(interest.getUser(), interest.getRestricted()),

@@ -7,7 +7,7 @@ import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.IndexStore;
 import io.stanchion.raftsm.model.row.RunIndex;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ final class AppliedLog {
                 batches++;
                 batch.getCommandsList().forEach(this::noteAcks);
             }
-            for (Changes.PutRun run : state.drainChanges().runs()) {
+            for (ChangeSet.PutRun run : state.drainChanges().runs()) {
                 stored.addAll(Commands.texts(run.records()));
             }
             return BatchReply.parseFrom(result.reply());

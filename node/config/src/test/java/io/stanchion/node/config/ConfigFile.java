@@ -21,10 +21,10 @@ public record ConfigFile(Path file, Map<String, String> environment) {
     }
 
     public NodeConfig load(String text, String... flags) throws IOException, InvalidConfigException {
-        return load(Program.STANCHION, text, flags);
+        return load(ProgramName.STANCHION, text, flags);
     }
 
-    NodeConfig load(Program program, String text, String... flags) throws IOException, InvalidConfigException {
+    NodeConfig load(ProgramName program, String text, String... flags) throws IOException, InvalidConfigException {
         Files.writeString(file, text);
         String[] line = Stream.concat(Stream.of("-c", file.toString()), Stream.of(flags))
                 .toArray(String[]::new);

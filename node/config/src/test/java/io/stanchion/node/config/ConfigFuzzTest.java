@@ -47,7 +47,7 @@ class ConfigFuzzTest extends FuzzTarget {
     protected void check(byte[] input, Path scratch) throws IOException {
         Files.writeString(scratch.resolve("other.conf"), "server_name: a\n");
         String file = Files.write(scratch.resolve("node.conf"), input).toString();
-        for (Program program : Program.values()) {
+        for (ProgramName program : ProgramName.values()) {
             try {
                 new ConfigLoader(program, variable -> null).loadAny(file);
             } catch (InvalidConfigException e) {

@@ -21,7 +21,7 @@ class DeadLettersTest {
     private NodeConfig load(String rules) throws Exception {
         Path file = Files.writeString(
                 directory.resolve("test.conf"), "streaming {\n dir: data\n dead_letters: " + rules + "\n}");
-        ConfigLoader loader = new ConfigLoader(Program.STANCHION, name -> null);
+        ConfigLoader loader = new ConfigLoader(ProgramName.STANCHION, name -> null);
         return ((ConfigLoader.Run) loader.load("-c", file.toString())).config();
     }
 

@@ -45,7 +45,7 @@ class JetStreamConfigTest {
     void shouldKeepItsDataBesideThatOfANatsServer() throws Exception {
         Files.createDirectory(directory.resolve("jetstream"));
 
-        NodeConfig config = file.load(Program.NATS_STREAMING_SERVER, "", "-js", "-sd", directory.toString());
+        NodeConfig config = file.load(ProgramName.NATS_STREAMING_SERVER, "", "-js", "-sd", directory.toString());
 
         assertThat(config.store()).isEqualTo(NodeConfig.Store.FILE);
         assertThat(config.streaming().directory()).isEqualTo(directory.resolve("stanchion"));

@@ -77,7 +77,7 @@ class ReferencePageTest {
         Map<String, String> environment =
                 Map.of("NATS_PASSWORD", "secret", "CLUSTER_SECRET", "a secret that only nodes know");
 
-        assertThat(new ConfigLoader(Program.STANCHION, environment::get).load(arguments.toArray(String[]::new)))
+        assertThat(new ConfigLoader(ProgramName.STANCHION, environment::get).load(arguments.toArray(String[]::new)))
                 .isInstanceOf(ConfigLoader.Run.class);
     }
 

@@ -173,7 +173,7 @@ class StoreLimitsTest {
         assertThat(load("streaming { ack_wait_millis: true }").streaming().ackWaitMillis())
                 .isTrue();
         assertThat(load("").effective()).noneMatch(line -> line.contains("ack_wait"));
-        assertThat(FlagHelp.help(Program.STANCHION)).doesNotContain("ack_wait");
+        assertThat(FlagHelp.help(ProgramName.STANCHION)).doesNotContain("ack_wait");
     }
 
     private Limits limits(String lines) throws IOException, InvalidConfigException {
@@ -189,6 +189,6 @@ class StoreLimitsTest {
         line[0] = "-c";
         line[1] = file.toString();
         System.arraycopy(flags, 0, line, 2, flags.length);
-        return ((ConfigLoader.Run) new ConfigLoader(Program.STANCHION, name -> null).load(line)).config();
+        return ((ConfigLoader.Run) new ConfigLoader(ProgramName.STANCHION, name -> null).load(line)).config();
     }
 }

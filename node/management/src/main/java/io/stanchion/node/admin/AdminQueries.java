@@ -2,8 +2,8 @@ package io.stanchion.node.admin;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.stanchion.node.admin.Inventory.BusyLeaderException;
-import io.stanchion.node.admin.Inventory.NotLeaderException;
+import io.stanchion.node.admin.ChannelInventory.BusyLeaderException;
+import io.stanchion.node.admin.ChannelInventory.NotLeaderException;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.ChannelInfo;
@@ -12,7 +12,7 @@ import io.stanchion.proto.admin.ExplainRequest;
 import io.stanchion.proto.admin.PatternInfo;
 import io.stanchion.proto.admin.Refused;
 import io.stanchion.raftsm.model.limits.QualifiedPattern;
-import io.stanchion.raftsm.model.view.Listing;
+import io.stanchion.raftsm.model.view.ListPage;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ public final class AdminQueries {
 
     private final String clusterId;
     private final ReplicaView replica;
-    private final Inventory inventory;
+    private final ChannelInventory inventory;
     private final StreamQueries streams;
     private final StoredMessages messages;
     private final BooleanSupplier isHeardByMajority;
@@ -46,7 +46,7 @@ public final class AdminQueries {
     public AdminQueries(
             String clusterId,
             ReplicaView replica,
-            Inventory inventory,
+            ChannelInventory inventory,
             StreamInventory streams,
             StoredMessages messages,
             BooleanSupplier isHeardByMajority) {
@@ -69,7 +69,7 @@ public final class AdminQueries {
                 if (!name.isEmpty()) {
                     channel(name);
                 }
-                Listing<ConsumerInfo> consumers = inventory.consumers(name);
+                ListPage<ConsumerInfo> consumers = inventory.consumers(name);
                 List<ConsumerInfo> listed = fitting(consumers.items());
                 reply.addAllConsumers(request.getConsumers().getExplained() ? explained(listed) : listed)
                         .setLeftOut(consumers.total() - listed.size());
@@ -152,7 +152,7 @@ public final class AdminQueries {
     }
 
     private void listPattern(QualifiedPattern asked, AdminReply.Builder reply) {
-        Listing<ChannelInfo> found = inventory.channels(asked);
+        ListPage<ChannelInfo> found = inventory.channels(asked);
         reply.addAllChannels(fitting(found.items()));
         reply.setLeftOut(found.total() - reply.getChannelsCount());
         replica.patternLimits().byPattern().forEach((pattern, limits) -> {

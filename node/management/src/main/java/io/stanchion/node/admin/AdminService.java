@@ -1,7 +1,7 @@
 package io.stanchion.node.admin;
 
-import io.stanchion.node.admin.Inventory.BusyLeaderException;
-import io.stanchion.node.admin.Inventory.NotLeaderException;
+import io.stanchion.node.admin.ChannelInventory.BusyLeaderException;
+import io.stanchion.node.admin.ChannelInventory.NotLeaderException;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;

@@ -1,6 +1,6 @@
 package io.stanchion.node.admin;
 
-import io.stanchion.node.admin.Inventory.NotLeaderException;
+import io.stanchion.node.admin.ChannelInventory.NotLeaderException;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.ChannelInfo;

@@ -11,7 +11,7 @@ final class NameSuggestions {
     private NameSuggestions() {}
 
     static AdminException unknownChannel(ReplicaView replica, String name) {
-        List<String> known = replica.channels(0, Inventory.LIST_MAX).items().stream()
+        List<String> known = replica.channels(0, ChannelInventory.LIST_MAX).items().stream()
                 .map(ChannelStatus::name)
                 .toList();
         String otherwise = known.isEmpty()
@@ -23,7 +23,7 @@ final class NameSuggestions {
     }
 
     static AdminException unknownClient(ReplicaView replica, String clientId) {
-        List<String> known = replica.sessions(0, Inventory.LIST_MAX).items().stream()
+        List<String> known = replica.sessions(0, ChannelInventory.LIST_MAX).items().stream()
                 .map(SessionStatus::clientId)
                 .toList();
         return unknownClient(known, clientId);

@@ -5,11 +5,11 @@ import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
-import io.stanchion.gateway.service.RateLimitedLog;
+import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.node.audit.AuditLog;
 import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.node.peer.MembershipCall;
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeRequests implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeRequests.class);
-    private static final RateLimitedLog REFUSALS = new RateLimitedLog(log::warn);
+    private static final RateLimitedLogger REFUSALS = new RateLimitedLogger(log::warn);
     private static final Subject PREFIX = Subject.of("_STAN.raft.");
     private static final String NOT_PERMITTED =
             "this node has logins, so the publish permissions of the user must name " + PREFIX
@@ -86,7 +86,7 @@ public final class NodeRequests implements AutoCloseable {
     }
 
     private Interest serve(String subject, String verb, Change change) {
-        return bus.subscribe(Subject.of(subject), null, Scope.NODE, message -> {
+        return bus.subscribe(Subject.of(subject), null, SubscriptionScope.NODE, message -> {
             if (message.recipient() != null) {
                 return false; // a streaming client has named this subject as its inbox
             }

@@ -1,9 +1,9 @@
 package io.stanchion.node.admin;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.Records;
-import io.stanchion.proto.Upload;
 import io.stanchion.proto.admin.MessagePart;
 import io.stanchion.proto.admin.PublishRequest;
 import io.stanchion.proto.admin.Refused;
@@ -52,16 +52,17 @@ record PublishCommands(List<CommandProto> commands, int messages) {
     }
 
     private static PublishCommands ofPart(String channel, MessagePart part, ByteString data) throws AdminException {
-        Upload upload = new Upload(part.getUpload(), part.getBytes());
+        LargeMessageUpload upload = new LargeMessageUpload(part.getUpload(), part.getBytes());
         int offset = part.getOffset();
         boolean isChunk = offset >= 0
-                && offset % Upload.CHUNK_BYTES == 0
+                && offset % LargeMessageUpload.CHUNK_BYTES == 0
                 && !data.isEmpty()
                 && data.size() == upload.chunkBytes(offset);
         if (!isChunk || upload.bytes() <= LargeRecord.INLINE_BYTES_MAX) {
             throw new AdminException(
                     Refused.INVALID,
-                    "only a message above 1 MB has parts, and each but the last has " + Upload.CHUNK_BYTES + " bytes");
+                    "only a message above 1 MB has parts, and each but the last has " + LargeMessageUpload.CHUNK_BYTES
+                            + " bytes");
         }
         CommandProto chunk = upload.chunk(offset, data);
         if (offset + data.size() < upload.bytes()) {

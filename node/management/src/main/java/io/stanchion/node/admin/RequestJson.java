@@ -3,14 +3,14 @@ package io.stanchion.node.admin;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.stanchion.gateway.wire.Json;
-import io.stanchion.node.admin.NamedRequest.BadParameterException;
+import io.stanchion.node.admin.NamedAdminRequest.BadParameterException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads the parameters of a {@link NamedRequest} from a JSON object. */
+/** Reads the parameters of a {@link NamedAdminRequest} from a JSON object. */
 public final class RequestJson {
     private RequestJson() {}
 

@@ -2,9 +2,9 @@ package io.stanchion.node.admin;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.StreamRecords;
-import io.stanchion.proto.Upload;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.PeekRequest;
 import io.stanchion.proto.admin.Refused;
@@ -132,9 +132,9 @@ public final class StoredMessages {
             List<ByteString> parts = new ArrayList<>();
             reader.read(
                     record.dataId(),
-                    start / Upload.CHUNK_BYTES + 1,
-                    (end - 1) / Upload.CHUNK_BYTES + 1,
-                    (number, nanos, chunk) -> parts.add(part(chunk, (number - 1) * Upload.CHUNK_BYTES)));
+                    start / LargeMessageUpload.CHUNK_BYTES + 1,
+                    (end - 1) / LargeMessageUpload.CHUNK_BYTES + 1,
+                    (number, nanos, chunk) -> parts.add(part(chunk, (number - 1) * LargeMessageUpload.CHUNK_BYTES)));
             ByteString data = ByteString.copyFrom(parts);
             boolean isDeleted = data.size() < Math.min(end, record.dataBytes()) - start;
             if (!isDeleted) {

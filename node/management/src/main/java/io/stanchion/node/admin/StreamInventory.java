@@ -27,13 +27,13 @@ public final class StreamInventory {
     private static final long READ_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final JetStreamView view;
-    private final StoredTimes storedTimes;
+    private final TimestampCache storedTimes;
     private final LongSupplier logNanos;
 
     /** @param logNanos the log's clock, Unix nanoseconds */
     public StreamInventory(JetStreamView view, MessageReader messages, LongSupplier logNanos) {
         this.view = view;
-        this.storedTimes = new StoredTimes(messages);
+        this.storedTimes = new TimestampCache(messages);
         this.logNanos = logNanos;
     }
 

@@ -26,7 +26,7 @@ final class StreamQueries {
     void listStreams(String name, AdminReply.Builder reply) throws AdminException {
         List<StoredStream> streams = find(name);
         reply.addAllStreams(AdminQueries.fitting(streams.stream()
-                .limit(Inventory.LIST_MAX)
+                .limit(ChannelInventory.LIST_MAX)
                 .map(inventory::summary)
                 .toList()));
         reply.setLeftOut(streams.size() - reply.getStreamsCount()).setJetstream(inventory.isServed());
@@ -118,7 +118,7 @@ final class StreamQueries {
 
     private List<String> names() {
         return inventory.streams().stream()
-                .limit(Inventory.LIST_MAX)
+                .limit(ChannelInventory.LIST_MAX)
                 .map(StoredStream::qualifiedName)
                 .toList();
     }

@@ -8,7 +8,7 @@ import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.account.Import;
-import io.stanchion.node.monitor.Query.BadQueryException;
+import io.stanchion.node.monitor.QueryParameters.BadQueryException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Iterator;
@@ -28,7 +28,7 @@ final class AccountPages {
     }
 
     /** The names of all accounts, or one account with its statistics. */
-    public Page accounts(Query query) throws BadQueryException {
+    public Page accounts(QueryParameters query) throws BadQueryException {
         String name = query.text("acc");
         Accounts accounts = node.accounts();
         if (!name.isEmpty() && !accounts.contains(name)) {

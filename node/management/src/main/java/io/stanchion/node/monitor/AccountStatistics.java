@@ -2,7 +2,7 @@ package io.stanchion.node.monitor;
 
 import io.stanchion.gateway.connection.status.AccountStatus;
 import io.stanchion.gateway.link.status.NetworkStatus;
-import io.stanchion.node.monitor.Query.BadQueryException;
+import io.stanchion.node.monitor.QueryParameters.BadQueryException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -20,7 +20,7 @@ public final class AccountStatistics {
     }
 
     /** Accounts without clients are left out, unless the query has {@code unused=1}. */
-    public Page accounts(Query query) throws BadQueryException {
+    public Page accounts(QueryParameters query) throws BadQueryException {
         boolean withUnused = query.flag("unused");
         String name = query.text("acc");
         NetworkStatus network = node.network();

@@ -4,9 +4,9 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.stanchion.node.admin.NamedRequest;
-import io.stanchion.node.admin.NamedRequest.BadParameterException;
-import io.stanchion.node.admin.NamedRequest.Kind;
+import io.stanchion.node.admin.NamedAdminRequest;
+import io.stanchion.node.admin.NamedAdminRequest.BadParameterException;
+import io.stanchion.node.admin.NamedAdminRequest.Kind;
 import io.stanchion.node.admin.RequestJson;
 import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.monitor.ApiAccess.DeniedException;
@@ -61,7 +61,7 @@ final class AdminApi {
 
     /** Whether the request only asks for names and statistics, which needs no login. */
     boolean isQuery(ApiRequest request) {
-        return NamedRequest.of(word(request)).map(NamedRequest::kind).orElse(Kind.QUERY) == Kind.QUERY
+        return NamedAdminRequest.of(word(request)).map(NamedAdminRequest::kind).orElse(Kind.QUERY) == Kind.QUERY
                 && !word(request).equals(WHO_AM_I);
     }
 
@@ -75,12 +75,12 @@ final class AdminApi {
 
     private static boolean reachesLogin(ApiRequest request) {
         return !ApiAccess.isForeign(request)
-                && NamedRequest.of(word(request))
+                && NamedAdminRequest.of(word(request))
                         .map(named -> hasMethodOf(named, request))
                         .orElse(true);
     }
 
-    private static boolean hasMethodOf(NamedRequest named, ApiRequest request) {
+    private static boolean hasMethodOf(NamedAdminRequest named, ApiRequest request) {
         return named.kind() == Kind.CHANGE ? request.isPost() : request.isGet();
     }
 
@@ -107,7 +107,7 @@ final class AdminApi {
                 case "" -> page(JsonRecords.compact(index()));
                 case WHO_AM_I -> whoAmI(request);
                 default -> {
-                    NamedRequest named = NamedRequest.of(word)
+                    NamedAdminRequest named = NamedAdminRequest.of(word)
                             .orElseThrow(() -> new DeniedException(
                                     Page.NOT_FOUND, "there is no request \"" + word + "\"; " + root + " lists them"));
                     yield answer(named, request);
@@ -122,7 +122,7 @@ final class AdminApi {
         }
     }
 
-    private Page answer(NamedRequest named, ApiRequest request) throws IOException, DeniedException {
+    private Page answer(NamedAdminRequest named, ApiRequest request) throws IOException, DeniedException {
         boolean isChange = named.kind() == Kind.CHANGE;
         if (!hasMethodOf(named, request)) {
             String method = isChange ? "POST" : "GET";
@@ -194,7 +194,7 @@ final class AdminApi {
     }
 
     private Index index() {
-        return new Index(Arrays.stream(NamedRequest.values())
+        return new Index(Arrays.stream(NamedAdminRequest.values())
                 .map(named -> Endpoint.of(root, named))
                 .toList());
     }
@@ -211,7 +211,7 @@ final class AdminApi {
     private record Index(List<Endpoint> requests) {}
 
     private record Endpoint(String method, String path, List<String> parameters, boolean operatorsOnly) {
-        static Endpoint of(String root, NamedRequest named) {
+        static Endpoint of(String root, NamedAdminRequest named) {
             return new Endpoint(
                     named.kind() == Kind.CHANGE ? "POST" : "GET",
                     root + "/" + named.word(),

@@ -2,7 +2,7 @@ package io.stanchion.node.monitor;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.stanchion.gateway.security.Authenticator;
-import io.stanchion.gateway.security.FailedLoginLog;
+import io.stanchion.gateway.security.FailedLoginLogger;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.wire.Credentials;
 import io.stanchion.gateway.wire.NatsWriter;
@@ -39,7 +39,7 @@ final class ApiAccess {
 
     private final Supplier<AdminConfig> admin;
     private final LoginThrottle loginThrottle;
-    private final FailedLoginLog failedLogins = new FailedLoginLog(log::error);
+    private final FailedLoginLogger failedLogins = new FailedLoginLogger(log::error);
 
     /** A request that this client may not make, with a sentence that says what to do. */
     static final class DeniedException extends Exception {

@@ -1,13 +1,13 @@
 package io.stanchion.node.monitor;
 
 import io.prometheus.metrics.model.snapshots.Labels;
+import io.stanchion.node.admin.ChannelInventory;
 import io.stanchion.node.admin.HumanFormat;
-import io.stanchion.node.admin.Inventory;
 import io.stanchion.node.monitor.MetricFamilies.Labelled;
 import io.stanchion.proto.admin.ConsumerInfo;
 import io.stanchion.proto.admin.MemberInfo;
 import io.stanchion.raftsm.model.view.ChannelStatus;
-import io.stanchion.raftsm.model.view.Listing;
+import io.stanchion.raftsm.model.view.ListPage;
 import io.stanchion.raftsm.model.view.SubscriptionStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,7 +32,7 @@ final class ChannelMetrics {
      */
     private static final long READ_NANOS_MAX = 1_000_000_000L;
 
-    private static final Listing<ConsumerInfo> NO_CONSUMERS = new Listing<>(List.of(), 0);
+    private static final ListPage<ConsumerInfo> NO_CONSUMERS = new ListPage<>(List.of(), 0);
 
     private final NodeView node;
 
@@ -54,17 +54,17 @@ final class ChannelMetrics {
         boolean isLeader = node.role().equals("Leader");
         List<ChannelStatus> listed = isLeader ? channels.stream().limit(max).toList() : List.of();
         collectChannels(listed, families);
-        Listing<ConsumerInfo> consumers = isLeader && max > 0 ? consumers(channels, subscriptions) : NO_CONSUMERS;
+        ListPage<ConsumerInfo> consumers = isLeader && max > 0 ? consumers(channels, subscriptions) : NO_CONSUMERS;
         collectConsumers(consumers.items(), families);
         return Map.of(
                 "channels", channels.size(), "consumers", consumers.total(), "subscriptions", subscriptions.size());
     }
 
     /** None if this node has just lost its leadership, or is overloaded. */
-    private Listing<ConsumerInfo> consumers(List<ChannelStatus> channels, List<SubscriptionStatus> subscriptions) {
+    private ListPage<ConsumerInfo> consumers(List<ChannelStatus> channels, List<SubscriptionStatus> subscriptions) {
         try {
             return node.inventory().consumers(channels, subscriptions, max, READ_NANOS_MAX);
-        } catch (Inventory.NotLeaderException | Inventory.BusyLeaderException e) {
+        } catch (ChannelInventory.NotLeaderException | ChannelInventory.BusyLeaderException e) {
             log.debug("no metrics of consumers this time", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

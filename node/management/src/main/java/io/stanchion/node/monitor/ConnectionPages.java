@@ -12,7 +12,7 @@ import io.stanchion.node.monitor.ConnectionJson.Login;
 import io.stanchion.node.monitor.ConnectionJson.SubscriptionCounters;
 import io.stanchion.node.monitor.ConnectionJson.Subsz;
 import io.stanchion.node.monitor.ConnectionJson.Usage;
-import io.stanchion.node.monitor.Query.BadQueryException;
+import io.stanchion.node.monitor.QueryParameters.BadQueryException;
 import io.stanchion.proto.GoDuration;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,7 +47,7 @@ final class ConnectionPages {
         SUBJECTS,
         DETAILS;
 
-        static Subscriptions of(Query query) throws BadQueryException {
+        static Subscriptions of(QueryParameters query) throws BadQueryException {
             if (query.text("subs").equals("detail")) {
                 return DETAILS;
             }
@@ -61,7 +61,7 @@ final class ConnectionPages {
         this.clock = clock;
     }
 
-    Page connections(Query query) throws BadQueryException {
+    Page connections(QueryParameters query) throws BadQueryException {
         State state = state(query.text("state"));
         Instant now = clock.instant();
         Comparator<ConnectionStatus> order = order(query.text("sort"), state, now);
@@ -202,7 +202,7 @@ final class ConnectionPages {
                 status.connectionId());
     }
 
-    Page subscriptions(Query query) throws BadQueryException {
+    Page subscriptions(QueryParameters query) throws BadQueryException {
         boolean listed = query.flag("subs");
         int offset = query.offset();
         int limit = query.limit();

@@ -19,7 +19,7 @@ import io.stanchion.node.monitor.JetStreamJson.Limits;
 import io.stanchion.node.monitor.JetStreamJson.Meta;
 import io.stanchion.node.monitor.JetStreamJson.Stats;
 import io.stanchion.node.monitor.JetStreamJson.Summary;
-import io.stanchion.node.monitor.Query.BadQueryException;
+import io.stanchion.node.monitor.QueryParameters.BadQueryException;
 import io.stanchion.proto.AccountLimits;
 import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.command.JetStreamSettings;
@@ -54,7 +54,7 @@ public final class JetStreamPages {
 
     /** The details that a request asks for. */
     private record Options(boolean streams, boolean consumers, boolean config, boolean raft, boolean streamLeaderOnly) {
-        static Options of(Query query) throws BadQueryException {
+        static Options of(QueryParameters query) throws BadQueryException {
             boolean consumers = query.flag("consumers");
             return new Options(
                     query.flag("streams") || consumers,
@@ -77,7 +77,7 @@ public final class JetStreamPages {
         return node.jetStream().map(inventory -> new JetStreamPages(nodeInfo, node, inventory));
     }
 
-    Page server(Query query, InstantSource clock) throws BadQueryException {
+    Page server(QueryParameters query, InstantSource clock) throws BadQueryException {
         Options options = Options.of(query);
         if (query.flag("leader-only") && !isLeader()) {
             throw new BadQueryException(NOT_LEADER);
@@ -103,7 +103,7 @@ public final class JetStreamPages {
                         accounts.size()));
     }
 
-    private static List<String> selected(SortedSet<String> accounts, Query query, Options options)
+    private static List<String> selected(SortedSet<String> accounts, QueryParameters query, Options options)
             throws BadQueryException {
         String wanted = query.text("acc");
         if (accounts.contains(wanted)) {
@@ -116,7 +116,7 @@ public final class JetStreamPages {
     }
 
     /** The details of the account {@code acc}, without the enclosing page. */
-    Page account(Query query) throws BadQueryException {
+    Page account(QueryParameters query) throws BadQueryException {
         String account = query.text("acc");
         if (!view.accounts().containsKey(account)) {
             throw new BadQueryException("account \"" + account + "\" "

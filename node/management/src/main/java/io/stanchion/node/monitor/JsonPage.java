@@ -26,10 +26,10 @@ public final class JsonPage {
 
     /** A page that would be too large is refused with a text. */
     static Page page(MemoryPlan memory, Json.Fields fields) {
-        PageText text = new PageText(memory);
+        BoundedPageWriter text = new BoundedPageWriter(memory);
         try {
             return Page.json(Page.OK, indented(text, fields));
-        } catch (PageText.TooLargeException e) {
+        } catch (BoundedPageWriter.TooLargeException e) {
             return Page.text(
                     Page.BAD_REQUEST,
                     "text/plain",

@@ -22,7 +22,7 @@ public final class JsonRecords {
             .defaultPropertyInclusion(
                     JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
             .addModule(new SimpleModule().addSerializer(Instant.class, ToStringSerializer.instance))
-            .disable(SerializationFeature.WRAP_EXCEPTIONS) // JsonPage catches PageText.TooLargeException
+            .disable(SerializationFeature.WRAP_EXCEPTIONS) // JsonPage catches BoundedPageWriter.TooLargeException
             .build();
 
     private JsonRecords() {}

@@ -19,7 +19,7 @@ import io.stanchion.node.monitor.NetworkJson.Route;
 import io.stanchion.node.monitor.NetworkJson.Routez;
 import io.stanchion.node.monitor.NetworkJson.Rules;
 import io.stanchion.node.monitor.NetworkJson.Times;
-import io.stanchion.node.monitor.Query.BadQueryException;
+import io.stanchion.node.monitor.QueryParameters.BadQueryException;
 import io.stanchion.node.peer.PeerStatus;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -47,7 +47,7 @@ public final class NetworkPages {
         this.clock = clock;
     }
 
-    Page leafs(Query query) throws BadQueryException {
+    Page leafs(QueryParameters query) throws BadQueryException {
         boolean listsSubjects = listsSubjects(query);
         Predicate<String> account = nameFilter(query, "acc");
         List<LinkStatus> links = node.network().links(LinkProtocol.LEAF).stream()
@@ -78,7 +78,7 @@ public final class NetworkPages {
     }
 
     /** Shows the connections to the other nodes of this cluster as routes, too. */
-    public Page routes(Query query) throws BadQueryException {
+    public Page routes(QueryParameters query) throws BadQueryException {
         boolean listsSubjects = listsSubjects(query);
         Instant now = clock.instant();
         List<LinkStatus> links = node.network().links(LinkProtocol.ROUTE);
@@ -138,7 +138,7 @@ public final class NetworkPages {
                         link.streaming()));
     }
 
-    public Page gateways(Query query) throws BadQueryException {
+    public Page gateways(QueryParameters query) throws BadQueryException {
         boolean listsSubjects = listsSubjects(query);
         boolean listsAccounts = query.flag("accs") || !query.text("acc_name").isEmpty();
         Predicate<String> account = nameFilter(query, "acc_name").and(name -> listsAccounts);
@@ -218,11 +218,11 @@ public final class NetworkPages {
     }
 
     /** Interest has no details such as an ID, so {@code subs=detail} lists the subjects too. */
-    private static boolean listsSubjects(Query query) throws BadQueryException {
+    private static boolean listsSubjects(QueryParameters query) throws BadQueryException {
         return query.text("subs").equals("detail") || query.flag("subs");
     }
 
-    private static Predicate<String> nameFilter(Query query, String parameter) {
+    private static Predicate<String> nameFilter(QueryParameters query, String parameter) {
         String wanted = query.text(parameter);
         return name -> wanted.isEmpty() || name.equals(wanted);
     }

@@ -13,7 +13,7 @@ import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.stan.StanCounters;
-import io.stanchion.node.admin.Inventory;
+import io.stanchion.node.admin.ChannelInventory;
 import io.stanchion.node.admin.StreamInventory;
 import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
@@ -103,7 +103,7 @@ public interface NodeView {
     ReplicaView replica();
 
     /** What the leader knows of consumers. Only this can block, for some seconds at most. */
-    Inventory inventory();
+    ChannelInventory inventory();
 
     GatewayMetrics gateway();
 

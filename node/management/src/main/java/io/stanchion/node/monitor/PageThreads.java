@@ -1,7 +1,7 @@
 package io.stanchion.node.monitor;
 
+import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
-import io.stanchion.fair.Slots;
 import io.stanchion.thread.Threads;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -40,7 +40,7 @@ final class PageThreads implements AutoCloseable {
     private final ThreadPoolExecutor operations;
 
     private final FairExecutor logins =
-            new FairExecutor(Threads.numberedDaemons("monitor-login"), Slots.of(LOGIN_THREADS));
+            new FairExecutor(Threads.numberedDaemons("monitor-login"), ConcurrencyLimits.of(LOGIN_THREADS));
 
     /** @param connectionsMax each connection has at most one request in a queue */
     PageThreads(int connectionsMax) {

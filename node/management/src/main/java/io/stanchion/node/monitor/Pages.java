@@ -1,6 +1,6 @@
 package io.stanchion.node.monitor;
 
-import io.stanchion.node.monitor.Query.BadQueryException;
+import io.stanchion.node.monitor.QueryParameters.BadQueryException;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.TreeMap;
@@ -68,12 +68,12 @@ public final class Pages {
      * @param parameters as in the query of a URL
      */
     public Page find(String path, Map<String, String> parameters) {
-        return orReason(path, new Query(parameters));
+        return orReason(path, new QueryParameters(parameters));
     }
 
     /** As {@link #find}, for the JetStream details of one account. HTTP has no such page. */
     public Page jetStreamAccount(Map<String, String> parameters) {
-        return orReason(() -> onceApplied(() -> server.jetStreamAccount(new Query(parameters))));
+        return orReason(() -> onceApplied(() -> server.jetStreamAccount(new QueryParameters(parameters))));
     }
 
     Page get(RequestTarget target) {
@@ -92,7 +92,7 @@ public final class Pages {
         Page get() throws BadQueryException;
     }
 
-    private Page orReason(String path, Query query) {
+    private Page orReason(String path, QueryParameters query) {
         return orReason(() -> find(path, query));
     }
 
@@ -104,7 +104,7 @@ public final class Pages {
         }
     }
 
-    private Page find(String path, Query query) throws BadQueryException {
+    private Page find(String path, QueryParameters query) throws BadQueryException {
         return switch (path) {
             case "/" -> withBasePath(Page.text(Page.OK, "text/html", INDEX));
             case "/livez" -> server.liveness();

@@ -1,7 +1,7 @@
 package io.stanchion.node.monitor;
 
 import io.netty.handler.codec.http.QueryStringDecoder;
-import io.stanchion.node.monitor.Query.BadQueryException;
+import io.stanchion.node.monitor.QueryParameters.BadQueryException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param path without escapes, repeated slashes and dots
  */
-record RequestTarget(String path, Query query) {
+record RequestTarget(String path, QueryParameters query) {
     /** A parameter of two bytes takes more than a hundred while its request waits. No page has more than twenty. */
     private static final int PARAMETERS_MAX = 100;
 
@@ -33,7 +33,7 @@ record RequestTarget(String path, Query query) {
         if (query.chars().filter(character -> character == '&').count() >= PARAMETERS_MAX) {
             throw new BadQueryException("400 Bad Request: the query has more than " + PARAMETERS_MAX + " parameters");
         }
-        return new RequestTarget(clean(decode(pathOf(path))), new Query(query));
+        return new RequestTarget(clean(decode(pathOf(path))), new QueryParameters(query));
     }
 
     /**
@@ -57,7 +57,7 @@ record RequestTarget(String path, Query query) {
         return path.equals("/jsz")
                 || !query.text("consumer").isEmpty()
                 || !query.text("subs").isEmpty()
-                || query.lenientNumber("limit") > Query.LIMIT;
+                || query.lenientNumber("limit") > QueryParameters.LIMIT;
     }
 
     /** Requests that were meant for a proxy have the whole URL, {@code http://host:port/varz}. */

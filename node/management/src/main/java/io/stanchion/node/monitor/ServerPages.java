@@ -12,7 +12,7 @@ import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.wire.Json;
 import io.stanchion.node.admin.ImportWait;
 import io.stanchion.node.monitor.JetStreamPages.Missing;
-import io.stanchion.node.monitor.Query.BadQueryException;
+import io.stanchion.node.monitor.QueryParameters.BadQueryException;
 import io.stanchion.node.monitor.ServerJson.ByKind;
 import io.stanchion.node.monitor.ServerJson.Cluster;
 import io.stanchion.node.monitor.ServerJson.Counters;
@@ -73,7 +73,7 @@ final class ServerPages {
      * For readiness probes. While nothing can be published, consumers still need the node. Kubernetes continues a rolling update only when a pod
      * is ready, so its probe accepts the wait for an import.
      */
-    Page readiness(Query query) throws BadQueryException {
+    Page readiness(QueryParameters query) throws BadQueryException {
         String reason = node.closedReason();
         if (query.flag("allow-import-wait") && reason.equals(ImportWait.REASON)) {
             return warning(reason);
@@ -82,7 +82,7 @@ final class ServerPages {
     }
 
     /** For people, alerts and scripts. The Helm chart of NATS uses {@code js-enabled-only} for liveness, and {@code js-server-only} for readiness. */
-    Page health(Query query) throws BadQueryException {
+    Page health(QueryParameters query) throws BadQueryException {
         for (String flag : List.of("js-enabled-only", "js-enabled", "js-server-only", "js-meta-only", "details")) {
             query.flag(flag);
         }
@@ -118,7 +118,7 @@ final class ServerPages {
         return problem.isEmpty() ? liveness() : warning(problem);
     }
 
-    private static Page detailed(Missing missing, Query query) {
+    private static Page detailed(Missing missing, QueryParameters query) {
         return Page.json(Page.NOT_FOUND, Json.compact(json -> {
             json.writeStringField("status", "error");
             json.writeArrayFieldStart("errors");
@@ -247,7 +247,7 @@ final class ServerPages {
                 Remote.of(routes));
     }
 
-    Page jetStream(Query query) throws BadQueryException {
+    Page jetStream(QueryParameters query) throws BadQueryException {
         Optional<JetStreamPages> pages = JetStreamPages.of(nodeInfo, node);
         if (pages.isPresent()) {
             return pages.get().server(query, clock);
@@ -258,7 +258,7 @@ final class ServerPages {
     }
 
     /** What {@code /jsz} reports about the account {@code acc}. */
-    Page jetStreamAccount(Query query) throws BadQueryException {
+    Page jetStreamAccount(QueryParameters query) throws BadQueryException {
         return JetStreamPages.of(nodeInfo, node)
                 .orElseThrow(() -> new BadQueryException("jetstream not enabled"))
                 .account(query);

@@ -20,7 +20,7 @@ import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.raftsm.budget.MemoryStatus;
 import io.stanchion.raftsm.model.MachineTotals;
 import io.stanchion.raftsm.model.view.ChannelStatus;
-import io.stanchion.raftsm.model.view.Listing;
+import io.stanchion.raftsm.model.view.ListPage;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import io.stanchion.raftsm.model.view.SessionStatus;
 import io.stanchion.raftsm.model.view.SubscriptionStatus;
@@ -127,7 +127,7 @@ final class StreamingPages {
     }
 
     /** Shows what uses the memory budget. nats-streaming-server has no such page. */
-    Page memory(Query query) {
+    Page memory(QueryParameters query) {
         MemoryStatus memory = node.replica().memory(query.lenientLimit());
         long maxBytes = node.replica().settings().maxMemoryBytes();
         return JsonRecords.page(
@@ -135,7 +135,7 @@ final class StreamingPages {
                 new Memoryz(head(), maxBytes, MemoryPart.of(memory.objects()), MemoryPart.of(memory.pending())));
     }
 
-    Page clients(Query query) {
+    Page clients(QueryParameters query) {
         boolean withSubscriptions = query.lenientNumber("subs") == 1;
         String wanted = query.text("client");
         ReplicaView replica = node.replica();
@@ -145,7 +145,7 @@ final class StreamingPages {
                     ? notFound("Client " + wanted)
                     : JsonRecords.page(nodeInfo.memory(), client(session, withSubscriptions));
         }
-        Listing<SessionStatus> sessions = replica.sessions(query.lenientOffset(), query.lenientLimit());
+        ListPage<SessionStatus> sessions = replica.sessions(query.lenientOffset(), query.lenientLimit());
         Iterator<Client> clients = sessions.items().stream()
                 .map(session -> client(session, withSubscriptions))
                 .iterator();
@@ -164,7 +164,7 @@ final class StreamingPages {
         return new Client(session.clientId(), shown(session.heartbeatInbox()), session.subscriptions(), byChannel);
     }
 
-    Page channels(Query query) {
+    Page channels(QueryParameters query) {
         boolean withSubscriptions = query.lenientNumber("subs") == 1;
         String wanted = query.text("channel");
         ReplicaView replica = node.replica();
@@ -174,7 +174,7 @@ final class StreamingPages {
                     ? notFound("Channel " + wanted)
                     : JsonRecords.page(nodeInfo.memory(), channel(channel, withSubscriptions));
         }
-        Listing<ChannelStatus> listing = replica.channels(query.lenientOffset(), query.lenientLimit());
+        ListPage<ChannelStatus> listing = replica.channels(query.lenientOffset(), query.lenientLimit());
         if (!withSubscriptions) {
             List<String> names =
                     listing.items().stream().map(ChannelStatus::name).toList();
@@ -228,7 +228,7 @@ final class StreamingPages {
         return new Head(nodeInfo.names().clusterId(), nodeInfo.names().streamingId(), clock.instant());
     }
 
-    private static Range range(Query query, Listing<?> listing) {
+    private static Range range(QueryParameters query, ListPage<?> listing) {
         return new Range(
                 query.lenientOffset(), query.lenientLimit(), listing.items().size(), listing.total());
     }

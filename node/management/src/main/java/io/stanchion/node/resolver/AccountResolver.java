@@ -39,7 +39,7 @@ public interface AccountResolver extends AutoCloseable {
         }
         return resolver.hasDirectory()
                 ? new ClaimRequests(JwtDirectory.open(resolver, tokens), system, replies)
-                : new MemoryClaims(system, replies, tokens);
+                : new MemoryResolver(system, replies, tokens);
     }
 
     /** Begins to accept updates. */

@@ -4,9 +4,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.thread.Threads;
 import java.nio.charset.StandardCharsets;
@@ -63,7 +63,7 @@ final class ClaimEndpoints implements AutoCloseable {
     /** A streaming client can name the subject as its inbox without permission to publish there, so messages for such a client are ignored. */
     void subscribe(Subject pattern, @Nullable Subject queueGroup, Subscriber subscriber) {
         Subscriber requests = message -> message.recipient() == null && subscriber.deliver(message);
-        interests.add(system.subscribe(pattern, queueGroup, Scope.CLUSTER, requests));
+        interests.add(system.subscribe(pattern, queueGroup, SubscriptionScope.CLUSTER, requests));
     }
 
     /** Queues the task with a copy of the request. */

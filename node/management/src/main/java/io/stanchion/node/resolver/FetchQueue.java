@@ -1,7 +1,7 @@
 package io.stanchion.node.resolver;
 
+import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
-import io.stanchion.fair.Slots;
 import io.stanchion.gateway.security.jwt.AccountSource;
 import io.stanchion.thread.Threads;
 import java.time.Duration;
@@ -31,7 +31,7 @@ final class FetchQueue implements AccountSource {
     private static final int RESULTS_MAX = 1_024;
 
     private final FairExecutor threads =
-            new FairExecutor(Threads.numberedDaemons("account-fetch"), Slots.of(FETCHES_MAX));
+            new FairExecutor(Threads.numberedDaemons("account-fetch"), ConcurrencyLimits.of(FETCHES_MAX));
     private final UnaryOperator<String> fetch;
     private final Duration waitMax;
     private final LongSupplier nanoTime;

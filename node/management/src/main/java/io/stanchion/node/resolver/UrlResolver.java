@@ -7,7 +7,7 @@ import io.stanchion.gateway.security.JwtVerifier;
 import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
-import io.stanchion.gateway.service.RateLimitedLog;
+import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.node.config.AccountsConfig;
 import io.stanchion.node.lifecycle.PeriodicTask;
 import io.stanchion.thread.Threads;
@@ -47,7 +47,7 @@ final class UrlResolver implements AccountResolver {
     private final ClaimUpdates updates;
     private final FetchQueue fetches;
     private final Duration refreshInterval;
-    private final RateLimitedLog warnings = new RateLimitedLog(log::warn);
+    private final RateLimitedLogger warnings = new RateLimitedLogger(log::warn);
     private final ScheduledExecutorService refreshThread =
             Executors.newSingleThreadScheduledExecutor(Threads.numberedDaemons("account-refresh"));
 

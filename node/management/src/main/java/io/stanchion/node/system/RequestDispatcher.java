@@ -1,16 +1,16 @@
 package io.stanchion.node.system;
 
 import io.netty.buffer.ByteBuf;
+import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
-import io.stanchion.fair.Slots;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.gateway.service.RateLimitedLog;
+import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.thread.Threads;
 import java.util.List;
 import java.util.Queue;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RequestDispatcher implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RequestDispatcher.class);
-    private static final RateLimitedLog ERRORS = new RateLimitedLog(log::error);
+    private static final RateLimitedLogger ERRORS = new RateLimitedLogger(log::error);
 
     /** Further requests of an account get no answer, so that a client can't fill the memory with them. */
     private static final int WAITING_MAX = 256;
@@ -42,7 +42,7 @@ final class RequestDispatcher implements AutoCloseable {
      * @param slots two or more, if a slow answer must not delay the others
      * @param open whether requests are accepted at present
      */
-    RequestDispatcher(Envelope envelope, String name, Slots slots, BooleanSupplier open) {
+    RequestDispatcher(Envelope envelope, String name, ConcurrencyLimits slots, BooleanSupplier open) {
         this.envelope = envelope;
         this.open = open;
         this.threads = new FairExecutor(Threads.numberedDaemons(name), slots);
@@ -51,7 +51,11 @@ final class RequestDispatcher implements AutoCloseable {
     /** Serves the clients of an account, whichever node they are connected to. */
     void serve(Account account, String pattern, SystemService service) {
         interests.add(account.router()
-                .subscribe(Subject.of(pattern), null, Scope.CLUSTER, message -> accept(account, service, message)));
+                .subscribe(
+                        Subject.of(pattern),
+                        null,
+                        SubscriptionScope.CLUSTER,
+                        message -> accept(account, service, message)));
     }
 
     /**

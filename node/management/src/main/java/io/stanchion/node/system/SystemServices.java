@@ -1,6 +1,6 @@
 package io.stanchion.node.system;
 
-import io.stanchion.fair.Slots;
+import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.status.ConnectionListener;
 import io.stanchion.gateway.core.account.Account;
@@ -60,11 +60,11 @@ public final class SystemServices implements AutoCloseable {
         this.accountEvents = new AccountEvents(envelope, events, node);
         this.accountRequests = new AccountRequests(this.pages, accountEvents, connections);
         this.userInfoService = new UserInfoService(envelope);
-        this.operators = new RequestDispatcher(envelope, "system-request", Slots.of(2), () -> true);
+        this.operators = new RequestDispatcher(envelope, "system-request", ConcurrencyLimits.of(2), () -> true);
         this.others = new RequestDispatcher(
                 envelope,
                 "account-request",
-                new Slots(2, 1, 1),
+                new ConcurrencyLimits(2, 1, 1),
                 () -> node.authenticator().hasUsersOf(system.name()));
     }
 
@@ -92,8 +92,8 @@ public final class SystemServices implements AutoCloseable {
         repeat(timers, "account events", accountEvents::report, AccountEvents.PERIOD_SECONDS);
         repeat(timers, "statistics for operators", this::reportStatistics, STATISTICS_SECONDS);
         if (node.network().clusterName().isPresent()) {
-            MemberWatch members = new MemberWatch(envelope, this::reportStatistics);
-            repeat(timers, "new members", () -> members.check(node.network()), MemberWatch.PERIOD_SECONDS);
+            ServerAnnouncer members = new ServerAnnouncer(envelope, this::reportStatistics);
+            repeat(timers, "new members", () -> members.check(node.network()), ServerAnnouncer.PERIOD_SECONDS);
         }
     }
 

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.stanchion.gateway.core.ChannelPermissions;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Account;
 import java.io.IOException;
 import java.util.List;
@@ -28,7 +28,8 @@ final class UserInfoService {
     }
 
     void serve(Account account) {
-        var unused = account.router().subscribe(SUBJECT, null, Scope.IMPORT, message -> answer(account, message));
+        var unused = account.router()
+                .subscribe(SUBJECT, null, SubscriptionScope.IMPORT, message -> answer(account, message));
     }
 
     private boolean answer(Account account, Message message) {

@@ -10,12 +10,13 @@ import org.junit.jupiter.api.Test;
 final class AdminQueriesTest {
     private static List<ChannelInfo> channels(String name) {
         return Collections.nCopies(
-                Inventory.LIST_MAX, ChannelInfo.newBuilder().setName(name).build());
+                ChannelInventory.LIST_MAX,
+                ChannelInfo.newBuilder().setName(name).build());
     }
 
     @Test
     void shouldShortenOnlyAListOfLongNames() {
-        assertThat(AdminQueries.fitting(channels("orders"))).hasSize(Inventory.LIST_MAX);
+        assertThat(AdminQueries.fitting(channels("orders"))).hasSize(ChannelInventory.LIST_MAX);
         assertThat(AdminQueries.fitting(channels("x".repeat(1_021)))).hasSize(AdminQueries.LIST_BYTES_MAX / 1_024);
     }
 }

@@ -9,7 +9,7 @@ import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.stan.StanCounters;
-import io.stanchion.node.admin.Inventory;
+import io.stanchion.node.admin.ChannelInventory;
 import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
 import io.stanchion.node.peer.PeerStatus;
@@ -183,7 +183,7 @@ class HealthyNode implements NodeView {
     }
 
     @Override
-    public Inventory inventory() {
+    public ChannelInventory inventory() {
         throw new UnsupportedOperationException("health has nothing to do with consumers");
     }
 

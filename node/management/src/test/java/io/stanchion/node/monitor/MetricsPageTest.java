@@ -62,7 +62,7 @@ class MetricsPageTest {
     @Test
     void shouldShowHowMuchMemoryIsUsedAndByWhom() {
         Page users = new StreamingPages(nodeInfo(0), new PopulatedNode(gateway), InstantSource.system())
-                .memory(new Query(Map.of()));
+                .memory(new QueryParameters(Map.of()));
 
         assertThat(scrape(0))
                 .contains(

@@ -11,7 +11,7 @@ import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.stan.StanCounters;
-import io.stanchion.node.admin.Inventory;
+import io.stanchion.node.admin.ChannelInventory;
 import io.stanchion.node.admin.StreamInventory;
 import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
@@ -191,7 +191,7 @@ public final class PopulatedNode implements NodeView {
     }
 
     @Override
-    public Inventory inventory() {
+    public ChannelInventory inventory() {
         throw new UnsupportedOperationException("only the leader knows its consumers");
     }
 

@@ -12,7 +12,7 @@ import io.stanchion.raftsm.model.limits.ChannelPattern;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 import io.stanchion.raftsm.model.view.ChannelStatus;
-import io.stanchion.raftsm.model.view.Listing;
+import io.stanchion.raftsm.model.view.ListPage;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import io.stanchion.raftsm.model.view.SessionStatus;
 import io.stanchion.raftsm.model.view.SubscriptionStatus;
@@ -91,7 +91,7 @@ final class PopulatedReplica implements ReplicaView {
     }
 
     @Override
-    public Listing<ChannelStatus> channels(int offset, int limit) {
+    public ListPage<ChannelStatus> channels(int offset, int limit) {
         return part(CHANNELS, offset, limit);
     }
 
@@ -126,7 +126,7 @@ final class PopulatedReplica implements ReplicaView {
     }
 
     @Override
-    public Listing<SessionStatus> sessions(int offset, int limit) {
+    public ListPage<SessionStatus> sessions(int offset, int limit) {
         return part(SESSIONS, offset, limit);
     }
 
@@ -145,7 +145,7 @@ final class PopulatedReplica implements ReplicaView {
                 .toList();
     }
 
-    private static <T> Listing<T> part(List<T> all, int offset, int limit) {
-        return new Listing<>(all.stream().skip(offset).limit(limit).toList(), all.size());
+    private static <T> ListPage<T> part(List<T> all, int offset, int limit) {
+        return new ListPage<>(all.stream().skip(offset).limit(limit).toList(), all.size());
     }
 }

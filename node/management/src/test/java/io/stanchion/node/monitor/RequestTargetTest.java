@@ -3,7 +3,7 @@ package io.stanchion.node.monitor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.stanchion.node.monitor.Query.BadQueryException;
+import io.stanchion.node.monitor.QueryParameters.BadQueryException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -70,7 +70,8 @@ class RequestTargetTest {
     @ParameterizedTest
     @ValueSource(strings = {"50%", "%", "%zz", "%+1", "a;b"})
     void shouldIgnoreAParameterThatCannotBeDecoded(String sent) throws Exception {
-        Query query = parse("/streaming/channelsz?limit=3&channel=" + sent).query();
+        QueryParameters query =
+                parse("/streaming/channelsz?limit=3&channel=" + sent).query();
         assertThat(query.text("channel")).isEmpty();
         assertThat(query.lenientNumber("limit")).isEqualTo(3);
     }

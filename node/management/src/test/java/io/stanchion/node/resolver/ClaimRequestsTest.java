@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.nats.client.NKey;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.AccountJwtCache;
@@ -60,7 +60,7 @@ class ClaimRequestsTest {
         system.subscribe(
                 INBOX,
                 null,
-                Scope.CLUSTER,
+                SubscriptionScope.CLUSTER,
                 message -> answers.add(message.content().toString(StandardCharsets.UTF_8)));
     }
 
@@ -262,7 +262,7 @@ class ClaimRequestsTest {
         String subject = "$SYS.ACCOUNT." + TestOperator.id(account) + ".CLAIMS.UPDATE";
         String later = operator.accountJwt(account, 200);
 
-        try (MemoryClaims claims = new MemoryClaims(system, new ClaimReplies("a", "N"), jwtAuthenticator)) {
+        try (MemoryResolver claims = new MemoryResolver(system, new ClaimReplies("a", "N"), jwtAuthenticator)) {
             claims.start(timers);
             assertThat(ask(subject, later)).contains("not in resolver_preload");
             jwtAuthenticator.accounts().put(AccountJwt.decode(operator.accountJwt(account, 100)));
@@ -283,7 +283,7 @@ class ClaimRequestsTest {
         String id = TestOperator.id(account);
         jwtAuthenticator.accounts().put(AccountJwt.decode(operator.accountJwt(account, 100)));
 
-        try (MemoryClaims claims = new MemoryClaims(system, new ClaimReplies("a", "N"), jwtAuthenticator)) {
+        try (MemoryResolver claims = new MemoryResolver(system, new ClaimReplies("a", "N"), jwtAuthenticator)) {
             claims.start(timers);
             assertThat(ask("$SYS.ACCOUNT." + id + ".CLAIMS.UPDATE", operator.accountJwt(account, 200)))
                     .contains("jwt updated");

@@ -3,8 +3,8 @@ package io.stanchion.node.server;
 import io.stanchion.node.admin.AdminCommands;
 import io.stanchion.node.admin.AdminQueries;
 import io.stanchion.node.admin.AdminService;
+import io.stanchion.node.admin.ChannelInventory;
 import io.stanchion.node.admin.ClientLocator;
-import io.stanchion.node.admin.Inventory;
 import io.stanchion.node.admin.NodeStatusCollector;
 import io.stanchion.node.admin.OldServerCheck;
 import io.stanchion.node.admin.StoredMessages;
@@ -28,7 +28,7 @@ final class AdminParts {
     private final LocalReplica replica;
     private final ClientTransport transport;
     private final StanNode stan;
-    private final Inventory inventory;
+    private final ChannelInventory inventory;
     private final StreamInventory streams;
 
     private volatile AdminConfig settings;
@@ -45,7 +45,7 @@ final class AdminParts {
         this.transport = transport;
         this.stan = stan;
         this.settings = config.admin();
-        this.inventory = new Inventory(
+        this.inventory = new ChannelInventory(
                 replica.machine().view(),
                 replica.machine().messages(),
                 leadership,
@@ -114,7 +114,7 @@ final class AdminParts {
         return settings;
     }
 
-    Inventory inventory() {
+    ChannelInventory inventory() {
         return inventory;
     }
 

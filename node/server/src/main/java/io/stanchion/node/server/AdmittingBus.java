@@ -5,10 +5,10 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Receiver;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.StreamingGuard;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
 import java.util.function.BooleanSupplier;
@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 record AdmittingBus(MessageBus bus, BooleanSupplier admission) implements MessageBus {
     @Override
-    public Interest subscribe(Subject pattern, @Nullable Subject queueGroup, Scope scope, Subscriber subscriber) {
+    public Interest subscribe(
+            Subject pattern, @Nullable Subject queueGroup, SubscriptionScope scope, Subscriber subscriber) {
         return bus.subscribe(pattern, queueGroup, scope, new Admitted(subscriber, admission));
     }
 

@@ -6,7 +6,7 @@ import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.node.admin.ImportWait;
 import io.stanchion.node.calls.CallContext;
-import io.stanchion.node.calls.FollowerAnswers;
+import io.stanchion.node.calls.ProbeResponder;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.delivery.Leadership;
 import io.stanchion.node.raft.Voters;
@@ -85,7 +85,7 @@ final class ClientServices {
                 node.timers(),
                 System::nanoTime);
         boolean isOn = node.config().jetStream().isOn();
-        node.peers().onLeaderFrames(new FollowerAnswers(calls, () -> isOn && state == State.OPEN)::onFrame);
+        node.peers().onLeaderFrames(new ProbeResponder(calls, () -> isOn && state == State.OPEN)::onFrame);
         if (!isOn) {
             return null;
         }

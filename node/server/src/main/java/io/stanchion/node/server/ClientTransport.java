@@ -1,7 +1,7 @@
 package io.stanchion.node.server;
 
 import io.stanchion.gateway.core.MessageBus;
-import io.stanchion.gateway.core.Requests;
+import io.stanchion.gateway.core.RequestClient;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.core.router.Router;
@@ -73,7 +73,7 @@ final class ClientTransport {
     }
 
     private AccountBuses.Path newPath(MessageBus clients) {
-        return new AccountBuses.Path(clients, new Requests(clients, node.timers(), REQUESTS_MAX));
+        return new AccountBuses.Path(clients, new RequestClient(clients, node.timers(), REQUESTS_MAX));
     }
 
     /** In the log, the channels of the home account have no account name, and its streams have one. */

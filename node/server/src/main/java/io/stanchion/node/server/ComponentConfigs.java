@@ -8,7 +8,7 @@ import io.stanchion.memory.MemoryPool;
 import io.stanchion.node.cluster.ConfiguredMembers;
 import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.StreamingConfig;
 import io.stanchion.node.delivery.DeadLetterRules;
 import io.stanchion.node.delivery.LeaderSettings;
@@ -61,7 +61,7 @@ final class ComponentConfigs {
                         streamingId,
                         config.streaming().clusterId(),
                         config.cluster().nodeId()),
-                Program.VERSION,
+                ProgramName.VERSION,
                 clients.version(),
                 new NodeInfo.Address(clients.host(), server.port()),
                 storeType(config),

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The probe protocol of one member: writes its requests, answers those of the others, and passes what they report to {@link RivalServers}. Members
+ * The probe protocol of one member: writes its requests, answers those of the others, and passes what they report to {@link ActiveServerTracker}. Members
  * of other groups and clusters may use the same network, and are ignored. Thread-safe.
  */
 final class GroupProbe implements ProbeTransport.Receiver {
@@ -25,7 +25,7 @@ final class GroupProbe implements ProbeTransport.Receiver {
     private final boolean countsRequests;
     private final LongSupplier nanoTime;
     private final SecureRandom random = new SecureRandom();
-    private final RivalServers rivals = new RivalServers();
+    private final ActiveServerTracker rivals = new ActiveServerTracker();
 
     /** When each recent request was sent, by nonce. A reply counts as of that time, so a replayed reply adds nothing. */
     private final Map<Long, Long> requests = new HashMap<>();
@@ -57,7 +57,7 @@ final class GroupProbe implements ProbeTransport.Receiver {
 
     synchronized byte[] newRequest() {
         long now = nanoTime.getAsLong();
-        requests.values().removeIf(sent -> now - sent > RivalServers.MEMORY.toNanos());
+        requests.values().removeIf(sent -> now - sent > ActiveServerTracker.MEMORY.toNanos());
         long nonce = random.nextLong();
         requests.put(nonce, now);
         return codec.encode(Probe.newBuilder().setSender(self).setNonce(nonce).build());
@@ -121,17 +121,17 @@ final class GroupProbe implements ProbeTransport.Receiver {
                 && !sender.getServerId().equals(self.getServerId());
     }
 
-    /** See {@link RivalServers#any}. */
+    /** See {@link ActiveServerTracker#any}. */
     synchronized Optional<String> anyRival(boolean mustBeVerified) {
         return rivals.any(mustBeVerified, nanoTime.getAsLong());
     }
 
-    /** See {@link RivalServers#refusingCandidate}. */
+    /** See {@link ActiveServerTracker#refusingCandidate}. */
     synchronized Optional<String> rivalRefusingCandidate(boolean isTakeover) {
         return rivals.refusingCandidate(isTakeover, nanoTime.getAsLong());
     }
 
-    /** See {@link RivalServers#stoppingActive}. */
+    /** See {@link ActiveServerTracker#stoppingActive}. */
     synchronized Optional<String> rivalStoppingActive() {
         return rivals.stoppingActive(nanoTime.getAsLong());
     }

@@ -57,7 +57,8 @@ public final class HeapRequirement {
             optionBytes += STEP_BYTES;
         }
         if (config.memory().totalBytes() < MemoryPlan.ofWholeHeap().totalBytes()) {
-            return " give the embedded node at least " + optionBytes / MIB + " MB with StanchionBuilder.memory, within the -Xmx of its JVM";
+            return " give the embedded node at least " + optionBytes / MIB
+                    + " MB with StanchionBuilder.memory, within the -Xmx of its JVM";
         }
         return " set STANCHION_HEAP to at least " + optionBytes / MIB
                 + "m, and give the node 1 GB of memory beyond that";

@@ -3,8 +3,8 @@ package io.stanchion.node.server;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.external.ExternalNats;
 import io.stanchion.node.config.NodeConfig;
 import java.io.IOException;
@@ -38,7 +38,7 @@ final class NatsTransport implements ProbeTransport {
 
     private void subscribe(Receiver receiver) {
         String origin = "on " + subject;
-        var unused = nats.subscribe(subject, null, Scope.SERVICE, message -> {
+        var unused = nats.subscribe(subject, null, SubscriptionScope.SERVICE, message -> {
             if (message.content().readableBytes() <= ProbeCodec.BYTES_MAX) {
                 receiver.onMessage(ByteBufUtil.getBytes(message.content()), origin)
                         .ifPresent(this::broadcast);

@@ -4,7 +4,7 @@ import io.stanchion.gateway.service.LatencyHistogram;
 import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.node.cluster.HealthCheck;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.proto.admin.LatencyInfo;
 import io.stanchion.proto.admin.NodeInfo;
 import java.time.Duration;
@@ -24,7 +24,7 @@ record NodeHealth(
         NodeInfo.Builder info = NodeInfo.newBuilder()
                 .setNodeId(local.raft().nodeId())
                 .setReached(true)
-                .setVersion(Program.VERSION)
+                .setVersion(ProgramName.VERSION)
                 .setReady(notReady.isEmpty())
                 .setState(notReady.isEmpty() ? member.warning() : notReady)
                 .setUptimeMillis(Duration.between(start, Instant.now()).toMillis())

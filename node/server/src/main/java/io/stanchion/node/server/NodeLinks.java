@@ -1,8 +1,8 @@
 package io.stanchion.node.server;
 
 import io.stanchion.gateway.link.LinkContext;
-import io.stanchion.gateway.link.NodeFacts;
-import io.stanchion.gateway.link.NodeFacts.Topic;
+import io.stanchion.gateway.link.NodeMetadata;
+import io.stanchion.gateway.link.NodeMetadata.Topic;
 import io.stanchion.gateway.link.network.LinksConfig;
 import io.stanchion.gateway.link.network.ServerLinks;
 import io.stanchion.gateway.link.status.LinkCertificates;
@@ -34,7 +34,7 @@ final class NodeLinks implements AutoCloseable {
 
     private final ClusterIdentity identity;
     private final Supplier<String> missingFeature;
-    private final NodeFacts facts;
+    private final NodeMetadata facts;
     private final LinkContext context;
     private final ServerLinks links;
     private final Lock lock = new ReentrantLock();
@@ -54,7 +54,7 @@ final class NodeLinks implements AutoCloseable {
     NodeLinks(
             NodeConfig node,
             NatsServer server,
-            NodeFacts facts,
+            NodeMetadata facts,
             LongSupplier foundedNanos,
             Supplier<String> missingFeature)
             throws IOException {

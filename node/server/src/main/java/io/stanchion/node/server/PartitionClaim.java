@@ -5,10 +5,10 @@ import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.stan.StanSubjects;
-import io.stanchion.gateway.stan.partition.Overlap;
 import io.stanchion.gateway.stan.partition.OverlapCheck;
 import io.stanchion.gateway.stan.partition.OverlapResponder;
 import io.stanchion.gateway.stan.partition.Partition;
+import io.stanchion.gateway.stan.partition.PartitionOverlap;
 import io.stanchion.gateway.stan.partition.PartitionPatterns;
 import io.stanchion.node.lifecycle.PeriodicTask;
 import io.stanchion.thread.ThreadOwner;
@@ -91,7 +91,7 @@ final class PartitionClaim implements AutoCloseable {
     private boolean isRejected;
 
     private boolean isChecking;
-    private Optional<Overlap> reported = Optional.empty();
+    private Optional<PartitionOverlap> reported = Optional.empty();
     private long announceNanos = System.nanoTime();
 
     /** Starts to answer the checks of other servers. */
@@ -121,7 +121,7 @@ final class PartitionClaim implements AutoCloseable {
      */
     void claimAtStart() throws IOException, InterruptedException {
         claimed = configured;
-        Optional<Overlap> overlap = await(check.claim(configured, PATIENCE_MILLIS));
+        Optional<PartitionOverlap> overlap = await(check.claim(configured, PATIENCE_MILLIS));
         if (overlap.isPresent()) {
             throw new IOException(overlap.get().describe());
         }
@@ -132,7 +132,7 @@ final class PartitionClaim implements AutoCloseable {
     /** Whether another server still serves one of the channels, or may do so. Only while this partition serves none. Blocks. */
     boolean isTaken() throws InterruptedException {
         try {
-            Optional<Overlap> overlap = await(check.claim(configured, IMPORT_PATIENCE_MILLIS));
+            Optional<PartitionOverlap> overlap = await(check.claim(configured, IMPORT_PATIENCE_MILLIS));
             overlap.ifPresent(found -> log.warn("STREAM: {}", found.describe()));
             return overlap.isPresent();
         } catch (IOException e) {
@@ -141,7 +141,7 @@ final class PartitionClaim implements AutoCloseable {
         }
     }
 
-    private static Optional<Overlap> await(CompletableFuture<Optional<Overlap>> result)
+    private static Optional<PartitionOverlap> await(CompletableFuture<Optional<PartitionOverlap>> result)
             throws IOException, InterruptedException {
         try {
             return result.get(BLOCK_MILLIS_MAX, TimeUnit.MILLISECONDS);
@@ -200,7 +200,8 @@ final class PartitionClaim implements AutoCloseable {
         }
     }
 
-    private void onResult(CompletableFuture<Optional<Overlap>> result, Consumer<Optional<Overlap>> then) {
+    private void onResult(
+            CompletableFuture<Optional<PartitionOverlap>> result, Consumer<Optional<PartitionOverlap>> then) {
         isChecking = true;
         var unused = result.thenAcceptAsync(
                 overlap -> {
@@ -210,7 +211,7 @@ final class PartitionClaim implements AutoCloseable {
                 thread);
     }
 
-    private void onClaimed(PartitionPatterns wanted, Optional<Overlap> overlap, Runnable onServable) {
+    private void onClaimed(PartitionPatterns wanted, Optional<PartitionOverlap> overlap, Runnable onServable) {
         assert owner.isCurrent();
         claimed = PartitionPatterns.EMPTY;
         if (node.waitsForImport() || !node.isCertainLeader() || !wanted.equals(configured)) {
@@ -243,7 +244,7 @@ final class PartitionClaim implements AutoCloseable {
         firstDecision.countDown();
     }
 
-    private void report(Optional<Overlap> overlap) {
+    private void report(Optional<PartitionOverlap> overlap) {
         assert owner.isCurrent();
         if (overlap.isPresent() && reported.isEmpty()) {
             log.error(

@@ -14,7 +14,7 @@ import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.stan.StanCounters;
-import io.stanchion.node.admin.Inventory;
+import io.stanchion.node.admin.ChannelInventory;
 import io.stanchion.node.admin.StreamInventory;
 import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.cluster.HealthCheck;
@@ -176,7 +176,7 @@ record RunningNodeView(
     }
 
     @Override
-    public Inventory inventory() {
+    public ChannelInventory inventory() {
         return clients.adminParts().inventory();
     }
 

@@ -10,7 +10,7 @@ import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.stan.StanCounters;
-import io.stanchion.node.admin.Inventory;
+import io.stanchion.node.admin.ChannelInventory;
 import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
 import io.stanchion.node.monitor.FaultToleranceStatus;
@@ -157,7 +157,7 @@ record StandbyView(StandbyActivation activation, NatsServer server, AdminConfig 
     }
 
     @Override
-    public Inventory inventory() {
+    public ChannelInventory inventory() {
         throw new IllegalStateException("a standby has no consumers");
     }
 

@@ -7,11 +7,11 @@ import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.StreamingGuard;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Recipient;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ class AdmittingBusTest {
     @Test
     void shouldDropRequestsThatAreNotAdmitted() {
         List<Message> served = new ArrayList<>();
-        bus.subscribe(SUBJECT, null, Scope.SERVICE, served::add);
+        bus.subscribe(SUBJECT, null, SubscriptionScope.SERVICE, served::add);
         Message request = new Message(SUBJECT, null, 0, Unpooled.EMPTY_BUFFER, null, Sender.remote("ann"));
 
         assertThat(bus.publish(request)).isTrue();
@@ -57,7 +57,8 @@ class AdmittingBusTest {
     /** Differs from the router of a node in every answer. */
     private record NatsElsewhere(Router router) implements MessageBus {
         @Override
-        public Interest subscribe(Subject pattern, @Nullable Subject queueGroup, Scope scope, Subscriber subscriber) {
+        public Interest subscribe(
+                Subject pattern, @Nullable Subject queueGroup, SubscriptionScope scope, Subscriber subscriber) {
             return router.subscribe(pattern, queueGroup, scope, subscriber);
         }
 

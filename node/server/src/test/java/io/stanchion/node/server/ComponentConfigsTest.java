@@ -9,7 +9,7 @@ import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.websocket.HandshakeRules;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +49,6 @@ class ComponentConfigsTest {
     }
 
     private static NodeConfig config(String flags) throws Exception {
-        return ((ConfigLoader.Run) new ConfigLoader(Program.STANCHION).load(flags.split(" "))).config();
+        return ((ConfigLoader.Run) new ConfigLoader(ProgramName.STANCHION).load(flags.split(" "))).config();
     }
 }

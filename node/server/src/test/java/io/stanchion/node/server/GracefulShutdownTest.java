@@ -3,8 +3,8 @@ package io.stanchion.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.router.SendWindows;
 import io.stanchion.gateway.net.GatewayConfig;
@@ -64,11 +64,14 @@ class GracefulShutdownTest {
         AtomicInteger published = new AtomicInteger();
         try (NatsServer gateway = startGateway();
                 Socket client = new Socket(InetAddress.getLoopbackAddress(), gateway.port())) {
-            gateway.accounts().global().router().subscribe(Subject.of("far"), null, Scope.CLUSTER, message -> {
-                neverRead.of("").plain().add(100_000);
-                published.incrementAndGet();
-                return true;
-            });
+            gateway.accounts()
+                    .global()
+                    .router()
+                    .subscribe(Subject.of("far"), null, SubscriptionScope.CLUSTER, message -> {
+                        neverRead.of("").plain().add(100_000);
+                        published.incrementAndGet();
+                        return true;
+                    });
             client.getOutputStream().write("PUB far 0\r\n\r\n".repeat(3).getBytes(StandardCharsets.US_ASCII));
             await().until(() -> published.get() == 1 && gateway.connections().hasWaitingInput());
 

@@ -155,7 +155,7 @@ class GroupProbeTest {
         assertThat(candidate.anyRival(true)).isPresent();
         assertThat(candidate.rivalRefusingCandidate(true)).isEmpty();
 
-        nanos.addAndGet(RivalServers.MEMORY.toNanos());
+        nanos.addAndGet(ActiveServerTracker.MEMORY.toNanos());
         assertThat(candidate.anyRival(true)).isEmpty();
     }
 

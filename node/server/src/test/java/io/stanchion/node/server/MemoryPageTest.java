@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.testkit.Documents;
 import java.nio.file.Files;
@@ -61,7 +61,7 @@ class MemoryPageTest {
     }
 
     private static NodeConfig load(String... flags) throws Exception {
-        return new ConfigLoader(Program.STANCHION)
+        return new ConfigLoader(ProgramName.STANCHION)
                 .loadText(List.of("-dir=data"), Path.of("config"), "", List.of(flags))
                 .with(PLAN);
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.store.LogPosition;
@@ -40,7 +40,7 @@ class ProcessExitIT {
     }
 
     private NodeConfig config() throws Exception {
-        return ((ConfigLoader.Run) new ConfigLoader(Program.STANCHION)
+        return ((ConfigLoader.Run) new ConfigLoader(ProgramName.STANCHION)
                         .load("-a", "127.0.0.1", "-p", "-1", "-cid", "end-of-process", "-dir", directory.toString()))
                 .config();
     }

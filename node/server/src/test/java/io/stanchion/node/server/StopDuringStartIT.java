@@ -3,7 +3,7 @@ package io.stanchion.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
@@ -54,7 +54,7 @@ class StopDuringStartIT {
 
     /** Returns how many lines were logged from the start to the end. */
     private int startAndInterruptAt(int line) throws Exception {
-        NodeConfig config = ((ConfigLoader.Run) new ConfigLoader(Program.STANCHION)
+        NodeConfig config = ((ConfigLoader.Run) new ConfigLoader(ProgramName.STANCHION)
                         .load("-a", "127.0.0.1", "-p", "-1", "-store", "memory", "-cid", "stop-during-start"))
                 .config();
         Thread starting = new Thread(() -> startAndClose(config), "starting");

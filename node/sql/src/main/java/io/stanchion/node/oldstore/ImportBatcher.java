@@ -3,9 +3,9 @@ package io.stanchion.node.oldstore;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
+import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.Records;
-import io.stanchion.proto.Upload;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ImportMessagesProto;
 import io.stanchion.proto.command.ReplyProto;
@@ -81,8 +81,8 @@ public final class ImportBatcher implements AutoCloseable {
             return command;
         }
         ByteString data = record.substring(in.getTotalBytesRead());
-        Upload upload = Upload.of(dataBytes);
-        for (int offset = 0; offset < dataBytes; offset += Upload.CHUNK_BYTES) {
+        LargeMessageUpload upload = LargeMessageUpload.of(dataBytes);
+        for (int offset = 0; offset < dataBytes; offset += LargeMessageUpload.CHUNK_BYTES) {
             collect(upload.chunk(offset, data.substring(offset, offset + upload.chunkBytes(offset))), 1, reply -> {});
         }
         return CommandProto.newBuilder()

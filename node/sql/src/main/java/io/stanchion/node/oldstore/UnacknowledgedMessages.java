@@ -3,7 +3,7 @@ package io.stanchion.node.oldstore;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import io.stanchion.raftsm.delivery.state.Span;
+import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -39,7 +39,7 @@ public final class UnacknowledgedMessages {
         }
     }
 
-    public void addAll(Span others) {
+    public void addAll(SequenceSpan others) {
         for (long first = others.first(); first <= others.last(); first = others.ceiling(others.lastOfRun(first) + 1)) {
             add(first, others.lastOfRun(first));
         }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.stan.StanSubjects;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.proto.filestore.ClientInfo;
 import io.stanchion.proto.filestore.SubState;
@@ -85,7 +85,7 @@ class DirectoryLoaderIT {
 
     private void load(TestDatabase database, String clusterId, String key) throws Exception {
         ConfigLoader.Run run = (ConfigLoader.Run)
-                new ConfigLoader(Program.STANCHION).load(new String[] {"-cid", clusterId, "-dir", root.toString()});
+                new ConfigLoader(ProgramName.STANCHION).load(new String[] {"-cid", clusterId, "-dir", root.toString()});
         new DirectoryLoader(run.config(), root).load(database.sqlSource(), key, List.of());
     }
 

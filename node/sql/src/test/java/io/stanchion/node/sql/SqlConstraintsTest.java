@@ -3,9 +3,9 @@ package io.stanchion.node.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.Records;
-import io.stanchion.proto.Upload;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.DeadLetterProto;
 import io.stanchion.proto.command.DeadLettersProto;
@@ -36,8 +36,9 @@ class SqlConstraintsTest {
 
     @Test
     void shouldCountDataThatIsInChunks() {
-        CommandProto imported =
-                importOf(0).setUpload(Upload.of(LARGE_BYTES).toProto()).build();
+        CommandProto imported = importOf(0)
+                .setUpload(LargeMessageUpload.of(LARGE_BYTES).toProto())
+                .build();
         DeadLetterProto letter = DeadLetterProto.newBuilder()
                 .setChannel("dead")
                 .setRecord(new LargeRecord(LargeRecord.DATA_ID_MIN, LARGE_BYTES, ByteString.EMPTY).toRun())

@@ -4,11 +4,11 @@ import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ConsumerAck;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.JetStreamProgress;
-import io.stanchion.raftsm.delivery.OnDemandMember;
+import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import io.stanchion.raftsm.delivery.state.Span;
+import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,7 +22,7 @@ final class Acknowledgements {
 
     private static final int PERCENT = 100;
 
-    private final OnDemandMember member;
+    private final PullMember member;
     private final Redeliveries redeliveries;
     private final FirstDeliveries firstDeliveries;
     private final ConsumerAdvisories advisories;
@@ -37,7 +37,7 @@ final class Acknowledgements {
     private int samplesLeft;
 
     Acknowledgements(
-            OnDemandMember member,
+            PullMember member,
             ConsumerConfig config,
             Redeliveries redeliveries,
             FirstDeliveries firstDeliveries,
@@ -138,7 +138,7 @@ final class Acknowledgements {
         return firstIgnored;
     }
 
-    private void add(Span messages) {
+    private void add(SequenceSpan messages) {
         for (long first = messages.first(); first <= messages.last(); ) {
             long last = isExplicit ? messages.lastOfRun(first) : messages.last();
             add(first, last);

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
 import io.stanchion.proto.SubjectFilter;
-import io.stanchion.raftsm.delivery.OnDemandMember;
+import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.MessageSet;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
@@ -12,10 +12,7 @@ import java.util.List;
 
 /** Drops the pending and exhausted messages of a JetStream member when the stream deletes them. Owned by the leader's thread. */
 record DeletedMessages(
-        OnDemandMember member,
-        PendingMessages exhausted,
-        FirstDeliveries firstDeliveries,
-        ConsumerAdvisories advisories) {
+        PullMember member, PendingMessages exhausted, FirstDeliveries firstDeliveries, ConsumerAdvisories advisories) {
 
     void onStreamChanged(StreamChange change) {
         if (!member.pending().isEmpty()) {

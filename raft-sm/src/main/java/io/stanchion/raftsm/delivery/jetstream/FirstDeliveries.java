@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
 import io.stanchion.raftsm.delivery.state.PendingMessages;
-import io.stanchion.raftsm.delivery.state.Span;
+import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -25,14 +25,14 @@ final class FirstDeliveries {
     private long knownFloor;
 
     /** Messages that got consecutive consumer sequences, beginning with {@code first}. */
-    private record Run(Span messages, long first) {}
+    private record Run(SequenceSpan messages, long first) {}
 
     FirstDeliveries(long reportedFloor) {
         knownFloor = reportedFloor;
     }
 
     /** Records that these messages were delivered for the first time, with the consumer sequences from {@code first} on. */
-    void add(Span messages, long first, PendingMessages pending) {
+    void add(SequenceSpan messages, long first, PendingMessages pending) {
         assert runs.isEmpty() || runs.lastEntry().getValue().messages.last() < messages.first() : messages;
         runs.put(messages.first(), new Run(messages, first));
         Map.Entry<Long, Run> before = runs.lowerEntry(messages.first());
@@ -46,11 +46,12 @@ final class FirstDeliveries {
         }
     }
 
-    private void join(Run before, Span messages) {
-        Span earlier = before.messages;
+    private void join(Run before, SequenceSpan messages) {
+        SequenceSpan earlier = before.messages;
         boolean isContiguous = earlier.gaps() == 0 && messages.gaps() == 0 && earlier.last() + 1 == messages.first();
-        if (isContiguous || Span.fitsBitmap(earlier.first(), messages.last())) {
-            Span both = isContiguous ? Span.of(earlier.first(), messages.last()) : earlier.followedBy(messages);
+        if (isContiguous || SequenceSpan.fitsBitmap(earlier.first(), messages.last())) {
+            SequenceSpan both =
+                    isContiguous ? SequenceSpan.of(earlier.first(), messages.last()) : earlier.followedBy(messages);
             runs.remove(messages.first());
             runs.put(earlier.first(), new Run(both, before.first));
         }

@@ -12,7 +12,7 @@ import io.stanchion.proto.jetstream.DeleteConsumerProto;
 import io.stanchion.proto.jetstream.JetStreamProgress;
 import io.stanchion.proto.jetstream.PullRequest;
 import io.stanchion.proto.jetstream.SequenceInfo;
-import io.stanchion.raftsm.delivery.OnDemandMember;
+import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The leader's state of one JetStream consumer. It takes the requests of its clients, and decides when it needs a turn. Owned by the leader's thread. */
-final class JetStreamConsumer implements OnDemandMember.Demand, MatchCursor.Listener {
+final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener {
     /** The next leader flags as many messages as are reserved. A consumer that is faster gets a larger reservation from its rate. */
     private static final long RESERVED_FOR_DEMAND_MAX = 4_096;
 
@@ -36,7 +36,7 @@ final class JetStreamConsumer implements OnDemandMember.Demand, MatchCursor.List
     /** The gateways give up on a query after some seconds, and may send further ones. So the oldest is dropped. */
     private static final int AWAITING_MAX = 1_024;
 
-    private final OnDemandMember member;
+    private final PullMember member;
     private final JetStreamSink sink;
     private final LongSupplier logNanos;
     private final long term;
@@ -48,7 +48,7 @@ final class JetStreamConsumer implements OnDemandMember.Demand, MatchCursor.List
     private final Acknowledgements acks;
     private final DeletedMessages deleted;
     private final Receivers receivers;
-    private final Pacer pacer;
+    private final DeliveryPacer pacer;
     private final MessageSender sender;
     private JetStreamMemberState state;
 
@@ -73,7 +73,7 @@ final class JetStreamConsumer implements OnDemandMember.Demand, MatchCursor.List
     private long filteredSince;
 
     JetStreamConsumer(
-            OnDemandMember member,
+            PullMember member,
             JetStreamMemberState state,
             boolean isCreated,
             StreamFollowers followers,
@@ -97,11 +97,11 @@ final class JetStreamConsumer implements OnDemandMember.Demand, MatchCursor.List
         redeliveries = new Redeliveries(member, state, advisories, term);
         acks = new Acknowledgements(member, state.config(), redeliveries, firstDeliveries, advisories);
         deleted = new DeletedMessages(member, redeliveries.exhausted(), firstDeliveries, advisories);
-        Supplier<Status> heartbeat = () -> Status.heartbeat(sequences.last(), member.position());
+        Supplier<StatusMessage> heartbeat = () -> StatusMessage.heartbeat(sequences.last(), member.position());
         receivers = state.config().getDeliverSubject().isEmpty()
                 ? new WaitingPulls(member.id(), sink, heartbeat)
                 : new PushBinding(state, sink, heartbeat);
-        pacer = new Pacer(state);
+        pacer = new DeliveryPacer(state);
         sender = new MessageSender(
                 member,
                 state,
@@ -118,7 +118,7 @@ final class JetStreamConsumer implements OnDemandMember.Demand, MatchCursor.List
         return state;
     }
 
-    OnDemandMember member() {
+    PullMember member() {
         return member;
     }
 
@@ -233,13 +233,13 @@ final class JetStreamConsumer implements OnDemandMember.Demand, MatchCursor.List
         Recipient recipient = Recipient.ofJetStream(request.getRequester());
         Destination inbox =
                 new Destination(state.account(), request.getInbox(), "", recipient, request.getConnection());
-        Status refusal = Status.PUSH_BASED;
+        StatusMessage refusal = StatusMessage.PUSH_BASED;
         if (!member.mayBeUsedBy(restrictedUser)) {
-            refusal = Status.OF_ANOTHER_USER;
+            refusal = StatusMessage.OF_ANOTHER_USER;
         } else if (receivers instanceof WaitingPulls pulls && !member.isHeldBySubscriber()) {
             member.takeFromOffline();
             activeNanos = now;
-            refusal = Status.ofExceededLimit(request, state.config());
+            refusal = StatusMessage.ofExceededLimit(request, state.config());
             refusal = refusal != null || !request.getNoWait() ? refusal : refusalOfNoWait(request);
             if (refusal == null && pulls.hasRoom(state.config().getMaxWaiting(), now)) {
                 pulls.add(inbox, request, onEnded, now);
@@ -247,7 +247,7 @@ final class JetStreamConsumer implements OnDemandMember.Demand, MatchCursor.List
                 return;
             } else if (refusal == null && request.getIdleHeartbeatNanos() <= 0) {
                 // A client with heartbeats notices the silence, and does not ask again at once.
-                refusal = Status.TOO_MANY_WAITING;
+                refusal = StatusMessage.TOO_MANY_WAITING;
             }
         }
         if (refusal != null) {
@@ -263,13 +263,13 @@ final class JetStreamConsumer implements OnDemandMember.Demand, MatchCursor.List
         }
     }
 
-    private @Nullable Status refusalOfNoWait(PullRequest request) {
+    private @Nullable StatusMessage refusalOfNoWait(PullRequest request) {
         if (!cursor.window().isCounted() || redeliveries.firstDue() != null) {
             return null;
         } else if (cursor.window().count() == 0) {
-            return request.getExpiresNanos() > 0 ? null : Status.NO_MESSAGES;
+            return request.getExpiresNanos() > 0 ? null : StatusMessage.NO_MESSAGES;
         }
-        return receivers.demand() >= cursor.window().count() ? Status.REQUESTS_PENDING : null;
+        return receivers.demand() >= cursor.window().count() ? StatusMessage.REQUESTS_PENDING : null;
     }
 
     /** Passes the information about the consumer to the caller, as soon as {@code num_pending} is known. */
@@ -423,7 +423,7 @@ final class JetStreamConsumer implements OnDemandMember.Demand, MatchCursor.List
     @Override
     public void endRequests() {
         if (receivers instanceof WaitingPulls pulls) {
-            pulls.endAll(Status.RESUMED);
+            pulls.endAll(StatusMessage.RESUMED);
         }
     }
 

@@ -11,7 +11,7 @@ import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.Dispatchers;
-import io.stanchion.raftsm.delivery.OnDemandMember;
+import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
@@ -79,7 +79,7 @@ public final class JetStreamConsumers {
             known.configure(state);
             return;
         }
-        OnDemandMember member = new OnDemandMember(dispatchers, consumer, state.id(), state.pending());
+        PullMember member = new PullMember(dispatchers, consumer, state.id(), state.pending());
         StreamFollowers ofChannel =
                 followers.computeIfAbsent(consumer.channelId(), id -> new StreamFollowers(sink, state.streamVersion()));
         JetStreamConsumer demand = new JetStreamConsumer(member, state, isCreated, ofChannel, term, logNanos, sink);

@@ -15,7 +15,7 @@ public interface JetStreamSink {
     /** Sends a message. All that one member sends to one connection arrives in the order of the calls. */
     void send(long member, Destination destination, OutgoingMessage message);
 
-    void send(long member, Destination destination, Status status);
+    void send(long member, Destination destination, StatusMessage status);
 
     /** Asks for a call of {@link JetStreamConsumers#serve}, when the leader may deliver. */
     void schedule(long member);

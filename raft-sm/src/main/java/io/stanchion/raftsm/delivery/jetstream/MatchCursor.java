@@ -2,7 +2,7 @@ package io.stanchion.raftsm.delivery.jetstream;
 
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.SubjectFilter;
-import io.stanchion.raftsm.delivery.OnDemandMember;
+import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.MessageSet;
 import io.stanchion.raftsm.delivery.state.StreamChange;
@@ -28,7 +28,7 @@ final class MatchCursor {
     /** A literal pattern takes one. */
     private static final int WILDCARD_NANOS_PER_BYTE = 4;
 
-    private final OnDemandMember member;
+    private final PullMember member;
     private final StreamFollowers followers;
     private final JetStreamSink sink;
     private final MatchWindow window;
@@ -93,7 +93,7 @@ final class MatchCursor {
     }
 
     MatchCursor(
-            OnDemandMember member,
+            PullMember member,
             JetStreamMemberState state,
             StreamFollowers followers,
             JetStreamSink sink,
@@ -124,7 +124,7 @@ final class MatchCursor {
         return nanosPerByte;
     }
 
-    OnDemandMember member() {
+    PullMember member() {
         return member;
     }
 

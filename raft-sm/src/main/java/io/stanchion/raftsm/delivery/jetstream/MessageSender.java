@@ -6,11 +6,11 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.JetStreamProgress;
-import io.stanchion.raftsm.delivery.OnDemandMember;
+import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
-import io.stanchion.raftsm.delivery.state.Span;
+import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +26,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
 
     private static final int READS_PER_LOAD = 16;
 
-    private final OnDemandMember member;
+    private final PullMember member;
     private final JetStreamSink sink;
     private final Parts parts;
     private final OutgoingMessage message;
@@ -48,7 +48,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     private boolean isStopped;
 
     // The state of one read.
-    private Span wanted = Span.of(0, 0);
+    private SequenceSpan wanted = SequenceSpan.of(0, 0);
     private @Nullable Range due;
     private final PendingMessages redelivered = new PendingMessages();
     private long lastRead;
@@ -64,10 +64,9 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
             Redeliveries redeliveries,
             Acknowledgements acks,
             Receivers receivers,
-            Pacer pacer) {}
+            DeliveryPacer pacer) {}
 
-    MessageSender(
-            OnDemandMember member, JetStreamMemberState state, JetStreamSink sink, Parts parts, boolean isCreated) {
+    MessageSender(PullMember member, JetStreamMemberState state, JetStreamSink sink, Parts parts, boolean isCreated) {
         this.member = member;
         this.sink = sink;
         this.parts = parts;
@@ -180,7 +179,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
                 count -= range.size();
             }
         }
-        wanted = Span.of(0, 0);
+        wanted = SequenceSpan.of(0, 0);
         deliveries = isFlagged ? 1 : 0;
         following = parts.cursor.window().count();
         long firstSequence = parts.sequences.last() + 1;
@@ -271,8 +270,8 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         following = after;
         lastDone = sequence;
         if (due != null) {
-            redelivered.addAfterSettled(
-                    parts.redeliveries.outstanding(Span.of(sequence, sequence), deliveries, due.failures(), nowNanos));
+            redelivered.addAfterSettled(parts.redeliveries.outstanding(
+                    SequenceSpan.of(sequence, sequence), deliveries, due.failures(), nowNanos));
         }
     }
 

@@ -21,7 +21,7 @@ final class PushBinding implements Receivers {
 
     private final long member;
     private final JetStreamSink sink;
-    private final Supplier<Status> heartbeat;
+    private final Supplier<StatusMessage> heartbeat;
     private final long heartbeatNanos;
     private final boolean hasFlowControl;
     private final String flowSubjectPrefix;
@@ -40,7 +40,7 @@ final class PushBinding implements Receivers {
     /** The last token of that request; empty if none is open. */
     private String flowToken = "";
 
-    PushBinding(JetStreamMemberState state, JetStreamSink sink, Supplier<Status> heartbeat) {
+    PushBinding(JetStreamMemberState state, JetStreamSink sink, Supplier<StatusMessage> heartbeat) {
         this.sink = sink;
         this.heartbeat = heartbeat;
         member = state.id();
@@ -125,7 +125,7 @@ final class PushBinding implements Receivers {
         if (flowToken.isEmpty() && unconfirmedBytes > windowBytes / 2) {
             requestedBytes = unconfirmedBytes;
             flowToken = Long.toString(TOKEN_MIN + Math.floorMod(nowNanos + unconfirmedBytes, 35 * TOKEN_MIN), 36);
-            sink.send(member, destination, Status.flowControl(flowSubjectPrefix + flowToken));
+            sink.send(member, destination, StatusMessage.flowControl(flowSubjectPrefix + flowToken));
         }
     }
 
@@ -148,7 +148,7 @@ final class PushBinding implements Receivers {
         if (nowNanos >= nextHeartbeat()) {
             sentNanos = nowNanos;
             if (reach == Destination.Reach.READY) {
-                Status idle = heartbeat.get();
+                StatusMessage idle = heartbeat.get();
                 sink.send(
                         member,
                         destination,

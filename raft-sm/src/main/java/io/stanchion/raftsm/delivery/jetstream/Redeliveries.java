@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.stanchion.proto.jetstream.ConsumerAck;
 import io.stanchion.proto.jetstream.ConsumerConfig;
-import io.stanchion.raftsm.delivery.OnDemandMember;
+import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import io.stanchion.raftsm.delivery.state.Span;
+import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +37,7 @@ final class Redeliveries {
     /** A subscriber would get a due message at once, before the gateways have sent their acks to the new leader. A pull follows the acks. */
     private static final long RESENT_ACKS_NANOS = 1_000_000_000L;
 
-    private final OnDemandMember member;
+    private final PullMember member;
     private final PendingMessages pending;
     private final ConsumerAdvisories advisories;
     private final long term;
@@ -47,7 +47,7 @@ final class Redeliveries {
 
     private ConsumerConfig config;
 
-    Redeliveries(OnDemandMember member, JetStreamMemberState state, ConsumerAdvisories advisories, long term) {
+    Redeliveries(PullMember member, JetStreamMemberState state, ConsumerAdvisories advisories, long term) {
         this.member = member;
         this.advisories = advisories;
         this.term = term;
@@ -102,7 +102,7 @@ final class Redeliveries {
     }
 
     /** The pending range of messages that are delivered now. */
-    Range outstanding(Span messages, int redeliveries, int failures, long nowNanos) {
+    Range outstanding(SequenceSpan messages, int redeliveries, int failures, long nowNanos) {
         long deadline = roundUp(nowNanos + waitNanos(redeliveries));
         return new Range(
                 messages.first(), messages.last(), messages.gaps(), deadline, redeliveries, failures, term, false);
@@ -257,7 +257,7 @@ final class Redeliveries {
                         first > range.last() ? range.last() : Math.min(range.last(), delivered.nextAbsent(first) - 1);
                 pending.remove(next, last);
                 if (range.span().ceiling(first) <= last) {
-                    Span part = range.span().part(first, last);
+                    SequenceSpan part = range.span().part(first, last);
                     pending.addAfterSettled(new Range(part.first(), part.last(), part.gaps(), DUE, 0, 0, term, false));
                 }
                 if (!member.rangeLimits().maySplit()) {

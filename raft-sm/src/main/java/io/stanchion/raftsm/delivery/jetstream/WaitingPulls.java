@@ -37,7 +37,7 @@ final class WaitingPulls implements Receivers {
 
     private final long member;
     private final JetStreamSink sink;
-    private final Supplier<Status> heartbeat;
+    private final Supplier<StatusMessage> heartbeat;
     private final Deque<Pull> pulls = new ArrayDeque<>();
     private long demand;
     private long nextTimer = Long.MAX_VALUE;
@@ -86,12 +86,12 @@ final class WaitingPulls implements Receivers {
             return request.getNoWait() && (hasMessages || expiresNanos == Long.MAX_VALUE);
         }
 
-        Status withRest(Status status) {
+        StatusMessage withRest(StatusMessage status) {
             return status.with("Nats-Pending-Messages", messagesLeft).with("Nats-Pending-Bytes", bytesLeft);
         }
     }
 
-    WaitingPulls(long member, JetStreamSink sink, Supplier<Status> heartbeat) {
+    WaitingPulls(long member, JetStreamSink sink, Supplier<StatusMessage> heartbeat) {
         this.member = member;
         this.sink = sink;
         this.heartbeat = heartbeat;
@@ -193,7 +193,7 @@ final class WaitingPulls implements Receivers {
     /** Ends a request that has expired or lost its client. The caller removes it from the queue then. */
     private boolean endIfOver(Pull pull, Destination.Reach reach, long nowNanos) {
         if (nowNanos >= pull.expiresNanos) {
-            end(pull, pull.withRest(Status.TIMEOUT));
+            end(pull, pull.withRest(StatusMessage.TIMEOUT));
             return true;
         } else if (reach == Destination.Reach.ABSENT && nowNanos >= pull.awaitedUntilNanos) {
             end(pull, null);
@@ -206,7 +206,7 @@ final class WaitingPulls implements Receivers {
     public boolean trySend(OutgoingMessage message, long nowNanos) {
         Pull pull = ready(nowNanos);
         while (pull != null && pull.bytesLeft > 0 && message.size() > pull.bytesLeft) {
-            end(pulls.remove(), pull.withRest(Status.TOO_LARGE));
+            end(pulls.remove(), pull.withRest(StatusMessage.TOO_LARGE));
             pull = ready(nowNanos);
         }
         if (pull == null) {
@@ -221,14 +221,14 @@ final class WaitingPulls implements Receivers {
         pull.heartbeatNanos = Pull.after(nowNanos, pull.request.getIdleHeartbeatNanos());
         demand--;
         if (pull.messagesLeft == 0 || (hasByteLimit && pull.bytesLeft == 0)) {
-            end(pulls.remove(), pull.bytesLeft > 0 ? pull.withRest(Status.BATCH_COMPLETED) : null);
+            end(pulls.remove(), pull.bytesLeft > 0 ? pull.withRest(StatusMessage.BATCH_COMPLETED) : null);
         } else if (--leftOfRun == 0) {
             pulls.add(pulls.remove());
         }
         return true;
     }
 
-    private void end(Pull pull, @Nullable Status status) {
+    private void end(Pull pull, @Nullable StatusMessage status) {
         if (status != null) {
             sink.send(member, pull.inbox, status);
         }
@@ -244,7 +244,7 @@ final class WaitingPulls implements Receivers {
             Pull pull = all.next();
             if (pull.endsWhenDrained()) {
                 all.remove();
-                end(pull, Status.NO_MESSAGES);
+                end(pull, StatusMessage.NO_MESSAGES);
             }
         }
     }
@@ -260,7 +260,7 @@ final class WaitingPulls implements Receivers {
             if (endIfOver(pull, reach, nowNanos)) {
                 continue;
             } else if (nowNanos >= pull.heartbeatNanos && pull.request.getNoWait() && pull.hasMessages) {
-                end(pull, Status.NO_MESSAGES); // stalled by max_ack_pending; nats-server ends it here, too
+                end(pull, StatusMessage.NO_MESSAGES); // stalled by max_ack_pending; nats-server ends it here, too
                 continue;
             }
             pulls.add(pull);
@@ -292,17 +292,17 @@ final class WaitingPulls implements Receivers {
 
     @Override
     public void close() {
-        endAll(Status.DELETED);
+        endAll(StatusMessage.DELETED);
     }
 
     void onShutdown() {
         while (!pulls.isEmpty()) {
             Pull pull = pulls.remove();
-            end(pull, pull.withRest(Status.SHUTDOWN));
+            end(pull, pull.withRest(StatusMessage.SHUTDOWN));
         }
     }
 
-    void endAll(Status status) {
+    void endAll(StatusMessage status) {
         while (!pulls.isEmpty()) {
             end(pulls.remove(), status);
         }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Messages that were delivered to one subscriber and not acknowledged yet, as ranges with the same deadline and history. Not thread-safe.
  *
- * <p>A short range may have gaps (see {@link Span}), so scattered acks cost one bit each. A gap is always a message that the consumer has
+ * <p>A short range may have gaps (see {@link SequenceSpan}), so scattered acks cost one bit each. A gap is always a message that the consumer has
  * settled, and never one that is pending elsewhere. So the ranges of all members of a consumer do not overlap, and a range can move to
  * another member as a whole.
  *
@@ -79,7 +79,7 @@ public final class PendingMessages {
     }
 
     /**
-     * @param gaps as in {@link Span}
+     * @param gaps as in {@link SequenceSpan}
      * @param deadlineNanos {@link #EXHAUSTED} if these messages are not redelivered any more
      * @param redeliveries how often these messages were redelivered
      * @param failures how many deliveries were sent and never acknowledged
@@ -101,8 +101,8 @@ public final class PendingMessages {
         }
 
         /** The sequences of these messages. */
-        public Span span() {
-            return new Span(first, last, gaps);
+        public SequenceSpan span() {
+            return new SequenceSpan(first, last, gaps);
         }
 
         public long size() {
@@ -124,7 +124,7 @@ public final class PendingMessages {
             return span().ceiling(sequence + 1);
         }
 
-        private Range with(Span span) {
+        private Range with(SequenceSpan span) {
             return new Range(
                     span.first(), span.last(), span.gaps(), deadlineNanos, redeliveries, failures, term, hasIgnoredAck);
         }
@@ -306,12 +306,12 @@ public final class PendingMessages {
         Range before = requireNoOverlap(added);
         if (before != null && before.isContinuedBy(added)) {
             drop(before);
-            whole = whole.with(Span.of(before.first, whole.last));
+            whole = whole.with(SequenceSpan.of(before.first, whole.last));
         }
         Range after = ranges.get(added.last + 1);
         if (after != null && added.isContinuedBy(after)) {
             drop(after);
-            whole = whole.with(Span.of(whole.first, after.last));
+            whole = whole.with(SequenceSpan.of(whole.first, after.last));
         }
         put(whole);
     }
@@ -319,7 +319,7 @@ public final class PendingMessages {
     /** Like {@link #add}, if the consumer has settled all messages between the previous range and this one. They may become gaps. */
     public void addAfterSettled(Range added) {
         Range before = requireNoOverlap(added);
-        if (before != null && before.hasSameHistory(added) && Span.fitsBitmap(before.first, added.last)) {
+        if (before != null && before.hasSameHistory(added) && SequenceSpan.fitsBitmap(before.first, added.last)) {
             drop(before);
             put(before.with(before.span().followedBy(added.span())));
         } else {
@@ -400,7 +400,7 @@ public final class PendingMessages {
         Range range = atOrBefore(first - 1);
         if (range == null || range.last <= last) {
             remove(first, last);
-        } else if (Span.fitsBitmap(range.first, range.last)) {
+        } else if (SequenceSpan.fitsBitmap(range.first, range.last)) {
             return addGaps(range, done, index);
         } else if (maySplit.getAsBoolean()) {
             split(range, first, last);
@@ -410,7 +410,7 @@ public final class PendingMessages {
 
     /** Settles all acks inside a short range with one change, beginning with this index. Returns the next index. */
     private int addGaps(Range range, SequenceRanges done, int index) {
-        Span left = range.span();
+        SequenceSpan left = range.span();
         int next = index;
         for (; next < done.ranges() && done.last(next) < range.last; next++) {
             left = left.without(done.first(next), done.last(next));
@@ -424,8 +424,8 @@ public final class PendingMessages {
 
     /** Makes two ranges of a long one. If the ack is near an end, that end becomes a bitmap, which takes further acks for free. */
     private void split(Range range, long first, long last) {
-        Span head = range.span().take(range.first, Span.BITMAP_LENGTH);
-        Span tail = Span.of(range.last - Span.BITMAP_LENGTH + 1, range.last);
+        SequenceSpan head = range.span().take(range.first, SequenceSpan.BITMAP_LENGTH);
+        SequenceSpan tail = SequenceSpan.of(range.last - SequenceSpan.BITMAP_LENGTH + 1, range.last);
         if (last < head.last()) {
             drop(range);
             put(range.with(head.without(first, last)));

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.model.limits;
 
 import io.stanchion.proto.AccountLimits;
-import io.stanchion.proto.Exposure;
+import io.stanchion.proto.ChannelExposure;
 import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.command.JetStreamSettings;
 import java.util.Map;
@@ -13,12 +13,12 @@ public final class JetStreamLimits {
     public static final JetStreamLimits OFF = new JetStreamLimits(JetStreamSettings.getDefaultInstance());
 
     private final JetStreamSettings settings;
-    private final Exposure exposure;
+    private final ChannelExposure exposure;
     private final Map<String, JetStreamAccountLimits> byAccount = new TreeMap<>();
 
     public JetStreamLimits(JetStreamSettings settings) {
         this.settings = settings;
-        exposure = new Exposure(settings);
+        exposure = new ChannelExposure(settings);
         settings.getAccountsList().forEach(limits -> byAccount.put(limits.getAccount(), limits));
     }
 
@@ -26,7 +26,7 @@ public final class JetStreamLimits {
         return settings;
     }
 
-    public Exposure exposure() {
+    public ChannelExposure exposure() {
         return exposure;
     }
 

@@ -21,7 +21,7 @@ public final class ChangeLog {
     private final RollingDigest digest = new RollingDigest(fingerprint);
     private final MemoryBudget budget = new MemoryBudget();
     private final LargeMessages largeMessages = new LargeMessages(this);
-    private final List<Changes.PutRun> chunks = new ArrayList<>();
+    private final List<ChangeSet.PutRun> chunks = new ArrayList<>();
 
     private final Index index;
     private final TreeMap<Long, SequenceRanges> deleted = new TreeMap<>();
@@ -54,7 +54,7 @@ public final class ChangeLog {
         return largeMessages;
     }
 
-    void list(Changes.PutRun chunk) {
+    void list(ChangeSet.PutRun chunk) {
         chunks.add(chunk);
     }
 
@@ -96,24 +96,24 @@ public final class ChangeLog {
         listed.forEach(StoredRow::count);
     }
 
-    public Changes drain() {
-        List<Changes.PutRun> runs = drainRuns();
+    public ChangeSet drain() {
+        List<ChangeSet.PutRun> runs = drainRuns();
         Index.Writes indexWrites = index.drain(); // first, because the rows of streams have the digests of the index
-        List<Changes.Holes> holes = new ArrayList<>();
+        List<ChangeSet.Holes> holes = new ArrayList<>();
         shrunk.forEach(channel -> channel.drainHolesTo(holes));
         shrunk.clear();
-        List<Changes.Trim> trims = new ArrayList<>();
-        List<Changes.Row> rows = new ArrayList<>(listed.size());
+        List<ChangeSet.Trim> trims = new ArrayList<>();
+        List<ChangeSet.Row> rows = new ArrayList<>(listed.size());
         for (StoredRow row : listed) {
             row.drainTo(trims, rows);
         }
         listed.clear();
-        return new Changes(runs, holes, trims, rows, indexWrites);
+        return new ChangeSet(runs, holes, trims, rows, indexWrites);
     }
 
     /** Only the messages; their channels' rows stay listed. */
-    public List<Changes.PutRun> drainRuns() {
-        List<Changes.PutRun> runs = new ArrayList<>(chunks);
+    public List<ChangeSet.PutRun> drainRuns() {
+        List<ChangeSet.PutRun> runs = new ArrayList<>(chunks);
         chunks.clear();
         appended.forEach(channel -> channel.drainTo(runs));
         appended.clear();

@@ -228,11 +228,11 @@ public final class ChannelMessages {
         return Math.max(first, run.first());
     }
 
-    public void drainTrims(List<Changes.Trim> trims) {
+    public void drainTrims(List<ChangeSet.Trim> trims) {
         if (row.isDeleted()) {
-            trims.add(new Changes.Trim(channelId, Long.MAX_VALUE));
+            trims.add(new ChangeSet.Trim(channelId, Long.MAX_VALUE));
         } else if (first > firstDrained) {
-            trims.add(new Changes.Trim(channelId, first));
+            trims.add(new ChangeSet.Trim(channelId, first));
             firstDrained = first;
         }
     }

@@ -2,7 +2,7 @@ package io.stanchion.raftsm.model.row;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import io.stanchion.raftsm.model.row.Changes.PutRun;
+import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -19,7 +19,7 @@ public final class ChannelRuns {
     private final List<PutRun> waiting = new ArrayList<>();
 
     /** By the last sequence of their run; null if there were none since the last drain. */
-    private @Nullable TreeMap<Long, Changes.Holes> holes;
+    private @Nullable TreeMap<Long, ChangeSet.Holes> holes;
 
     public ChannelRuns(ChangeLog changeLog, RunIndex stored, long channelId) {
         this.changeLog = changeLog;
@@ -44,19 +44,19 @@ public final class ChannelRuns {
         }
     }
 
-    /** A stream has removed messages of a run, after its first message. See {@link Changes.Holes}. */
+    /** A stream has removed messages of a run, after its first message. See {@link ChangeSet.Holes}. */
     public void shrink(long first, int count, BitSet kept) {
         if (holes == null) {
             holes = new TreeMap<>();
             changeLog.listHoles(this);
         }
-        holes.put(first + count - 1, new Changes.Holes(channelId, first, kept));
+        holes.put(first + count - 1, new ChangeSet.Holes(channelId, first, kept));
         if (kept.isEmpty()) {
             changeLog.largeMessages().onRemoved(channelId, first, first + count);
         }
     }
 
-    void drainHolesTo(List<Changes.Holes> drained) {
+    void drainHolesTo(List<ChangeSet.Holes> drained) {
         drained.addAll(Objects.requireNonNull(holes).values());
         holes = null;
     }

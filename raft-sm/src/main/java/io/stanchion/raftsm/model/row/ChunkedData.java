@@ -43,7 +43,7 @@ public final class ChunkedData extends StoredRow {
         updateCharge();
     }
 
-    /** Whether this key of the table {@link Changes.Table#META} belongs to such a row. */
+    /** Whether this key of the table {@link ChangeSet.Table#META} belongs to such a row. */
     public static boolean isKey(ByteString key) {
         return key.startsWith(KEY_PREFIX);
     }
@@ -89,7 +89,7 @@ public final class ChunkedData extends StoredRow {
         bytes += chunk.size();
         chain = fingerprint().next(chain, chunks, 1, nowNanos, chunk);
         writtenNanos = nowNanos;
-        changeLog.list(new Changes.PutRun(id, chunks, 1, nowNanos, Records.of(chunk)));
+        changeLog.list(new ChangeSet.PutRun(id, chunks, 1, nowNanos, Records.of(chunk)));
         changed();
     }
 
@@ -119,15 +119,15 @@ public final class ChunkedData extends StoredRow {
     }
 
     @Override
-    protected void drainTrims(List<Changes.Trim> trims) {
+    protected void drainTrims(List<ChangeSet.Trim> trims) {
         if (isDeleted()) {
-            trims.add(new Changes.Trim(id, Long.MAX_VALUE));
+            trims.add(new ChangeSet.Trim(id, Long.MAX_VALUE));
         }
     }
 
     @Override
-    protected Changes.Table table() {
-        return Changes.Table.META;
+    protected ChangeSet.Table table() {
+        return ChangeSet.Table.META;
     }
 
     @Override

@@ -40,13 +40,13 @@ public record Digest(int version, long since, List<Long> tables) {
     /** Names of the tables in which they differ. */
     public List<String> differences(Digest other) {
         List<String> names = new ArrayList<>();
-        for (Changes.Table table : Changes.Table.values()) {
+        for (ChangeSet.Table table : ChangeSet.Table.values()) {
             int at = table.number();
             if (at < tables.size()
                     && at < other.tables.size()
                     && !tables.get(at).equals(other.tables.get(at))) {
                 names.add(
-                        table == Changes.Table.META
+                        table == ChangeSet.Table.META
                                 ? "the machine"
                                 : table.name().toLowerCase(Locale.ROOT));
             }

@@ -17,7 +17,7 @@ public final class Fingerprint {
     private final CRC32C other = new CRC32C();
     private final byte[] chunk = new byte[CHUNK_BYTES];
 
-    long of(Changes.Table table, ByteString key, ByteString value) {
+    long of(ChangeSet.Table table, ByteString key, ByteString value) {
         begin();
         add(key);
         add(value);

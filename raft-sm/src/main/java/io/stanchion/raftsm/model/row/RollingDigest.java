@@ -10,7 +10,7 @@ import java.util.List;
  */
 public final class RollingDigest {
     private final Fingerprint fingerprint;
-    private final long[] tables = new long[Changes.Table.values().length];
+    private final long[] tables = new long[ChangeSet.Table.values().length];
 
     public RollingDigest(Fingerprint fingerprint) {
         this.fingerprint = fingerprint;
@@ -23,7 +23,7 @@ public final class RollingDigest {
      * @param counted the previous result for this row; 0 if the row is new
      * @return the row's current fingerprint; 0 if the row is deleted
      */
-    public long replace(Changes.Row row, long counted) {
+    public long replace(ChangeSet.Row row, long counted) {
         ByteString value = row.value();
         long now = value == null ? 0 : fingerprint.of(row.table(), row.key(), value);
         tables[row.table().number()] += now - counted;

@@ -54,29 +54,29 @@ public abstract class StoredRow {
         return deleted;
     }
 
-    final void drainTo(List<Changes.Trim> trims, List<Changes.Row> rows) {
+    final void drainTo(List<ChangeSet.Trim> trims, List<ChangeSet.Row> rows) {
         listed = false;
         drainTrims(trims);
-        Changes.Row row = new Changes.Row(table(), key(), deleted ? null : value());
+        ChangeSet.Row row = new ChangeSet.Row(table(), key(), deleted ? null : value());
         count(row);
         rows.add(row);
     }
 
     /** Updates the digest with the present content of this row. */
     public final void count() {
-        count(new Changes.Row(table(), key(), deleted ? null : value()));
+        count(new ChangeSet.Row(table(), key(), deleted ? null : value()));
     }
 
-    private void count(Changes.Row row) {
+    private void count(ChangeSet.Row row) {
         counted = changeLog.digest().replace(deleted ? row : comparable(row), counted);
     }
 
-    public final Changes.Row comparableRow() {
+    public final ChangeSet.Row comparableRow() {
         return comparable(row());
     }
 
     /** The part of this row that is equal on all replicas. */
-    protected Changes.Row comparable(Changes.Row row) {
+    protected ChangeSet.Row comparable(ChangeSet.Row row) {
         return row;
     }
 
@@ -84,14 +84,14 @@ public abstract class StoredRow {
         return changeLog.fingerprint();
     }
 
-    public final Changes.Row row() {
-        return new Changes.Row(table(), key(), value());
+    public final ChangeSet.Row row() {
+        return new ChangeSet.Row(table(), key(), value());
     }
 
     /** Adds deleted ranges of messages; only channels have any. */
-    protected void drainTrims(List<Changes.Trim> trims) {}
+    protected void drainTrims(List<ChangeSet.Trim> trims) {}
 
-    protected abstract Changes.Table table();
+    protected abstract ChangeSet.Table table();
 
     protected abstract ByteString key();
 

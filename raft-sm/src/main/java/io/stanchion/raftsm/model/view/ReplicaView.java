@@ -43,7 +43,7 @@ public interface ReplicaView {
      * @param offset the number of channels to skip, 0 or more
      * @param limit the maximum number of channels to return
      */
-    Listing<ChannelStatus> channels(int offset, int limit);
+    ListPage<ChannelStatus> channels(int offset, int limit);
 
     /** Returns null if there is no channel with this qualified name. */
     @Nullable
@@ -63,7 +63,7 @@ public interface ReplicaView {
     SubscriptionStatus subscriptionByAckInbox(String ackInbox);
 
     /** One page of the sessions, ordered by client ID. The parameters are as in {@link #channels}. */
-    Listing<SessionStatus> sessions(int offset, int limit);
+    ListPage<SessionStatus> sessions(int offset, int limit);
 
     /** Returns null if no session has this qualified client ID. */
     @Nullable

@@ -122,7 +122,7 @@ final class PendingMessagesTest {
         assertThat(left.span()).hasToString("1,3..4,64");
         assertThat(left.take(1, 2).span()).hasToString("1,3");
         assertThat(left.take(4, 2).span()).hasToString("4,64");
-        assertThat(left.part(2, 63).span()).isEqualTo(Span.of(3, 4));
+        assertThat(left.part(2, 63).span()).isEqualTo(SequenceSpan.of(3, 4));
     }
 
     @Test

@@ -14,8 +14,8 @@ class FingerprintTest {
         ByteString changed = ByteString.copyFromUtf8("0100");
         long sum = 0;
         for (ByteString key : List.of(ByteString.copyFromUtf8("k1"), ByteString.copyFromUtf8("k2"))) {
-            sum ^= fingerprint.of(Changes.Table.SESSIONS, key, old)
-                    ^ fingerprint.of(Changes.Table.SESSIONS, key, changed);
+            sum ^= fingerprint.of(ChangeSet.Table.SESSIONS, key, old)
+                    ^ fingerprint.of(ChangeSet.Table.SESSIONS, key, changed);
         }
 
         assertThat(sum).isNotZero();

@@ -8,7 +8,7 @@ import io.stanchion.node.cli.backup.ClusterBackup;
 import io.stanchion.node.cli.backup.Manifest;
 import io.stanchion.node.cli.backup.ProgressListener;
 import io.stanchion.node.config.InvalidConfigException;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.io.IoErrors;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.node.peer.PeerAddress;
@@ -275,7 +275,7 @@ public final class BackupCommand implements Callable<Integer> {
 
     static Encryption encryption(String file, String clusterId) throws IOException {
         try {
-            return new ConfigLoader(Program.STANCHION)
+            return new ConfigLoader(ProgramName.STANCHION)
                     .loadAny(file)
                     .streaming()
                     .encryption()

@@ -3,7 +3,7 @@ package io.stanchion.node.cli.command;
 import static io.stanchion.node.admin.HumanFormat.count;
 
 import io.stanchion.node.cli.backup.UpgradeCheck;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.raftsm.cipher.Encryption;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -47,7 +47,7 @@ public final class CheckUpgradeCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         CommandLine commandLine = Objects.requireNonNull(spec).commandLine();
         PrintWriter out = commandLine.getOut();
-        String version = "version " + Program.VERSION;
+        String version = "version " + ProgramName.VERSION;
         try (ProgressPrinter progress = new ProgressPrinter(commandLine.getErr())) {
             progress.begin("reading " + directory, 0);
             UpgradeCheck.Result read = new UpgradeCheck(this::encryption).read(directory);

@@ -4,10 +4,10 @@ import io.stanchion.gateway.security.tls.NativeCryptography;
 import io.stanchion.node.cli.importer.ClusterLog;
 import io.stanchion.node.cli.importer.ImportVerifier;
 import io.stanchion.node.cli.importer.LiveImport;
+import io.stanchion.node.cli.importer.LiveSourceServer;
 import io.stanchion.node.cli.importer.OldSqlStore;
 import io.stanchion.node.cli.importer.OldStore;
 import io.stanchion.node.cli.importer.ReadOptions;
-import io.stanchion.node.cli.importer.RunningServer;
 import io.stanchion.node.cli.importer.StoreImporter;
 import io.stanchion.node.cli.importer.TargetLimits;
 import io.stanchion.node.cli.importer.TargetReader;
@@ -113,7 +113,7 @@ public final class ImportCommand implements Callable<Integer> {
     private boolean takesAnyClusterId;
 
     @Mixin
-    private ImportEnd end = new ImportEnd();
+    private ImportCompletion end = new ImportCompletion();
 
     @Option(
             names = "--verify",
@@ -265,7 +265,7 @@ public final class ImportCommand implements Callable<Integer> {
         LiveImportTable table =
                 new LiveImportTable(commandLine().getOut(), commandLine().getErr());
         try (InterruptOnExit interrupt = new InterruptOnExit();
-                RunningServer server = source.connect(commandLine())) {
+                LiveSourceServer server = source.connect(commandLine())) {
             if (isCheck) {
                 return table.print(LiveImport.check(server), "Found");
             } else if (isVerify) {

@@ -9,7 +9,7 @@ import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.NodeContact;
 import io.stanchion.node.config.PeerSecurity;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.node.peer.PeerAddress;
 import io.stanchion.node.storage.MemoryStore;
@@ -230,7 +230,7 @@ final class LocalNodes {
     }
 
     private static Running load(String file) throws IOException, InvalidConfigException {
-        if (new ConfigLoader(Program.STANCHION).load("-c", file) instanceof ConfigLoader.Run run) {
+        if (new ConfigLoader(ProgramName.STANCHION).load("-c", file) instanceof ConfigLoader.Run run) {
             return Running.of(0, NodeContact.of(run.config()), TrustedUsers.ofCommand(file));
         }
         throw new IOException(file + " configures no node");
@@ -263,7 +263,7 @@ final class LocalNodes {
 
     private static Optional<Running> tryLoad(String file) {
         try {
-            NodeConfig config = new ConfigLoader(Program.STANCHION).loadAny(file);
+            NodeConfig config = new ConfigLoader(ProgramName.STANCHION).loadAny(file);
             return Optional.of(Running.of(0, NodeContact.of(config), TrustedUsers.ofCommand(file)));
         } catch (InvalidConfigException e) {
             return Optional.empty(); // the file may still have the secret of a cluster
@@ -303,7 +303,7 @@ final class LocalNodes {
     /** What it takes to connect to the cluster that has this configuration. */
     static PeerSecurity securityOf(String file) throws IOException {
         try {
-            return new ConfigLoader(Program.STANCHION).loadPeerSecurity(file);
+            return new ConfigLoader(ProgramName.STANCHION).loadPeerSecurity(file);
         } catch (InvalidConfigException e) {
             List<Running> started = startedWith(file);
             if (started.stream()

@@ -3,8 +3,8 @@ package io.stanchion.node.cli.command;
 import static io.stanchion.node.admin.HumanFormat.count;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.LargeRecord;
-import io.stanchion.proto.Upload;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.MessagePart;
@@ -131,10 +131,10 @@ final class MessageCommands {
             adminClient.change(connection, request(publish.addPayloads(payload)));
             return;
         }
-        Upload upload = Upload.of(payload.size());
+        LargeMessageUpload upload = LargeMessageUpload.of(payload.size());
         MessagePart.Builder part =
                 MessagePart.newBuilder().setUpload(upload.number()).setBytes(upload.bytes());
-        for (int offset = 0; offset < upload.bytes(); offset += Upload.CHUNK_BYTES) {
+        for (int offset = 0; offset < upload.bytes(); offset += LargeMessageUpload.CHUNK_BYTES) {
             int end = offset + upload.chunkBytes(offset);
             publish.setPart(part.setOffset(offset)).clearPayloads().addPayloads(payload.substring(offset, end));
             if (end < upload.bytes()) {

@@ -3,7 +3,7 @@ package io.stanchion.node.cli.command;
 import io.stanchion.node.cli.importer.OldStore;
 import io.stanchion.node.cli.importer.ReadOptions;
 import io.stanchion.node.config.InvalidConfigException;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.StreamingConfig;
 import io.stanchion.node.config.settings.ConfigLoader;
 import java.io.IOException;
@@ -123,7 +123,7 @@ final class OldServerOptions {
             }
         }
         try {
-            return new ConfigLoader(Program.STANCHION).loadStoreLimits(configFile, flags);
+            return new ConfigLoader(ProgramName.STANCHION).loadStoreLimits(configFile, flags);
         } catch (InvalidConfigException e) {
             throw new IOException("cannot read the limits of the old server:\n" + e.getMessage(), e);
         }

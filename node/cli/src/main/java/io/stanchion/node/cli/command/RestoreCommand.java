@@ -6,7 +6,7 @@ import io.stanchion.node.cli.backup.BackupRestorer;
 import io.stanchion.node.cli.backup.Manifest;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.raftsm.store.DatabaseCopy;
 import java.io.IOException;
@@ -120,7 +120,7 @@ public final class RestoreCommand implements Callable<Integer> {
             Collections.addAll(arguments, "-cluster_node_id", nodeId);
         }
         try {
-            if (new ConfigLoader(Program.STANCHION).load(arguments.toArray(String[]::new))
+            if (new ConfigLoader(ProgramName.STANCHION).load(arguments.toArray(String[]::new))
                     instanceof ConfigLoader.Run run) {
                 return run.config();
             }

@@ -3,7 +3,7 @@ package io.stanchion.node.cli.command;
 import io.stanchion.gateway.external.ExternalNatsConfig;
 import io.stanchion.gateway.external.ServerUrl;
 import io.stanchion.node.cli.importer.LiveImport;
-import io.stanchion.node.cli.importer.RunningServer;
+import io.stanchion.node.cli.importer.LiveSourceServer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -155,10 +155,10 @@ final class SourceOptions {
         return config(command).shownUrls();
     }
 
-    RunningServer connect(CommandLine command) throws IOException, InterruptedException {
+    LiveSourceServer connect(CommandLine command) throws IOException, InterruptedException {
         ExternalNatsConfig config = config(command);
         try {
-            return RunningServer.connect(config, monitors(config, command));
+            return LiveSourceServer.connect(config, monitors(config, command));
         } catch (IOException e) {
             String problem = String.valueOf(e.getMessage());
             for (Map.Entry<String, String> option : OPTIONS_BY_SETTING.entrySet()) {

@@ -1,6 +1,6 @@
 package io.stanchion.node.cli.command;
 
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -15,6 +15,6 @@ final class VersionCommand implements Runnable {
 
     @Override
     public void run() {
-        Objects.requireNonNull(spec).commandLine().getOut().println(Program.STANCHION.versions());
+        Objects.requireNonNull(spec).commandLine().getOut().println(ProgramName.STANCHION.versions());
     }
 }

@@ -36,7 +36,7 @@ final class ChannelCopy {
     private static final long SKEW_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
     private final QualifiedName name;
-    private final RunningServer server;
+    private final LiveSourceServer server;
     private final ImportBatcher importBatcher;
     private final DurableCopies durables;
 
@@ -56,7 +56,7 @@ final class ChannelCopy {
     private long placeholders;
     private long fromFuture;
 
-    ChannelCopy(SourceChannel source, String account, RunningServer server, ImportBatcher importBatcher) {
+    ChannelCopy(SourceChannel source, String account, LiveSourceServer server, ImportBatcher importBatcher) {
         this.source = source;
         this.name = new QualifiedName(account, source.name());
         this.server = server;

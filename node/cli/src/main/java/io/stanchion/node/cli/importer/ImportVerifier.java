@@ -60,7 +60,7 @@ public final class ImportVerifier {
     }
 
     /** @param results receives each channel's result as soon as the channel is compared */
-    public static void compare(RunningServer server, TargetReader target, Consumer<Result> results)
+    public static void compare(LiveSourceServer server, TargetReader target, Consumer<Result> results)
             throws IOException, InterruptedException {
         Set<String> channels =
                 server.channels(server.channels(List.of()).keySet()).keySet();
@@ -121,7 +121,7 @@ public final class ImportVerifier {
     }
 
     /** Messages expire on both sides meanwhile. So a message that one side lacks only counts if the other side still has it afterwards. */
-    private void compare(RunningServer server) throws IOException, InterruptedException {
+    private void compare(LiveSourceServer server) throws IOException, InterruptedException {
         SourceChannel before = server.channel(channel);
         messages.run(server.messages(before, 1)::next);
         Map<ConsumerName, ConsumerInfo> copies = target.durables(channel);

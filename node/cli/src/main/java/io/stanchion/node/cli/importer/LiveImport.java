@@ -19,7 +19,7 @@ public final class LiveImport {
     private static final long PAUSE_MILLIS = 400;
     private static final Duration OUTAGE_MAX = Duration.ofMinutes(15);
 
-    private final RunningServer server;
+    private final LiveSourceServer server;
     private final String account;
     private final ImportBatcher importBatcher;
     private final Listener listener;
@@ -70,7 +70,7 @@ public final class LiveImport {
         }
     }
 
-    private LiveImport(RunningServer server, String account, ImportBatcher importBatcher, Listener listener) {
+    private LiveImport(LiveSourceServer server, String account, ImportBatcher importBatcher, Listener listener) {
         this.server = server;
         this.account = account;
         this.importBatcher = importBatcher;
@@ -83,7 +83,8 @@ public final class LiveImport {
      * @param account that gets the channels and durables; empty for the home account
      * @throws IOException if the cluster does not answer, or the old server has not answered for a long time
      */
-    public static List<Result> follow(RunningServer server, String account, ClusterLog log, End end, Listener listener)
+    public static List<Result> follow(
+            LiveSourceServer server, String account, ClusterLog log, End end, Listener listener)
             throws IOException, InterruptedException {
         try (ImportBatcher importBatcher = new ImportBatcher(log)) {
             return new LiveImport(server, account, importBatcher, listener).follow(end);
@@ -91,7 +92,7 @@ public final class LiveImport {
     }
 
     /** What an import that begins and ends now would store. */
-    public static List<Result> check(RunningServer server) throws IOException, InterruptedException {
+    public static List<Result> check(LiveSourceServer server) throws IOException, InterruptedException {
         List<Result> results = new ArrayList<>();
         for (SourceChannel channel : server.channels(List.of()).values()) {
             List<String> notes = channel.durables().stream()

@@ -7,8 +7,8 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.external.ExternalNats;
 import io.stanchion.gateway.external.ExternalNatsConfig;
 import io.stanchion.memory.MemoryPlan;
@@ -75,7 +75,7 @@ final class SourceSession implements AutoCloseable {
 
     private void register(String clusterId) throws SourceException, InterruptedException {
         Subject heartbeats = newInbox();
-        nats.subscribe(heartbeats, null, Scope.CLUSTER, this::onHeartbeat);
+        nats.subscribe(heartbeats, null, SubscriptionScope.CLUSTER, this::onHeartbeat);
         ConnectRequest request = ConnectRequest.newBuilder()
                 .setClientId(clientId)
                 .setHeartbeatInbox(heartbeats.toString())
@@ -207,7 +207,7 @@ final class SourceSession implements AutoCloseable {
 
         Inbox() throws SourceException {
             try {
-                interest = nats.subscribe(subject, null, Scope.CLUSTER, this::onMessage);
+                interest = nats.subscribe(subject, null, SubscriptionScope.CLUSTER, this::onMessage);
             } catch (IllegalStateException e) {
                 throw new SourceException("the old server has closed the connection", e);
             }

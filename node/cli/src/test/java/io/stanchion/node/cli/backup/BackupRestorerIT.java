@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.node.peer.ScriptedNode;
 import io.stanchion.node.storage.DataDirectory;
@@ -57,7 +57,7 @@ class BackupRestorerIT {
                 }
                 """.formatted(clusterId, data, LoopbackPorts.free(2), other));
         try {
-            return ((ConfigLoader.Run) new ConfigLoader(Program.STANCHION).load("-c", file.toString())).config();
+            return ((ConfigLoader.Run) new ConfigLoader(ProgramName.STANCHION).load("-c", file.toString())).config();
         } catch (InvalidConfigException e) {
             throw new IOException(e);
         }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.node.oldstore.StoredDurable;
 import io.stanchion.node.oldstore.StoredMessage;
@@ -232,7 +232,7 @@ class OldClusterTest {
                 bytes += encrypted.getSerializedSize() + 8 + 32;
             }
         }
-        ConfigLoader loader = new ConfigLoader(Program.STANCHION);
+        ConfigLoader loader = new ConfigLoader(ProgramName.STANCHION);
 
         store.limit(loader.loadStoreLimits(null, List.of("-max_bytes=" + bytes)));
         assertThat(store.contents("orders", key).kept().messages()).isEqualTo(4);

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.node.config.InvalidConfigException;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.node.oldstore.StoredDurable;
 import io.stanchion.node.oldstore.StoredMessage;
@@ -209,7 +209,7 @@ class OldStoreTest {
             file.untyped(message(i));
         }
         OldStore store = OldStore.open(root);
-        store.limit(new ConfigLoader(Program.STANCHION).loadStoreLimits(null, List.of(limit)));
+        store.limit(new ConfigLoader(ProgramName.STANCHION).loadStoreLimits(null, List.of(limit)));
 
         OldMessageRange kept = store.contents("orders", STRICT).kept();
         assertThat(List.of(kept.first(), kept.last())).containsExactly(first, 5L);
@@ -223,7 +223,7 @@ class OldStoreTest {
                   store_limits { max_msgs: 5, channels { "a.>" { max_msgs: 4, max_age: "1s" }, "a.b" { max_msgs: 0 } } }
                 }
                 """);
-        ConfigLoader loader = new ConfigLoader(Program.STANCHION);
+        ConfigLoader loader = new ConfigLoader(ProgramName.STANCHION);
         var limits = loader.loadStoreLimits(file.toString(), List.of("-max_bytes=9"));
 
         assertThat(Retention.of(limits, "b")).isEqualTo(new Retention(5, 9, 0));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.stanchion.node.config.NodeContact;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,7 +53,7 @@ public final class PublisherProcess {
     }
 
     public static void main(String[] arguments) throws Exception {
-        NodeContact contact = NodeContact.of(new ConfigLoader(Program.STANCHION).loadAny(arguments[0]));
+        NodeContact contact = NodeContact.of(new ConfigLoader(ProgramName.STANCHION).loadAny(arguments[0]));
         try (EndpointFile file = new EndpointFile(Duration.ofMillis(100))) {
             file.publish(contact, List.of(arguments[1]));
             System.in.readAllBytes();

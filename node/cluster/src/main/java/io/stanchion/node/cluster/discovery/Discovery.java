@@ -51,11 +51,11 @@ public final class Discovery implements AutoCloseable {
     private final RaftNode raft;
     private final Links links;
     private final NodeEvents events;
-    private final Dialer dialer;
+    private final DiscoveryDialler dialer;
     private final KnownCluster cluster;
-    private final Sightings sightings = new Sightings();
-    private final Hints<HostPort> reported = new Hints<>();
-    private volatile @Nullable Announcements announcements;
+    private final DiscoveredNodes sightings = new DiscoveredNodes();
+    private final AddressHints<HostPort> reported = new AddressHints<>();
+    private volatile @Nullable AddressAnnouncer announcements;
     private volatile long searchNanos = System.nanoTime();
     private volatile String warning = "";
     private long polls;
@@ -89,7 +89,7 @@ public final class Discovery implements AutoCloseable {
         this.raft = raft;
         this.links = links;
         this.events = events;
-        this.dialer = new Dialer(this::exchange, this::isLinked);
+        this.dialer = new DiscoveryDialler(this::exchange, this::isLinked);
         this.cluster = new KnownCluster(data.root(), this::onMembers);
     }
 
@@ -104,7 +104,7 @@ public final class Discovery implements AutoCloseable {
      * @throws IOException if this node has given way to another cluster
      */
     public synchronized void open() throws IOException {
-        SecondCluster.refuseIfMarked(data.root());
+        SplitBrainResolver.refuseIfMarked(data.root());
         if (isOn() && (data.hasLog() || !isNewcomer())) {
             cluster.resume();
             if (cluster.members().isEmpty()) {
@@ -128,15 +128,15 @@ public final class Discovery implements AutoCloseable {
     /** Also finds nodes through an external NATS server. Not for a partition: it would find those of the other partitions. */
     public void announceOn(MessageBus nats) {
         if (isOn()) {
-            Announcements.Sender sender =
-                    new Announcements.Sender(Sightings.addressOf(self.toProto()), data.directoryId());
-            announcements = new Announcements(nats, data.clusterId(), sender);
+            AddressAnnouncer.Sender sender =
+                    new AddressAnnouncer.Sender(DiscoveredNodes.addressOf(self.toProto()), data.directoryId());
+            announcements = new AddressAnnouncer(nats, data.clusterId(), sender);
         }
     }
 
     /** Calls the addresses that are due, and follows the members. One thread calls this, once the peer port is open. */
     public void poll() {
-        Announcements nats = announcements;
+        AddressAnnouncer nats = announcements;
         boolean isUnheard = polls % POLLS_PER_ANNOUNCEMENT == 0 && nats != null && !nats.announce();
         if (polls++ == 0 || isUnheard) {
             searchNanos = System.nanoTime();
@@ -151,7 +151,7 @@ public final class Discovery implements AutoCloseable {
     }
 
     private synchronized Set<HostPort> announced() {
-        Announcements nats = announcements;
+        AddressAnnouncer nats = announcements;
         return nats == null || isStopped ? Set.of() : nats.addresses(System.nanoTime());
     }
 
@@ -161,7 +161,7 @@ public final class Discovery implements AutoCloseable {
         all.addAll(reported.current(now));
         cluster.members().stream()
                 .filter(member -> !member.nodeId().equals(self.nodeId()))
-                .forEach(member -> all.add(Sightings.addressOf(member.toProto())));
+                .forEach(member -> all.add(DiscoveredNodes.addressOf(member.toProto())));
         return isStopped ? Set.of() : all;
     }
 
@@ -233,8 +233,8 @@ public final class Discovery implements AutoCloseable {
         long now = System.nanoTime();
         sightings.add(other, now);
         Stream.concat(Stream.of(other.getSelf()), other.getContactsList().stream())
-                .forEach(node -> reported.add(Sightings.addressOf(node), now));
-        other.getMembersList().forEach(node -> reported.add(Sightings.addressOf(node), now));
+                .forEach(node -> reported.add(DiscoveredNodes.addressOf(node), now));
+        other.getMembersList().forEach(node -> reported.add(DiscoveredNodes.addressOf(node), now));
         GroupMember sender = GroupMember.of(other.getSelf());
         cluster.relocate(sender, links.isConnected().test(sender.nodeId()));
     }
@@ -308,22 +308,23 @@ public final class Discovery implements AutoCloseable {
 
     private void choose(NodeReport leader) throws IOException {
         if (!leader.getKeyCheck().equals(data.keyCheck())) {
-            throw new IOException(Sightings.nameOf(leader) + " does not encrypt as this node does; configure the same"
+            throw new IOException(DiscoveredNodes.nameOf(leader)
+                    + " does not encrypt as this node does; configure the same"
                     + " encrypt and encryption key, and an empty directory in place of data directory " + data.root());
         }
         data.renewRaftId(self.toString()); // the last ID may stand for a log that is lost
         cluster.adopt(leader);
-        log.info("joining the cluster of {}", Sightings.nameOf(leader));
+        log.info("joining the cluster of {}", DiscoveredNodes.nameOf(leader));
     }
 
     private String obstacleToFounding(long nowNanos) {
         Optional<NodeReport> rival = sightings.candidateBefore(data.directoryId());
         List<NodeReport> met = sightings.recent(nowNanos);
         int missing = nodesExpected() - 1 - met.size();
-        Announcements nats = announcements;
+        AddressAnnouncer nats = announcements;
         String unmet = nats == null ? "" : nats.obstacleToFounding(met, nowNanos);
         if (rival.isPresent()) {
-            return "waiting for " + Sightings.nameOf(rival.get())
+            return "waiting for " + DiscoveredNodes.nameOf(rival.get())
                     + " to found the cluster: it has -cluster_bootstrap too; if it is gone for good, restart this node";
         } else if (!hasWaited() || !dialer.hasTried(addresses())) {
             return "looking for a cluster " + where() + " before founding one";
@@ -377,7 +378,7 @@ public final class Discovery implements AutoCloseable {
         boolean hasLooked =
                 hasWaited() || (announcements == null && !settings.seeds().isEmpty() && dialer.hasTried(addresses()));
         giveWayIfSecond();
-        SecondCluster.refuseIfMarked(data.root());
+        SplitBrainResolver.refuseIfMarked(data.root());
         return hasLooked;
     }
 
@@ -385,16 +386,16 @@ public final class Discovery implements AutoCloseable {
         NodeReport own = report();
         String conflict = "";
         for (NodeReport other : sightings.recent(System.nanoTime())) {
-            if (isStopped || !SecondCluster.areApart(own, other)) {
+            if (isStopped || !SplitBrainResolver.areApart(own, other)) {
                 continue;
             }
-            conflict = Sightings.nameOf(other)
+            conflict = DiscoveredNodes.nameOf(other)
                     + " belongs to another cluster with this ID, and the two are never merged; stop the nodes of the"
                     + " cluster that is not wanted, and move their data directories away";
-            if (SecondCluster.givesWay(own, other, Instant.now())) {
+            if (SplitBrainResolver.givesWay(own, other, Instant.now())) {
                 isStopped = true;
                 hasGivenWay = true;
-                SecondCluster.mark(data.root(), other);
+                SplitBrainResolver.mark(data.root(), other);
                 events.onRestart("another cluster has the same ID"); // the next start is refused
             } else if (!foreignGroupId.equals(other.getGroupId())) {
                 foreignGroupId = other.getGroupId();

@@ -16,17 +16,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class DiscoveryRulesTest {
-    private final Sightings sightings = new Sightings();
+    private final DiscoveredNodes sightings = new DiscoveredNodes();
 
     @Test
     void shouldDeferToASilentCandidateUntilItsAddressReportsOtherwise() {
         sightings.add(node("1", 6001).setCandidate(true).build(), 0);
-        sightings.add(node("3", 6003).setCandidate(true).build(), 2 * Sightings.RECENT_NANOS);
+        sightings.add(node("3", 6003).setCandidate(true).build(), 2 * DiscoveredNodes.RECENT_NANOS);
 
         assertThat(sightings.candidateBefore("0")).isEmpty();
         assertThat(sightings.candidateBefore("2")).isPresent();
 
-        sightings.add(node("1", 6001).build(), 2 * Sightings.RECENT_NANOS);
+        sightings.add(node("1", 6001).build(), 2 * DiscoveredNodes.RECENT_NANOS);
         assertThat(sightings.candidateBefore("2")).isEmpty();
     }
 
@@ -58,7 +58,7 @@ class DiscoveryRulesTest {
             """)
     void shouldGiveWayToAnOlderClusterUnlessThatIsASingleNodeBesideSeveral(
             String group, String members, String otherGroup, String others, String leader, boolean givesWay) {
-        assertThat(SecondCluster.givesWay(
+        assertThat(SplitBrainResolver.givesWay(
                         cluster(group, members, ""), cluster(otherGroup, others, leader), Instant.ofEpochSecond(60)))
                 .isEqualTo(givesWay);
     }
@@ -77,7 +77,7 @@ class DiscoveryRulesTest {
         NodeReport own = cluster("1700000000-12345678", members, "a");
         NodeReport older = cluster("1600000000-0a1b2c3d", "x y z", leader);
 
-        assertThat(SecondCluster.givesWay(own, older, Instant.ofEpochSecond(1_700_000_000 + ageSeconds)))
+        assertThat(SplitBrainResolver.givesWay(own, older, Instant.ofEpochSecond(1_700_000_000 + ageSeconds)))
                 .isEqualTo(givesWay);
     }
 
@@ -86,35 +86,35 @@ class DiscoveryRulesTest {
         NodeReport empty =
                 cluster("", "x y z", "").toBuilder().setEstablished(false).build();
 
-        assertThat(SecondCluster.givesWay(cluster("1", "a b c", "a"), empty, Instant.ofEpochSecond(60)))
+        assertThat(SplitBrainResolver.givesWay(cluster("1", "a b c", "a"), empty, Instant.ofEpochSecond(60)))
                 .isFalse();
     }
 
     @Test
     void shouldKeepALimitedNumberOfHintsForALimitedTime() {
-        Hints<HostPort> hints = new Hints<>();
-        for (int port = 1; port <= 2 * Hints.HINTS_MAX; port++) {
+        AddressHints<HostPort> hints = new AddressHints<>();
+        for (int port = 1; port <= 2 * AddressHints.HINTS_MAX; port++) {
             hints.add(new HostPort("h", port), 0);
         }
         hints.add(new HostPort("h", 1), 1);
 
-        assertThat(hints.current(1)).hasSize(Hints.HINTS_MAX);
+        assertThat(hints.current(1)).hasSize(AddressHints.HINTS_MAX);
         assertThat(hints.isIncomplete(1)).isTrue();
-        assertThat(hints.current(Hints.LIFETIME_NANOS)).containsExactly(new HostPort("h", 1));
-        assertThat(hints.isIncomplete(Hints.LIFETIME_NANOS)).isFalse();
+        assertThat(hints.current(AddressHints.LIFETIME_NANOS)).containsExactly(new HostPort("h", 1));
+        assertThat(hints.isIncomplete(AddressHints.LIFETIME_NANOS)).isFalse();
     }
 
     @Test
     void shouldLimitTheCallsToAnnouncedAddressesButNotToKnownOnes() {
         CompletableFuture<NodeReport> answer = new CompletableFuture<>();
-        Dialer dialer = new Dialer((host, port) -> answer.join(), report -> false);
+        DiscoveryDialler dialer = new DiscoveryDialler((host, port) -> answer.join(), report -> false);
         try {
-            for (int port = 1; port <= 2 * Dialer.ANNOUNCED_CALLS_MAX; port++) {
+            for (int port = 1; port <= 2 * DiscoveryDialler.ANNOUNCED_CALLS_MAX; port++) {
                 dialer.dial(Set.of(), Set.of(new HostPort("127.0.0.1", port)));
             }
             dialer.dial(Set.of(new HostPort("127.0.0.1", 6222)), Set.of());
 
-            assertThat(dialer.calls()).isEqualTo(Dialer.ANNOUNCED_CALLS_MAX + 1);
+            assertThat(dialer.calls()).isEqualTo(DiscoveryDialler.ANNOUNCED_CALLS_MAX + 1);
         } finally {
             answer.complete(NodeReport.getDefaultInstance());
         }

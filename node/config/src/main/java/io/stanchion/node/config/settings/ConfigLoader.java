@@ -3,7 +3,7 @@ package io.stanchion.node.config.settings;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.PeerSecurity;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.StreamingConfig;
 import io.stanchion.node.config.io.IoErrors;
 import io.stanchion.node.config.io.OldServerStore;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigLoader {
     private final Function<String, @Nullable String> environment;
-    private final Program program;
+    private final ProgramName program;
 
     /** What the command line asks for. */
     public sealed interface Action {}
@@ -50,11 +50,11 @@ public final class ConfigLoader {
 
     public record ShowHelp(String text) implements Action {}
 
-    public ConfigLoader(Program program) {
+    public ConfigLoader(ProgramName program) {
         this(program, System::getenv);
     }
 
-    public ConfigLoader(Program program, Function<String, @Nullable String> environment) {
+    public ConfigLoader(ProgramName program, Function<String, @Nullable String> environment) {
         this.environment = environment;
         this.program = program;
     }
@@ -93,7 +93,7 @@ public final class ConfigLoader {
         CommandLine.parse(defaults).applyTo(values, errors);
         ConfigParser.Files files = path -> path.equals(file) ? text : Files.readString(path);
         String defaultDirectory = values.get(Settings.DIR);
-        readFile(files, file.toString(), FileScope.BOTH, new SectionReader(values, errors), errors);
+        readFile(files, file.toString(), ConfigFileScope.BOTH, new SectionReader(values, errors), errors);
         values.check(() -> {
             if (values.isSet(JetStreamBlock.STORE_DIR)
                     && JetStreamBlock.isOn(values)
@@ -122,7 +122,7 @@ public final class ConfigLoader {
     public PeerSecurity loadPeerSecurity(String file) throws InvalidConfigException {
         ConfigErrors errors = new ConfigErrors();
         SettingValues values = new SettingValues();
-        readFile(file, FileScope.BOTH, values, errors);
+        readFile(file, ConfigFileScope.BOTH, values, errors);
         values.check(() -> PeerSecuritySettings.adoptEnvironment(values, environment));
         if (!errors.isEmpty() && !PeerSecuritySettings.areComplete(values)) {
             throw new InvalidConfigException(errors.lines());
@@ -142,7 +142,7 @@ public final class ConfigLoader {
         ConfigErrors ofSettings = new ConfigErrors();
         SettingValues values = new SettingValues();
         if (file != null) {
-            readFile(file, FileScope.BOTH, new SectionReader(values, ofSettings), errors);
+            readFile(file, ConfigFileScope.BOTH, new SectionReader(values, ofSettings), errors);
         }
         ofSettings.lines().stream()
                 .filter(line -> line.contains(Section.STORE_LIMITS.path()))
@@ -162,10 +162,10 @@ public final class ConfigLoader {
         String streaming = line.streamingFile();
         if (nats != null) {
             boolean hasOther = streaming != null && !streaming.equals(nats);
-            readFile(nats, hasOther ? FileScope.NATS : FileScope.BOTH, values, errors);
+            readFile(nats, hasOther ? ConfigFileScope.NATS : ConfigFileScope.BOTH, values, errors);
         }
         if (streaming != null && !streaming.equals(nats)) {
-            readFile(streaming, nats == null ? FileScope.BOTH : FileScope.STREAMING, values, errors);
+            readFile(streaming, nats == null ? ConfigFileScope.BOTH : ConfigFileScope.STREAMING, values, errors);
         }
         line.applyTo(values, errors);
         values.check(() -> completion.accept(values));
@@ -202,16 +202,16 @@ public final class ConfigLoader {
         }
     }
 
-    private void readFile(String name, FileScope part, SettingValues values, ConfigErrors errors) {
+    private void readFile(String name, ConfigFileScope part, SettingValues values, ConfigErrors errors) {
         readFile(name, part, new SectionReader(values, errors), errors);
     }
 
-    private void readFile(String name, FileScope part, SectionReader settings, ConfigErrors errors) {
+    private void readFile(String name, ConfigFileScope part, SectionReader settings, ConfigErrors errors) {
         readFile(Files::readString, name, part, settings, errors);
     }
 
     private void readFile(
-            ConfigParser.Files files, String name, FileScope part, SectionReader settings, ConfigErrors errors) {
+            ConfigParser.Files files, String name, ConfigFileScope part, SectionReader settings, ConfigErrors errors) {
         try {
             ConfigParser parser = new ConfigParser(files, environment, errors);
             settings.readFile(parser.parse(Path.of(name)), part);

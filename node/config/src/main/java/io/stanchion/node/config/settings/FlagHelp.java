@@ -1,6 +1,6 @@
 package io.stanchion.node.config.settings;
 
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Map;
@@ -39,9 +39,9 @@ public final class FlagHelp {
 
     private FlagHelp() {}
 
-    public static String help(Program program) {
+    public static String help(ProgramName program) {
         StringBuilder text = new StringBuilder("Usage: " + program.executable() + " [options]\n");
-        if (program == Program.STANCHION) {
+        if (program == ProgramName.STANCHION) {
             text.append("""
                            stanchion demo [options]
                            stanchion cluster [...]
@@ -71,7 +71,7 @@ public final class FlagHelp {
         return text.append(wrapped(withoutEffect())).toString();
     }
 
-    private static void append(StringBuilder text, String flag, Set<Setting<?>> shown, Program program) {
+    private static void append(StringBuilder text, String flag, Set<Setting<?>> shown, ProgramName program) {
         Settings.byFlag(flag).filter(shown::add).ifPresent(setting -> {
             String names = setting.flags().stream()
                     .map(name -> (name.length() <= SHORT ? "-" : "--") + name)
@@ -100,7 +100,7 @@ public final class FlagHelp {
         return text.append("   ").append(row).append('\n').toString();
     }
 
-    private static <T> String about(Setting<T> setting, Program program) {
+    private static <T> String about(Setting<T> setting, ProgramName program) {
         T preset = setting.defaultValue();
         String shown = preset == null ? "" : setting.type().show(preset);
         if (setting.equals(Settings.STORE)) {

@@ -10,7 +10,7 @@ import io.stanchion.node.config.type.Secret;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
 import io.stanchion.proto.AccountLimits;
-import io.stanchion.proto.Exposure;
+import io.stanchion.proto.ChannelExposure;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.command.JetStreamSettings;
@@ -164,7 +164,7 @@ final class JetStreamBlock {
         String account = isHome ? AccountSettings.streaming(values) : name.account();
         if (!QualifiedPattern.isValid(pattern)) {
             return "is neither a channel nor a pattern like orders.>";
-        } else if (!Exposure.canInclude(name.name())) {
+        } else if (!ChannelExposure.canInclude(name.name())) {
             return "cannot be exposed, because it has a blank or begins with _ or $; remove it";
         } else if (!account.equals(AccountSettings.streaming(values))
                 && !values.get(AccountSettings.MORE_STREAMING).contains(account)) {

@@ -36,18 +36,18 @@ final class SectionReader {
      *
      * @param part which settings the file provides
      */
-    void readFile(ConfigMap map, FileScope part) {
+    void readFile(ConfigMap map, ConfigFileScope part) {
         boolean isFlat =
                 map.entries().stream().noneMatch(entry -> entry.key().equalsIgnoreCase(Section.STREAMING.path()));
         for (Entry entry : map.entries()) {
             String key = entry.key().toLowerCase(Locale.ROOT);
-            if (part == FileScope.NATS && key.equals(Section.STREAMING.path())) {
+            if (part == ConfigFileScope.NATS && key.equals(Section.STREAMING.path())) {
                 errors.warn(entry.location(), key + ": no effect here: -sc names another file for it");
                 continue;
             }
             boolean isStreaming = isKnown(Section.STREAMING, key)
                     && (!isKnown(Section.TOP, key)
-                            || part == FileScope.STREAMING
+                            || part == ConfigFileScope.STREAMING
                             || isForStreaming(key, entry.value()));
             read(isFlat && isStreaming ? Section.STREAMING : Section.TOP, map, entry);
         }

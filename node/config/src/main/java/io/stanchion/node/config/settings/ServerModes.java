@@ -1,6 +1,6 @@
 package io.stanchion.node.config.settings;
 
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.ConfigValue;
@@ -26,9 +26,9 @@ final class ServerModes {
 
     private final SettingValues values;
     private final ConfigErrors errors;
-    private final Program program;
+    private final ProgramName program;
 
-    ServerModes(SettingValues values, ConfigErrors errors, Program program) {
+    ServerModes(SettingValues values, ConfigErrors errors, ProgramName program) {
         this.values = values;
         this.errors = errors;
         this.program = program;
@@ -39,8 +39,8 @@ final class ServerModes {
     }
 
     /** The default store. */
-    static String defaultStore(Program program) {
-        return program == Program.NATS_STREAMING_SERVER ? MEMORY : FILE;
+    static String defaultStore(ProgramName program) {
+        return program == ProgramName.NATS_STREAMING_SERVER ? MEMORY : FILE;
     }
 
     /** Whether this setting of nats-streaming-server can prevent the start in combination with other settings. */
@@ -110,7 +110,7 @@ final class ServerModes {
             errors.add(
                     location,
                     "stan: clustering mode not supported with MEMORY store type; set store to FILE, and a dir");
-        } else if (program == Program.NATS_STREAMING_SERVER
+        } else if (program == ProgramName.NATS_STREAMING_SERVER
                 && isFile()
                 && values.get(Settings.DIR).isEmpty()) {
             errors.add(location, "for FILE stores, root directory must be specified; name it with dir");

@@ -1,6 +1,6 @@
 package io.stanchion.node.config.settings;
 
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.ReloadScope;
 import io.stanchion.node.config.SyslogConfig;
 import io.stanchion.node.config.SyslogConfig.Network;
@@ -57,7 +57,7 @@ final class SyslogSettings {
     }
 
     /** The default tag is the name by which the program was started. */
-    static void settle(SettingValues values, Program program) {
+    static void settle(SettingValues values, ProgramName program) {
         if (areOn(values) && values.get(NAME).isEmpty()) {
             values.put(NAME, program.executable(), values.locationOf(NAME));
         }

@@ -64,7 +64,8 @@ public final class ConfigParser {
         String text = files.read(file);
         beingRead.push(file.toAbsolutePath().normalize());
         // Some editors start every file with a byte order mark.
-        Cursor in = new Cursor(file.toString(), text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text, errors);
+        TextCursor in =
+                new TextCursor(file.toString(), text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text, errors);
         in.skipSpace();
         if (in.peek() == '{') {
             readEntriesInBraces(in, file, into); // as in JSON
@@ -73,12 +74,12 @@ public final class ConfigParser {
                 in.report(in.location(), "nothing may follow the closing } of the file");
             }
         } else {
-            readEntries(in, file, into, Cursor.END);
+            readEntries(in, file, into, TextCursor.END);
         }
         beingRead.pop();
     }
 
-    private void readEntriesInBraces(Cursor in, Path file, ConfigMap into) {
+    private void readEntriesInBraces(TextCursor in, Path file, ConfigMap into) {
         SourceLocation opening = in.location();
         in.next();
         readEntries(in, file, into, '}');
@@ -89,7 +90,7 @@ public final class ConfigParser {
     }
 
     /** Reads up to the closing character, without consuming it, or to the end of the file. */
-    private void readEntries(Cursor in, Path file, ConfigMap into, int closing) {
+    private void readEntries(TextCursor in, Path file, ConfigMap into, int closing) {
         in.skipSpace();
         while (in.peek() != closing && !in.atEnd()) {
             readEntry(in, file, into, closing);
@@ -97,7 +98,7 @@ public final class ConfigParser {
         }
     }
 
-    private void readEntry(Cursor in, Path file, ConfigMap into, int closing) {
+    private void readEntry(TextCursor in, Path file, ConfigMap into, int closing) {
         SourceLocation location = in.location();
         boolean quoted = Scalars.atQuote(in);
         String key = quoted ? Scalars.readQuoted(in) : readBareKey(in);
@@ -118,7 +119,7 @@ public final class ConfigParser {
         }
     }
 
-    private static String readBareKey(Cursor in) {
+    private static String readBareKey(TextCursor in) {
         int start = in.offset();
         while (!in.atEnd() && !isKeyEnd(in.peek())) {
             in.next();
@@ -127,10 +128,10 @@ public final class ConfigParser {
     }
 
     private static boolean isKeyEnd(int c) {
-        return Cursor.isBlank(c) || Cursor.isNewline(c) || "=:{}".indexOf(c) >= 0;
+        return TextCursor.isBlank(c) || TextCursor.isNewline(c) || "=:{}".indexOf(c) >= 0;
     }
 
-    private ConfigValue readValueOfKey(Cursor in, SourceLocation key, Path file, int closing) {
+    private ConfigValue readValueOfKey(TextCursor in, SourceLocation key, Path file, int closing) {
         if (!findValue(in, closing)) {
             in.report(key, "this key has no value; write one on the same line");
             return new Unreadable(key);
@@ -143,14 +144,14 @@ public final class ConfigParser {
     }
 
     /** A value may start on the next line only if it is a block, or follows a colon inside a block. */
-    private static boolean findValue(Cursor in, int closing) {
-        boolean mayBeBelow = skipSeparator(in) && closing != Cursor.END;
+    private static boolean findValue(TextCursor in, int closing) {
+        boolean mayBeBelow = skipSeparator(in) && closing != TextCursor.END;
         boolean isBelow = in.skipSpace();
         return !in.atEnd() && in.peek() != closing && (!isBelow || mayBeBelow || in.peek() == '{');
     }
 
     /** Returns whether there was a separator. */
-    private static boolean skipSeparator(Cursor in) {
+    private static boolean skipSeparator(TextCursor in) {
         in.skipBlanks();
         if (in.peek() == '=' || in.peek() == ':') {
             in.next();
@@ -160,12 +161,12 @@ public final class ConfigParser {
     }
 
     /** Returns whether the entry has no trailing text. */
-    private static boolean endEntry(Cursor in, int closing, String advice) {
+    private static boolean endEntry(TextCursor in, int closing, String advice) {
         in.skipBlanks();
         int c = in.peek();
         if (c == ',' || c == ';') {
             in.next();
-        } else if (!in.atEnd() && c != closing && !Cursor.isNewline(c) && !in.atComment()) {
+        } else if (!in.atEnd() && c != closing && !TextCursor.isNewline(c) && !in.atComment()) {
             in.report(in.location(), "expected the end of the line; " + advice);
             in.skipEntry(closing);
             return false;
@@ -175,13 +176,13 @@ public final class ConfigParser {
 
     // Includes
 
-    private static boolean atIncludedFile(Cursor in) {
+    private static boolean atIncludedFile(TextCursor in) {
         in.skipBlanks();
-        return "=:{".indexOf(in.peek()) < 0 && !Cursor.isNewline(in.peek()) && !in.atEnd();
+        return "=:{".indexOf(in.peek()) < 0 && !TextCursor.isNewline(in.peek()) && !in.atEnd();
     }
 
     /** The path is joined to the directory of the including file, even if it looks absolute. */
-    private void include(Cursor in, SourceLocation location, Path file, ConfigMap into) {
+    private void include(TextCursor in, SourceLocation location, Path file, ConfigMap into) {
         String name = Scalars.atQuote(in) ? Scalars.readQuoted(in) : Scalars.readBare(in);
         if (name == null) {
             return;
@@ -199,7 +200,7 @@ public final class ConfigParser {
         }
     }
 
-    private void readIncluded(Cursor in, SourceLocation location, Path included, ConfigMap into) {
+    private void readIncluded(TextCursor in, SourceLocation location, Path included, ConfigMap into) {
         try {
             readFile(included, into);
         } catch (IOException e) {
@@ -209,7 +210,7 @@ public final class ConfigParser {
 
     // Values
 
-    private ConfigValue readValue(Cursor in, Path file) {
+    private ConfigValue readValue(TextCursor in, Path file) {
         SourceLocation location = in.location();
         if (depth == DEPTH_MAX) {
             in.reportUnclosed(location, "more than " + DEPTH_MAX + " blocks and lists inside each other");
@@ -231,7 +232,7 @@ public final class ConfigParser {
         return text == null ? new Unreadable(location) : new Scalar(location, text);
     }
 
-    private ConfigValue readBare(Cursor in, SourceLocation location) {
+    private ConfigValue readBare(TextCursor in, SourceLocation location) {
         String word = Scalars.readBare(in);
         if (word.isEmpty()) {
             in.report(location, "a value must stand here");
@@ -242,7 +243,7 @@ public final class ConfigParser {
         return isVariable ? variables.valueOf(location, word.substring(1)) : new Scalar(location, word);
     }
 
-    private ConfigValue readBlock(Cursor in, Path file, SourceLocation location) {
+    private ConfigValue readBlock(TextCursor in, Path file, SourceLocation location) {
         ConfigMap map = new ConfigMap();
         variables.enter(map);
         readEntriesInBraces(in, file, map);
@@ -250,7 +251,7 @@ public final class ConfigParser {
         return new Block(location, map, null);
     }
 
-    private ConfigValue readListing(Cursor in, Path file, SourceLocation location) {
+    private ConfigValue readListing(TextCursor in, Path file, SourceLocation location) {
         in.next();
         List<ConfigValue> elements = new ArrayList<>();
         in.skipSpace();
@@ -266,7 +267,7 @@ public final class ConfigParser {
     }
 
     /** Elements are separated by a comma or a line end; a blank is not enough. */
-    private static void endElement(Cursor in) {
+    private static void endElement(TextCursor in) {
         boolean separated = in.skipSpace();
         if (in.peek() == ',') {
             in.next();
@@ -280,7 +281,7 @@ public final class ConfigParser {
     static @Nullable ConfigValue readWhole(String text) {
         ConfigErrors errors = new ConfigErrors();
         ConfigParser parser = new ConfigParser(file -> "", name -> null, errors);
-        Cursor in = new Cursor("", text, errors);
+        TextCursor in = new TextCursor("", text, errors);
         in.skipSpace();
         if ("[{\"'".indexOf(in.peek()) < 0) {
             return null;

@@ -8,12 +8,12 @@ final class Scalars {
 
     private Scalars() {}
 
-    static boolean atQuote(Cursor in) {
+    static boolean atQuote(TextCursor in) {
         return in.peek() == '"' || in.peek() == '\'';
     }
 
     /** Double quotes support escapes; single quotes are literal. Returns null, and reports an error, if the closing quote is missing. */
-    static @Nullable String readQuoted(Cursor in) {
+    static @Nullable String readQuoted(TextCursor in) {
         SourceLocation opening = in.location();
         int quote = in.next();
         StringBuilder text = new StringBuilder();
@@ -30,7 +30,7 @@ final class Scalars {
         return text.toString();
     }
 
-    private static char readEscape(Cursor in, SourceLocation location) {
+    private static char readEscape(TextCursor in, SourceLocation location) {
         int c = in.next();
         return switch (c) {
             case 't' -> '\t';
@@ -48,7 +48,7 @@ final class Scalars {
         };
     }
 
-    private static char readHex(Cursor in, SourceLocation location) {
+    private static char readHex(TextCursor in, SourceLocation location) {
         int high = Character.digit(in.next(), HEX);
         int low = Character.digit(in.next(), HEX);
         if (high < 0 || low < 0) {
@@ -58,7 +58,7 @@ final class Scalars {
     }
 
     /** Up to a blank, a line end, or one of {@code , ; ] }}. */
-    static String readBare(Cursor in) {
+    static String readBare(TextCursor in) {
         int start = in.offset();
         while (!isBareEnd(in.peek())) {
             in.next();
@@ -67,15 +67,15 @@ final class Scalars {
     }
 
     private static boolean isBareEnd(int c) {
-        return c == Cursor.END || Cursor.isBlank(c) || Cursor.isNewline(c) || ",;]}".indexOf(c) >= 0;
+        return c == TextCursor.END || TextCursor.isBlank(c) || TextCursor.isNewline(c) || ",;]}".indexOf(c) >= 0;
     }
 
     /** Reads {@code (}, literal lines, and {@code )} on its own line. Returns null, and reports an error, if the {@code )} is missing. */
-    static @Nullable String readRawBlock(Cursor in) {
+    static @Nullable String readRawBlock(TextCursor in) {
         SourceLocation opening = in.location();
         in.next();
         in.skipBlanks();
-        if (!Cursor.isNewline(in.peek())) {
+        if (!TextCursor.isNewline(in.peek())) {
             in.report(
                     opening, "text in parentheses begins on the next line; quote text that begins with a parenthesis");
             return null;
@@ -96,7 +96,7 @@ final class Scalars {
         return null;
     }
 
-    private static void skipLineEnd(Cursor in) {
+    private static void skipLineEnd(TextCursor in) {
         if (in.peek() == '\r') {
             in.next();
         }

@@ -2,9 +2,9 @@ package io.stanchion.node.config.type;
 
 import io.stanchion.gateway.external.ServerUrl;
 import io.stanchion.node.config.syntax.ConfigValue;
-import io.stanchion.node.config.syntax.Cursor;
 import io.stanchion.node.config.syntax.Sizes;
 import io.stanchion.node.config.syntax.SourceLocation;
+import io.stanchion.node.config.syntax.TextCursor;
 import io.stanchion.proto.GoDuration;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -301,7 +301,7 @@ public final class ValueTypes {
     private record DurationType(Duration min) implements ValueType<Duration> {
         @Override
         public Duration parse(String text) throws InvalidValueException {
-            boolean isSeconds = text.chars().allMatch(c -> Cursor.isDigit(c) || c == '-');
+            boolean isSeconds = text.chars().allMatch(c -> TextCursor.isDigit(c) || c == '-');
             OptionalLong nanos = GoDuration.parseNanos(isSeconds ? text + "s" : text);
             if (nanos.isEmpty()) {
                 throw invalidValue(text);

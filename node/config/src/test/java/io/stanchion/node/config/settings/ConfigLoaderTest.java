@@ -7,7 +7,7 @@ import io.stanchion.gateway.external.ExternalNatsConfig;
 import io.stanchion.gateway.external.ServerUrl;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.StreamingConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,7 +61,7 @@ class ConfigLoaderTest {
         Path file = Files.writeString(
                 directory.resolve("cluster.conf"),
                 "streaming { id: orders, cluster { peers: [\"a=127.0.0.1:6222\", \"b=127.0.0.1:6232\"] } }");
-        NodeConfig some = new ConfigLoader(Program.STANCHION).loadAny(file.toString());
+        NodeConfig some = new ConfigLoader(ProgramName.STANCHION).loadAny(file.toString());
         assertThat(some.streaming().clusterId()).isEqualTo("orders");
         assertThat(some.cluster().nodeId()).isEqualTo("a");
     }
@@ -187,6 +187,6 @@ class ConfigLoaderTest {
         line[0] = "-c";
         line[1] = file.toString();
         System.arraycopy(flags, 0, line, 2, flags.length);
-        return ((ConfigLoader.Run) new ConfigLoader(Program.STANCHION, name -> null).load(line)).config();
+        return ((ConfigLoader.Run) new ConfigLoader(ProgramName.STANCHION, name -> null).load(line)).config();
     }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.stanchion.node.config.EncryptionConfig;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.raftsm.cipher.Aead;
 import io.stanchion.raftsm.cipher.Encryption;
 import java.nio.file.Files;
@@ -30,7 +30,7 @@ class EncryptionSettingsTest {
         Path file = Files.writeString(directory.resolve("node.conf"), "streaming { " + streaming + " }");
         List<String> arguments = new ArrayList<>(List.of("-c", file.toString()));
         arguments.addAll(Arrays.asList(flags));
-        return new ConfigLoader(Program.STANCHION, environment::get).load(arguments.toArray(String[]::new));
+        return new ConfigLoader(ProgramName.STANCHION, environment::get).load(arguments.toArray(String[]::new));
     }
 
     private NodeConfig load(Map<String, String> environment, String streaming, String... flags) throws Exception {

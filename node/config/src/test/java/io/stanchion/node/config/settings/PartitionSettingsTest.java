@@ -3,7 +3,7 @@ package io.stanchion.node.config.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.node.config.InvalidConfigException;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +61,7 @@ class PartitionSettingsTest {
 
     private static String errorsOf(Path file) {
         try {
-            new ConfigLoader(Program.STANCHION).load("-c", file.toString());
+            new ConfigLoader(ProgramName.STANCHION).load("-c", file.toString());
             return "";
         } catch (InvalidConfigException e) {
             return String.join("\n", e.errors());

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,7 +15,7 @@ class SqlSettingsTest {
     private static final String STORE = "-store sql -sql_driver postgres -sql_source postgres://u:hidden@db/stan";
 
     private static NodeConfig load(String arguments) throws InvalidConfigException {
-        ConfigLoader loader = new ConfigLoader(Program.NATS_STREAMING_SERVER, name -> null);
+        ConfigLoader loader = new ConfigLoader(ProgramName.NATS_STREAMING_SERVER, name -> null);
         return ((ConfigLoader.Run) loader.load(arguments.split(" "))).config();
     }
 

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.config.Program;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.StreamingConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -173,12 +173,12 @@ class UnsupportedSettingsTest {
 
     private void check(String fate, String... arguments) throws InvalidConfigException {
         if (fate.equals(EFFECTIVE) || fate.equals(WARNED)) {
-            assertThat(load(Program.STANCHION, arguments).report().warnings())
+            assertThat(load(ProgramName.STANCHION, arguments).report().warnings())
                     .as(String.join(" ", arguments))
                     .hasSize(fate.equals(WARNED) ? 1 : 0)
                     .allMatch(warning -> warning.contains("no effect here: "));
         } else {
-            assertRefused(Program.STANCHION, fate, arguments);
+            assertRefused(ProgramName.STANCHION, fate, arguments);
         }
     }
 
@@ -210,7 +210,7 @@ class UnsupportedSettingsTest {
                 "streaming { tls {} }"
             })
     void shouldStartWithWhatIsTurnedOff(String line) throws Exception {
-        assertThat(load(Program.STANCHION, "-c", write(line).toString())
+        assertThat(load(ProgramName.STANCHION, "-c", write(line).toString())
                         .report()
                         .warnings())
                 .isEmpty();
@@ -226,7 +226,7 @@ class UnsupportedSettingsTest {
                 "mqtt { port: 80 }"
             })
     void shouldRefuseWhatItDoesNotHave(String line) throws Exception {
-        assertRefused(Program.STANCHION, "remove it", "-c", write(line).toString());
+        assertRefused(ProgramName.STANCHION, "remove it", "-c", write(line).toString());
     }
 
     /** The configuration file of the NATS images, without its comments. */
@@ -245,7 +245,7 @@ class UnsupportedSettingsTest {
                   routes = []
                 }
                 """);
-        assertThat(load(Program.NATS_STREAMING_SERVER, "-c", file.toString())
+        assertThat(load(ProgramName.NATS_STREAMING_SERVER, "-c", file.toString())
                         .report()
                         .warnings())
                 .singleElement()
@@ -256,7 +256,7 @@ class UnsupportedSettingsTest {
     @Test
     void shouldReadStreamingKeysAtTheTopOfAFileWithoutTheirBlock() throws Exception {
         NodeConfig config = load(
-                Program.STANCHION,
+                ProgramName.STANCHION,
                 "-c",
                 write(
                                 "port: 4333\nid: orders\nlimits { mc: 7 }\ndir: d\ncluster { node_id: a, peers: [\"a=127.0.0.1:6222\"] }")
@@ -271,7 +271,7 @@ class UnsupportedSettingsTest {
     @Test
     void shouldNotReadStreamingKeysAtTheTopBesideTheirBlock() throws Exception {
         assertRefused(
-                Program.STANCHION,
+                ProgramName.STANCHION,
                 "it belongs in the block streaming",
                 "-c",
                 write("id: orders\nstreaming { hbf: 3 }").toString());
@@ -283,7 +283,7 @@ class UnsupportedSettingsTest {
         Path streaming = Files.writeString(directory.resolve("stan.conf"), "id: orders");
 
         NodeConfig config =
-                load(Program.STANCHION, "-c", nats.toString(), "-sc", streaming.toString(), "-cid", "flags-win");
+                load(ProgramName.STANCHION, "-c", nats.toString(), "-sc", streaming.toString(), "-cid", "flags-win");
 
         assertThat(config.gateway().port()).isEqualTo(4333);
         assertThat(config.streaming().clusterId()).isEqualTo("flags-win");
@@ -294,7 +294,7 @@ class UnsupportedSettingsTest {
         Path nats = write("port: 4333\nstreaming { id: other, limits { mc: 7 } }");
         Path streaming = Files.writeString(directory.resolve("stan.conf"), "streaming { id: orders }");
 
-        NodeConfig config = load(Program.STANCHION, "-c", nats.toString(), "-sc", streaming.toString());
+        NodeConfig config = load(ProgramName.STANCHION, "-c", nats.toString(), "-sc", streaming.toString());
 
         assertThat(config.streaming().clusterId()).isEqualTo("orders");
         assertThat(config.streaming().limits().channelsMax()).isEqualTo(100);
@@ -316,7 +316,7 @@ class UnsupportedSettingsTest {
                 "-cluster_node_id="
             })
     void shouldTakeNothingAsNatsStreamingServerDoes(String flag) throws Exception {
-        assertThat(load(Program.NATS_STREAMING_SERVER, flag).report().warnings())
+        assertThat(load(ProgramName.NATS_STREAMING_SERVER, flag).report().warnings())
                 .isEmpty();
     }
 
@@ -325,34 +325,38 @@ class UnsupportedSettingsTest {
         Path file = write("https_port: 0\nstreaming { hb_fail_count: 0, hb_interval: 0, hb_timeout: \"0s\" }");
 
         StreamingConfig.Heartbeats heartbeats =
-                load(Program.STANCHION, "-c", file.toString()).streaming().heartbeats();
+                load(ProgramName.STANCHION, "-c", file.toString()).streaming().heartbeats();
 
         assertThat(heartbeats).isEqualTo(new StreamingConfig.Heartbeats(0, 0, 0));
     }
 
     @Test
     void shouldShowInItsHelpWhatHoldsUnderItsName() {
-        assertThat(FlagHelp.help(Program.STANCHION))
+        assertThat(FlagHelp.help(ProgramName.STANCHION))
                 .containsPattern("--store <value> +FILE, MEMORY or SQL \\(FILE\\)\n")
                 .containsPattern("--max_bytes <value> +bytes of a channel \\(1024000000\\)\n");
-        assertThat(FlagHelp.help(Program.NATS_STREAMING_SERVER))
+        assertThat(FlagHelp.help(ProgramName.NATS_STREAMING_SERVER))
                 .containsPattern("--store <value> +FILE, MEMORY or SQL \\(MEMORY\\)\n")
                 .doesNotContain("--routes", "--cluster_listen", "--cluster ");
     }
 
     @Test
     void shouldTakeTheStoreThatGoesWithTheNameOfTheProgram() throws Exception {
-        assertThat(load(Program.STANCHION).store()).isEqualTo(NodeConfig.Store.FILE);
-        assertThat(load(Program.NATS_STREAMING_SERVER).store()).isEqualTo(NodeConfig.Store.MEMORY);
-        assertThat(load(Program.NATS_STREAMING_SERVER, "-dir", "data").store()).isEqualTo(NodeConfig.Store.MEMORY);
-        assertThat(load(Program.STANCHION, "-store", "memory").store()).isEqualTo(NodeConfig.Store.MEMORY);
-        assertThat(load(Program.NATS_STREAMING_SERVER, "-store", "file", "-dir", "data")
+        assertThat(load(ProgramName.STANCHION).store()).isEqualTo(NodeConfig.Store.FILE);
+        assertThat(load(ProgramName.NATS_STREAMING_SERVER).store()).isEqualTo(NodeConfig.Store.MEMORY);
+        assertThat(load(ProgramName.NATS_STREAMING_SERVER, "-dir", "data").store())
+                .isEqualTo(NodeConfig.Store.MEMORY);
+        assertThat(load(ProgramName.STANCHION, "-store", "memory").store()).isEqualTo(NodeConfig.Store.MEMORY);
+        assertThat(load(ProgramName.NATS_STREAMING_SERVER, "-store", "file", "-dir", "data")
                         .store())
                 .isEqualTo(NodeConfig.Store.FILE);
         assertRefused(
-                Program.NATS_STREAMING_SERVER, "for FILE stores, root directory must be specified", "-store", "file");
+                ProgramName.NATS_STREAMING_SERVER,
+                "for FILE stores, root directory must be specified",
+                "-store",
+                "file");
         assertRefused(
-                Program.NATS_STREAMING_SERVER,
+                ProgramName.NATS_STREAMING_SERVER,
                 "stan: clustering mode not supported with MEMORY store type",
                 "-clustered",
                 "-cluster_node_id=a",
@@ -364,7 +368,8 @@ class UnsupportedSettingsTest {
     void shouldDeriveElectionTimeoutsFromTheRaftHeartbeatTimeout(String timeout) throws Exception {
         Path file = write("streaming { dir: d, cluster { node_id: a, peers: [\"a=127.0.0.1:6222\"],"
                 + " raft_heartbeat_timeout: \"" + timeout + "\" } }");
-        ClusterConfig cluster = load(Program.STANCHION, "-c", file.toString()).cluster();
+        ClusterConfig cluster =
+                load(ProgramName.STANCHION, "-c", file.toString()).cluster();
         assertThat(cluster.elections().maxMillis())
                 .isEqualTo(2 * cluster.elections().minMillis());
     }
@@ -373,7 +378,7 @@ class UnsupportedSettingsTest {
     void shouldWarnOfRoutesInAClusterBecauseItsNodesAreLinkedAnyway() throws Exception {
         Path file = write("cluster { listen: \"0.0.0.0:6248\", routes: [\"nats://x:6248\"] }\n"
                 + "streaming { dir: d, cluster { node_id: a, peers: [\"a=127.0.0.1:6222\"] } }");
-        assertThat(load(Program.STANCHION, "-c", file.toString()).report().warnings())
+        assertThat(load(ProgramName.STANCHION, "-c", file.toString()).report().warnings())
                 .singleElement()
                 .asString()
                 .contains(":1:", "cluster: no effect here");
@@ -381,24 +386,25 @@ class UnsupportedSettingsTest {
 
     @Test
     void shouldShowHelpWithEachFlagThatIsAccepted() throws Exception {
-        ConfigLoader.Action action = loader(Program.NATS_STREAMING_SERVER).load("-help");
+        ConfigLoader.Action action = loader(ProgramName.NATS_STREAMING_SERVER).load("-help");
         String help = ((ConfigLoader.ShowHelp) action).text();
         assertThat(help).startsWith("Usage: nats-streaming-server [options]").doesNotContain("bench");
         Settings.ALL.stream()
                 .flatMap(setting -> setting.flags().stream())
                 .forEach(flag -> assertThat(help).contains("-" + flag));
-        assertThatCode(() -> loader(Program.STANCHION).load("-sl", "reload=1")).doesNotThrowAnyException();
+        assertThatCode(() -> loader(ProgramName.STANCHION).load("-sl", "reload=1"))
+                .doesNotThrowAnyException();
     }
 
-    private static ConfigLoader loader(Program program) {
+    private static ConfigLoader loader(ProgramName program) {
         return new ConfigLoader(program, name -> null);
     }
 
-    private static NodeConfig load(Program program, String... arguments) throws InvalidConfigException {
+    private static NodeConfig load(ProgramName program, String... arguments) throws InvalidConfigException {
         return ((ConfigLoader.Run) loader(program).load(arguments)).config();
     }
 
-    private static void assertRefused(Program program, String reason, String... arguments) {
+    private static void assertRefused(ProgramName program, String reason, String... arguments) {
         assertThatThrownBy(() -> load(program, arguments))
                 .as(List.of(arguments).toString())
                 .isInstanceOf(InvalidConfigException.class)

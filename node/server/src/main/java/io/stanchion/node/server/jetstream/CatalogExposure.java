@@ -3,7 +3,7 @@ package io.stanchion.node.server.jetstream;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.proto.BridgeNames;
-import io.stanchion.proto.Exposure;
+import io.stanchion.proto.ChannelExposure;
 import io.stanchion.proto.jetstream.StreamConfig;
 import java.util.List;
 import java.util.function.Supplier;
@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 final class CatalogExposure implements ExposedChannels {
     private final String account;
     private final StreamCatalog catalog;
-    private final Supplier<Exposure> exposure;
+    private final Supplier<ChannelExposure> exposure;
 
-    CatalogExposure(String account, StreamCatalog catalog, Supplier<Exposure> exposure) {
+    CatalogExposure(String account, StreamCatalog catalog, Supplier<ChannelExposure> exposure) {
         this.account = account;
         this.catalog = catalog;
         this.exposure = exposure;
@@ -31,7 +31,7 @@ final class CatalogExposure implements ExposedChannels {
     public List<Subject> exposedWithin(Subject pattern) {
         return exposure.get().patternsOf(account).stream()
                 .map(exposed -> Subject.of(exposed).intersect(pattern))
-                .filter(common -> common != null && Exposure.canInclude(common.toString()))
+                .filter(common -> common != null && ChannelExposure.canInclude(common.toString()))
                 .toList();
     }
 

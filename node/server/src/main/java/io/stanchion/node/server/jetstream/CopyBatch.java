@@ -5,7 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.jetstream.Headers;
 import io.stanchion.gateway.jetstream.StoredHeaders;
-import io.stanchion.gateway.jetstream.Transform;
+import io.stanchion.gateway.jetstream.StreamSubjectTransform;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.Records;
 import io.stanchion.proto.StreamRecords;
@@ -30,8 +30,8 @@ final class CopyBatch implements MessageReader.ReferenceSink {
 
     private final CopyStep step;
     private final List<SubjectTransform> configured;
-    private final List<Transform> transforms;
-    private final Transform ofStream;
+    private final List<StreamSubjectTransform> transforms;
+    private final StreamSubjectTransform ofStream;
     private final CopyProto.Builder copy;
     private final PublishProto.Builder run = PublishProto.newBuilder();
     private final List<ByteString> records = new ArrayList<>();
@@ -44,8 +44,8 @@ final class CopyBatch implements MessageReader.ReferenceSink {
     CopyBatch(CopyStep step) {
         this.step = step;
         configured = StreamSources.transformsOf(step.source());
-        transforms = configured.stream().map(Transform::of).toList();
-        ofStream = Transform.of(step.config().getSubjectTransform());
+        transforms = configured.stream().map(StreamSubjectTransform::of).toList();
+        ofStream = StreamSubjectTransform.of(step.config().getSubjectTransform());
         copy = step.command().toBuilder();
     }
 

@@ -14,7 +14,7 @@ import io.stanchion.node.config.JetStreamConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.delivery.JetStreamDeliveryContext;
 import io.stanchion.node.lifecycle.PeriodicTask;
-import io.stanchion.proto.Exposure;
+import io.stanchion.proto.ChannelExposure;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ClusterInfo;
@@ -60,7 +60,7 @@ public final class JetStreamNode implements AutoCloseable {
     /** The source of {@link #inForce}. Owned by the timer thread. */
     private ReplicatedSettings replicated = ReplicatedSettings.NONE;
 
-    private volatile Exposure exposure = JetStreamLimits.OFF.exposure();
+    private volatile ChannelExposure exposure = JetStreamLimits.OFF.exposure();
 
     /** Builds all components without starting them. */
     public JetStreamNode(NodeConfig config, JetStreamParts parts) {

@@ -1,6 +1,6 @@
 package io.stanchion.node.server.jetstream;
 
-import io.stanchion.node.calls.LeaderWork;
+import io.stanchion.node.calls.LeaderRequestHandler;
 import io.stanchion.node.delivery.Leadership;
 import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.proto.JetStreamError;
@@ -17,7 +17,7 @@ import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.proto.jetstream.StreamQuery;
-import io.stanchion.raftsm.model.view.Listing;
+import io.stanchion.raftsm.model.view.ListPage;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
 import io.stanchion.raftsm.store.StreamEntry;
 import io.stanchion.raftsm.store.StreamReader;
@@ -27,7 +27,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Answers the queries of gateways while this node leads: those about consumers on {@code leader-term}, the others from the store. Thread-safe. */
-final class LeaderQueries implements LeaderWork {
+final class LeaderQueries implements LeaderRequestHandler {
     /** A page of a list ends after this size, so that a client with the default {@code max_payload} can take its JSON. */
     private static final int PAGE_BYTES_MAX = 512 << 10;
 
@@ -133,7 +133,7 @@ final class LeaderQueries implements LeaderWork {
     }
 
     private QueryReply streams(StreamReader reader, String account, ListQuery query) {
-        Listing<StreamInfo> page = reader.list(account, query.getSubject(), query.getOffset(), query.getLimit());
+        ListPage<StreamInfo> page = reader.list(account, query.getSubject(), query.getOffset(), query.getLimit());
         QueryReply.Builder reply = QueryReply.newBuilder().setTotal(page.total());
         if (query.getNamesOnly()) {
             page.items().forEach(info -> reply.addNames(info.getConfig().getName()));

@@ -1,6 +1,6 @@
 package io.stanchion.node.server.jetstream;
 
-import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.node.cluster.TransfereeSelector.Candidate;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.proto.GoQuote;
@@ -84,7 +84,7 @@ final class RaftGroupInfo {
     private String serverName(String nodeId) {
         return nodeId.equals(raft.nodeId())
                 ? parts.gateway().serverName()
-                : parts.links().facts().ofPeer(nodeId, NodeFacts.Topic.SERVER_NAME).stream()
+                : parts.links().facts().ofPeer(nodeId, NodeMetadata.Topic.SERVER_NAME).stream()
                         .findFirst()
                         .orElse(nodeId);
     }

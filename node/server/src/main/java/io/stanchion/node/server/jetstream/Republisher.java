@@ -2,13 +2,13 @@ package io.stanchion.node.server.jetstream;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
-import io.stanchion.fair.Slots;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.jetstream.Republication;
-import io.stanchion.gateway.service.RateLimitedLog;
+import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.node.storage.CorruptDataException;
@@ -40,10 +40,10 @@ final class Republisher implements AutoCloseable {
     private final StreamCatalog catalog;
     private final ClientMemory memory;
     private final FairExecutor threads =
-            new FairExecutor(Threads.numberedDaemons("jetstream-republish"), new Slots(2, 1, 1));
+            new FairExecutor(Threads.numberedDaemons("jetstream-republish"), new ConcurrencyLimits(2, 1, 1));
 
     /** By account, so that the warnings for one account hide none for another. */
-    private final Map<String, RateLimitedLog> drops = new ConcurrentHashMap<>();
+    private final Map<String, RateLimitedLogger> drops = new ConcurrentHashMap<>();
 
     private volatile boolean isLeading;
 
@@ -129,7 +129,7 @@ final class Republisher implements AutoCloseable {
     }
 
     private void onDropped(MessagesToRepublish stored) {
-        drops.computeIfAbsent(stored.account(), account -> new RateLimitedLog(log::warn))
+        drops.computeIfAbsent(stored.account(), account -> new RateLimitedLogger(log::warn))
                 .write(
                         "messages of stream {} in account {} are stored, but not republished for lack of memory; raise the heap, or read them with a consumer",
                         stored.config().getName(),

@@ -1,14 +1,14 @@
 package io.stanchion.node.server.jetstream;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairQueue;
-import io.stanchion.fair.Slots;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.node.storage.CorruptDataException;
+import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.StreamSources;
-import io.stanchion.proto.Upload;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
@@ -36,7 +36,7 @@ final class StreamCopier implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StreamCopier.class);
 
     /** The steps in the log. They limit the memory, and an account whose steps are throttled cannot take all. */
-    private static final Slots OPEN_STEPS = new Slots(16, 8, 8);
+    private static final ConcurrencyLimits OPEN_STEPS = new ConcurrencyLimits(16, 8, 8);
 
     /** The chunks of large messages in one round trip. The active streams divide them, and each gets at least one. */
     private static final int OPEN_CHUNKS = 8;
@@ -151,21 +151,21 @@ final class StreamCopier implements AutoCloseable {
                 if (large == null) {
                     propose(batch.command().build(), () -> continueIn(0));
                 } else {
-                    upload(large, Upload.of(large.dataBytes()), 0, batch.command());
+                    upload(large, LargeMessageUpload.of(large.dataBytes()), 0, batch.command());
                 }
             }
         }
 
         /** Proposes the chunks from this offset on, and then the command. */
-        private void upload(LargeRecord large, Upload upload, int offset, CommandProto.Builder command) {
+        private void upload(LargeRecord large, LargeMessageUpload upload, int offset, CommandProto.Builder command) {
             if (offset >= upload.bytes()) {
                 propose(command.setUpload(upload.toProto()).build(), () -> continueIn(0));
                 return;
             }
             int chunks = Math.max(1, OPEN_CHUNKS / active.size());
-            int end = (int) Math.min(upload.bytes(), offset + (long) chunks * Upload.CHUNK_BYTES);
-            for (int next = offset; next < end; next += Upload.CHUNK_BYTES) {
-                long number = next / Upload.CHUNK_BYTES + 1L;
+            int end = (int) Math.min(upload.bytes(), offset + (long) chunks * LargeMessageUpload.CHUNK_BYTES);
+            for (int next = offset; next < end; next += LargeMessageUpload.CHUNK_BYTES) {
+                long number = next / LargeMessageUpload.CHUNK_BYTES + 1L;
                 List<ByteString> found = new ArrayList<>(1);
                 parts.machine()
                         .messages()
@@ -175,7 +175,7 @@ final class StreamCopier implements AutoCloseable {
                     return;
                 }
                 CommandProto proposal = upload.chunk(next, found.get(0));
-                if (end - next > Upload.CHUNK_BYTES) {
+                if (end - next > LargeMessageUpload.CHUNK_BYTES) {
                     append(proposal, reply -> {}); // if a chunk is missing, the log refuses the message
                 } else {
                     propose(proposal, () -> upload(large, upload, end, command));

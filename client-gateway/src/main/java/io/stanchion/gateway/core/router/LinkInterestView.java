@@ -1,0 +1,102 @@
+package io.stanchion.gateway.core.router;
+
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.gateway.core.router.Interests.Members;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The interest that this node announces on one link: the sum of all subscriptions that a message from the link could reach. Immutable. It
+ * keeps no counts, but compares the sums before and after a change. So a link costs no memory for each subscription.
+ */
+final class LinkInterestView {
+    private static final List<String> ONE_SUM = List.of("");
+
+    private final Origin link;
+    private final boolean isBySpoke;
+    private final LinkInterestListener listener;
+    private final InterestFilter filter;
+    private final boolean hasServices;
+
+    /** @param isBySpoke whether each spoke cluster has a sum of its own */
+    LinkInterestView(
+            Origin link, boolean isBySpoke, LinkInterestListener listener, InterestFilter filter, ServiceMode mode) {
+        this.link = link;
+        this.isBySpoke = isBySpoke;
+        this.listener = listener;
+        this.filter = filter;
+        this.hasServices = mode != ServiceMode.OFF;
+    }
+
+    InterestFilter filter() {
+        return filter;
+    }
+
+    LinkInterestView with(InterestFilter changedFilter, ServiceMode mode) {
+        return new LinkInterestView(link, isBySpoke, listener, changedFilter, mode);
+    }
+
+    void onChanged(Subject pattern, @Nullable Subject group, Members before, Members after) {
+        if (!isAnnounced(pattern, group)) {
+            return;
+        }
+        for (String spoke : spokeClusters(before, after)) {
+            int weight = weight(pattern, after, group, spoke);
+            if (weight != weight(pattern, before, group, spoke)) {
+                listener.onInterest(pattern, group, spoke, weight);
+            }
+        }
+    }
+
+    /** Announces how this view of some subscriptions differs from the previous view, if there was one. */
+    void onReplaced(@Nullable LinkInterestView previous, Subject pattern, @Nullable Subject group, Members members) {
+        for (String spoke : spokeClusters(members, Members.NONE)) {
+            int before = previous == null ? 0 : previous.announced(pattern, members, group, spoke);
+            int after = announced(pattern, members, group, spoke);
+            if (after != before) {
+                listener.onInterest(pattern, group, spoke, after);
+            }
+        }
+    }
+
+    private int announced(Subject pattern, Members members, @Nullable Subject group, String spoke) {
+        return isAnnounced(pattern, group) ? weight(pattern, members, group, spoke) : 0;
+    }
+
+    /** Only a leaf node needs interest to send a routed reply; other servers read the prefix. */
+    private boolean isAnnounced(Subject pattern, @Nullable Subject group) {
+        if (ReplyPrefix.isReserved(pattern) && (link.kind() != Hop.LEAF || pattern.equals(Router.CLIENTS))) {
+            return false;
+        }
+        return filter.allows(pattern, group);
+    }
+
+    private Iterable<String> spokeClusters(Members before, Members after) {
+        if (!isBySpoke) {
+            return ONE_SUM;
+        }
+        Set<String> names = new LinkedHashSet<>(ONE_SUM);
+        names.addAll(before.linked().spokeClusters());
+        names.addAll(after.linked().spokeClusters());
+        return names;
+    }
+
+    private int weight(Subject pattern, Members members, @Nullable Subject group, String spoke) {
+        LinkWeights linked = members.linked();
+        long sum = isBySpoke ? linked.reachableFrom(link, spoke) : linked.reachableFrom(link);
+        if (LoopMarker.isMarker(pattern)) { // never that of a client, and to a spoke only as its own echo
+            sum = link.kind() == Hop.LEAF && !linked.contains(link) ? 0 : sum;
+        } else if (spoke.isEmpty()) {
+            sum += reachable(members.local()) + (ForwardingTable.allows(link, Origin.MESH) ? members.inMesh() : 0);
+        }
+        return (int) Math.min(sum, group == null || link.kind() == Hop.SUPER_CLUSTER ? 1 : LinkInterest.WEIGHT_MAX);
+    }
+
+    private long reachable(LocalInterestList subscriptions) {
+        return subscriptions.count(scope ->
+                scope == SubscriptionScope.CLUSTER || (hasServices && ForwardingTable.allows(link.kind(), scope)));
+    }
+}

@@ -1,0 +1,100 @@
+package io.stanchion.gateway.jetstream;
+
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Sender;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Names the connections that publish to streams, because the log keeps the order of each publisher and serves the publishers in turn.
+ * Connections with the same hash count as one publisher. Thread-safe.
+ */
+final class PublisherIds {
+    private static final int HASH_BITS = 12;
+    private static final long HASH_FACTOR = 0x9e3779b97f4a7c15L;
+
+    /** Further requests do not wait. */
+    private static final int WAITING_MAX = 1024;
+
+    private final AtomicReferenceArray<Publisher> publishers = new AtomicReferenceArray<>(1 << HASH_BITS);
+    private final AtomicInteger waiting = new AtomicInteger();
+
+    private record Waiter(long ended, Runnable request) {}
+
+    /** Counts the silent publishes of a publisher: those that get no PubAck. The log answers them in their order. */
+    final class Publisher {
+        private final String name;
+
+        // Guarded by this object
+        private final Queue<Waiter> waiters = new ArrayDeque<>(0);
+        private long begun;
+        private long ended;
+
+        private Publisher(String name) {
+            this.name = name;
+        }
+
+        String name() {
+            return name;
+        }
+
+        synchronized void onSilentPublishBegun() {
+            begun++;
+        }
+
+        void onSilentPublishEnded() {
+            for (Runnable request = takeDue(1); request != null; request = takeDue(0)) {
+                request.run();
+            }
+        }
+
+        private synchronized @Nullable Runnable takeDue(int moreEnded) {
+            ended += moreEnded;
+            Waiter first = waiters.peek();
+            if (first == null || first.ended > ended) {
+                return null;
+            }
+            waiting.decrementAndGet();
+            return waiters.remove().request;
+        }
+
+        private synchronized boolean tryHold(Runnable request) {
+            if (ended == begun || waiting.get() >= WAITING_MAX) {
+                return false;
+            }
+            waiting.incrementAndGet();
+            return waiters.add(new Waiter(begun, request));
+        }
+    }
+
+    Publisher of(Sender sender) {
+        int index = indexOf(sender);
+        Publisher known = publishers.get(index);
+        if (known == null) {
+            publishers.compareAndSet(index, null, new Publisher("$JS." + index));
+            known = publishers.get(index);
+        }
+        return known;
+    }
+
+    /** The sender itself is no key, because an import creates one for each message. */
+    private static int indexOf(Sender sender) {
+        long hash = (sender.source() + sender.publishOrder().connectedNanos()) * HASH_FACTOR;
+        return (int) (hash >>> (Long.SIZE - HASH_BITS));
+    }
+
+    /**
+     * Runs a task, on any thread, when the messages that the sender of a request has published without a PubAck are stored. The client cannot
+     * wait for these messages itself, and expects that its request sees them.
+     */
+    void afterSilentPublishes(Message request, Runnable task) {
+        Publisher publisher = publishers.get(indexOf(Objects.requireNonNull(request.sender())));
+        if (publisher == null || !publisher.tryHold(task)) {
+            task.run();
+        }
+    }
+}

@@ -1,0 +1,194 @@
+package io.stanchion.gateway.link.leaf;
+
+import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.connection.ClientAuthorizer;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.router.LoopMarker;
+import io.stanchion.gateway.core.router.ReplyPrefix;
+import io.stanchion.gateway.core.router.SubjectMatch;
+import io.stanchion.proto.Login;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The permissions of a spoke's user, which bound all clients behind the spoke. Owned by the link's event loop.
+ *
+ * <p>A spoke filters by the lists in our INFO. They cannot express channel permissions or permitted replies, so they are wider than the
+ * permissions, and this class drops the difference.
+ */
+final class AcceptedLeafRules implements LeafRules {
+    private static final Subject INBOXES = Subject.of("_INBOX.>");
+    private static final Subject PUBLISH_ACKS = Subject.of("_STAN.acks.>");
+
+    /** A spoke of version 2.9 or 2.10 checks an answer through a gateway with its prefix. */
+    private static final Subject ROUTED_REPLIES = Subject.of("_GR_.>");
+
+    private final ClientAuthorizer authorizer;
+    private final Login login;
+    private final Permissions permissions;
+    private final boolean isRestricted;
+    private final SubjectRules receivable;
+    private final List<Subject> deniedBySpoke;
+    private final List<Subject> streamingRequests;
+    private final Executor loop;
+    private final AdvertisedPermissions advertised;
+    private volatile boolean hasAnnouncedWiderPattern;
+
+    /**
+     * @param identity see {@link Login#user}
+     * @param deniedBySpoke the spoke's {@code deny_imports}
+     * @param loop the link's event loop
+     */
+    AcceptedLeafRules(
+            Account account, String identity, Permissions permissions, List<Subject> deniedBySpoke, Executor loop) {
+        this.authorizer = new ClientAuthorizer(account, System::nanoTime);
+        authorizer.change(account, identity, permissions);
+        this.login = authorizer.login();
+        this.permissions = permissions;
+        this.isRestricted = !permissions.areAll();
+        this.receivable = LeafSubjects.withoutGroups(permissions.subscribe());
+        this.deniedBySpoke = deniedBySpoke;
+        this.streamingRequests = streamingRequestsOf(account, permissions);
+        this.loop = loop;
+        this.advertised = new AdvertisedPermissions(
+                isRestricted ? LeafSubjects.widened(permissions.publish(), addedExports()) : SubjectRules.ALL,
+                LeafSubjects.widened(
+                        permissions.subscribe(),
+                        permissions.channels() == null ? List.of() : List.of(INBOXES, PUBLISH_ACKS)));
+    }
+
+    /** The requests that need no permission for their subject. */
+    private static List<Subject> streamingRequestsOf(Account account, Permissions permissions) {
+        return permissions.channels() == null
+                ? List.of()
+                : account.router().streaming().requests();
+    }
+
+    /** See {@link ClientAuthorizer#chargeTo}. */
+    void chargeTo(ClientMemory.@Nullable Owner owner) {
+        authorizer.chargeTo(owner);
+    }
+
+    /** Whether a login with these values would get the same rules. */
+    boolean areFor(Account account, String identity, Permissions present) {
+        return account.equals(authorizer.account())
+                && identity.equals(login.user())
+                && present.equals(permissions)
+                && streamingRequests.equals(streamingRequestsOf(account, present));
+    }
+
+    private List<Subject> addedExports() {
+        List<Subject> added = new ArrayList<>(streamingRequests);
+        added.add(ROUTED_REPLIES);
+        if (mayAnswer()) {
+            added.add(INBOXES);
+        }
+        return added;
+    }
+
+    /** Whether the user may publish to inboxes that its list of subjects does not name. */
+    private boolean mayAnswer() {
+        return permissions.channels() != null || permissions.responsesMax() != 0;
+    }
+
+    AdvertisedPermissions advertised() {
+        return advertised;
+    }
+
+    /** What a restricted spoke is told in place of single inboxes, whose names it must not learn. */
+    List<Subject> inboxWildcards() {
+        return Stream.of(INBOXES, PUBLISH_ACKS)
+                .filter(inboxes -> isRestricted && LeafSubjects.permitsInterest(advertised.exports(), inboxes, null))
+                .toList();
+    }
+
+    @Override
+    public Login login() {
+        return login;
+    }
+
+    @Override
+    public Permissions permissions() {
+        return permissions;
+    }
+
+    @Override
+    public boolean announces(Subject pattern, @Nullable Subject group) {
+        if (!isRestricted) {
+            return true;
+        }
+        // Libraries use no queue groups for inboxes, and a queue gets only messages that name it.
+        if (group == null && (INBOXES.covers(pattern) || PUBLISH_ACKS.covers(pattern))) {
+            return false;
+        }
+        boolean isAnnounced = LeafSubjects.permitsInterest(permissions.publish(), pattern, null)
+                || LeafSubjects.anyOverlaps(streamingRequests, pattern);
+        if (isAnnounced && !hasAnnouncedWiderPattern && advertised.exceedsExports(pattern)) {
+            hasAnnouncedWiderPattern = true;
+        }
+        return isAnnounced;
+    }
+
+    /** Whether this node has announced a wildcard that also matches subjects outside the spoke's list. */
+    boolean hasAnnouncedWiderPattern() {
+        return hasAnnouncedWiderPattern;
+    }
+
+    /** See {@link LeafSubjects#permittedParts}. A routed reply never goes to a spoke, so interest in one does not count. */
+    List<Subject> permittedParts(Subject pattern, @Nullable Subject group) {
+        if (LoopMarker.isMarker(pattern)) {
+            return List.of(pattern);
+        }
+        if (ReplyPrefix.isReserved(pattern) || LeafSubjects.anyCovers(deniedBySpoke, pattern)) {
+            return List.of();
+        }
+        boolean isStreamingInbox =
+                authorizer.isForStreamingOnly(pattern, group) && authorizer.maySubscribe(pattern, group);
+        return isStreamingInbox
+                ? List.of(pattern)
+                : LeafSubjects.permittedParts(permissions.subscribe(), pattern, group);
+    }
+
+    @Override
+    public boolean sends(Message message) {
+        Subject subject = ReplyPrefix.strip(message.subject());
+        if (LeafSubjects.anyCovers(deniedBySpoke, subject)
+                || !authorizer.privacy().allows(message, subject)) {
+            return false;
+        }
+        return !isRestricted || isStreaming(message) || receivable.permits(subject);
+    }
+
+    private boolean isStreaming(Message message) {
+        return message.isForStreamingUser() && permissions.channels() != null;
+    }
+
+    /** Any thread: permits the answer to a message that is sent to the spoke. The task is queued on the event loop before the message is. */
+    void onSending(Message message) {
+        Subject reply = message.reply();
+        if (reply != null && (isStreaming(message) || permissions.responsesMax() != 0)) {
+            Message request = new Message(
+                    message.subject(),
+                    ReplyPrefix.strip(reply),
+                    0,
+                    Unpooled.EMPTY_BUFFER,
+                    null,
+                    null,
+                    message.recipient());
+            loop.execute(() -> authorizer.onDelivered(request));
+        }
+    }
+
+    @Override
+    public boolean takesMessage(SubjectMatch match) {
+        return !isRestricted || authorizer.mayPublish(match);
+    }
+}

@@ -1,0 +1,79 @@
+package io.stanchion.gateway.link.leaf;
+
+import io.stanchion.gateway.connection.StreamingTrafficFilter;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.router.ReplyPrefix;
+import io.stanchion.gateway.core.router.SubjectMatch;
+import io.stanchion.proto.Login;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What may cross a link to a hub: the deny lists of the remote, and the permissions that the hub has told. A hub closes a link that exceeds its
+ * permissions, so one client of ours would otherwise disconnect all others. Immutable.
+ */
+final class DialledLeafRules implements LeafRules {
+    private final Permissions permissions;
+    private final SubjectRules imports;
+    private final SubjectRules exports;
+    private final StreamingTrafficFilter privacy;
+
+    /**
+     * @param hubImports what the hub lets this node subscribe to
+     * @param hubExports what the hub lets this node publish
+     */
+    DialledLeafRules(Account account, LeafRemote remote, SubjectRules hubImports, SubjectRules hubExports) {
+        this.permissions = new Permissions(
+                LeafSubjects.narrowed(SubjectRules.ALL, remote.denyImports()),
+                LeafSubjects.narrowed(SubjectRules.ALL, remote.denyExports()),
+                0,
+                0);
+        this.imports = LeafSubjects.narrowed(withoutGroupAllowances(hubImports), remote.denyImports());
+        this.exports = LeafSubjects.narrowed(hubExports, remote.denyExports());
+        this.privacy = new StreamingTrafficFilter(Login.ANONYMOUS, Permissions.ALL, account.router());
+    }
+
+    /** A nats-server does not honour such entries for a link, and closes the link for interest that relies on one. */
+    private static SubjectRules withoutGroupAllowances(SubjectRules rules) {
+        List<SubjectRules.Entry> allow = rules.allow();
+        return allow == null
+                ? rules
+                : new SubjectRules(
+                        allow.stream().filter(entry -> entry.group() == null).toList(), rules.deny());
+    }
+
+    @Override
+    public Login login() {
+        return Login.ANONYMOUS;
+    }
+
+    @Override
+    public Permissions permissions() {
+        return permissions;
+    }
+
+    @Override
+    public boolean announces(Subject pattern, @Nullable Subject group) {
+        return LeafSubjects.permitsInterest(imports, pattern, group);
+    }
+
+    /** Whether interest of the hub counts. The hub does not know {@code deny_exports}, so it also announces other interest. */
+    boolean takesInterest(Subject pattern) {
+        return LeafSubjects.isProtocolInterest(pattern) || LeafSubjects.permitsInterest(exports, pattern, null);
+    }
+
+    @Override
+    public boolean sends(Message message) {
+        Subject subject = ReplyPrefix.strip(message.subject());
+        return exports.permits(subject) && privacy.allows(message, subject);
+    }
+
+    @Override
+    public boolean takesMessage(SubjectMatch match) {
+        return !permissions.publish().denies(match.subject(), null);
+    }
+}

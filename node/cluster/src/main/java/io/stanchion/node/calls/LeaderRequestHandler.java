@@ -1,0 +1,25 @@
+package io.stanchion.node.calls;
+
+import io.stanchion.proto.jetstream.ConsumerReply;
+import io.stanchion.proto.jetstream.ConsumerRequest;
+import io.stanchion.proto.jetstream.Query;
+import io.stanchion.proto.jetstream.QueryReply;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** What a leader does with the requests of gateways. Thread-safe. */
+public interface LeaderRequestHandler {
+    /** Takes acks, a pull, or an answer to flow control. Does not block. Returns false if this node does not lead. */
+    boolean onConsumerRequest(String account, ConsumerRequest request, Consumer<ConsumerReply> onReply);
+
+    /**
+     * Begins a query, after leadership has been confirmed. Does not block. Returns false if this node does not lead.
+     *
+     * @param onReply for a query that is answered from memory
+     * @param readLater otherwise; it causes a call of {@link #read}
+     */
+    boolean onQuery(String account, Query query, Consumer<QueryReply> onReply, Runnable readLater);
+
+    /** Answers a query. May block. A long query polls the condition, and throws a {@link java.util.concurrent.CancellationException} when it holds. */
+    QueryReply read(String account, Query query, BooleanSupplier isInterrupted);
+}

@@ -1,0 +1,135 @@
+package io.stanchion.raftsm.model;
+
+import io.stanchion.raftsm.model.row.Index;
+import io.stanchion.raftsm.model.row.IndexKey;
+import io.stanchion.raftsm.model.row.IndexRow;
+import io.stanchion.raftsm.model.row.IndexRowReader;
+import io.stanchion.raftsm.model.row.IndexRowWriter;
+import io.stanchion.raftsm.model.row.IndexSpace;
+import io.stanchion.raftsm.model.row.IndexStore.Order;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * For each subject, the runs that hold its messages, by their first sequences. The newest are in the {@link SubjectRow}, so a key of a bucket
+ * needs no other row. Older ones are in pages, whose keys have an upper bound of their runs.
+ */
+final class PostingLists {
+    private static final char KIND = 'p';
+    private static final int PAGE_RUNS = 64;
+
+    private final Index index;
+    private final IndexSpace space;
+
+    /** Never empty. */
+    private static final class Page extends IndexRow {
+        private final long bound;
+        private long[] runs;
+
+        private Page(IndexSpace space, IndexKey key, long bound, long[] runs) {
+            super(space, key);
+            this.bound = bound;
+            this.runs = runs;
+        }
+
+        private Page(IndexSpace space, IndexKey key, IndexRowReader value) {
+            this(space, key, value.number(), value.ascending());
+        }
+
+        @Override
+        protected void encode(IndexRowWriter value) {
+            value.number(bound).ascending(runs);
+        }
+
+        @Override
+        protected int heapBytes() {
+            return 32 + Long.BYTES * runs.length;
+        }
+    }
+
+    PostingLists(Index index, IndexSpace space) {
+        this.index = index;
+        this.space = space;
+    }
+
+    /** The first run of a subject that begins at this sequence or later; 0 if there is none. */
+    long ceiling(SubjectRow subject, long from) {
+        Page page = from < subject.runs[0] ? pageFrom(subject, from) : null;
+        if (page != null && ceiling(page.runs, from) == 0) {
+            page = pageFrom(subject, page.bound + 1);
+        }
+        return ceiling(page == null ? subject.runs : page.runs, from);
+    }
+
+    private static long ceiling(long[] runs, long from) {
+        int found = Arrays.binarySearch(runs, from);
+        int at = found >= 0 ? found : -found - 1;
+        return at < runs.length ? runs[at] : 0;
+    }
+
+    /** Adds a run after all others. The caller reports the change of the subject's row. */
+    void add(SubjectRow subject, long run) {
+        if (subject.runs.length == 2 * PAGE_RUNS) {
+            long bound = subject.runs[PAGE_RUNS - 1];
+            index.add(new Page(space, key(subject, bound), bound, Arrays.copyOf(subject.runs, PAGE_RUNS)));
+            subject.runs = Arrays.copyOfRange(subject.runs, PAGE_RUNS, subject.runs.length);
+            subject.firstPage = subject.firstPage == 0 ? bound : subject.firstPage;
+        }
+        subject.runs = Arrays.copyOf(subject.runs, subject.runs.length + 1);
+        subject.runs[subject.runs.length - 1] = run;
+    }
+
+    /** Removes a run of a subject that has others. The caller reports the change of the subject's row. */
+    void remove(SubjectRow subject, long run) {
+        if (run >= subject.runs[0]) {
+            subject.runs = without(subject.runs, run);
+            if (subject.runs.length == 0) {
+                Page newest = Objects.requireNonNull(
+                        index.first(space, key(subject, subject.firstPage), end(subject), Order.DESCENDING, Page::new));
+                subject.runs = newest.runs;
+                removePage(subject, newest);
+            }
+            return;
+        }
+        Page page = Objects.requireNonNull(pageFrom(subject, run));
+        page.runs = without(page.runs, run);
+        index.changed(page);
+        if (page.runs.length == 0) {
+            removePage(subject, page);
+        }
+    }
+
+    private void removePage(SubjectRow subject, Page page) {
+        index.remove(page);
+        if (page.bound == subject.firstPage) {
+            Page next = pageFrom(subject, page.bound + 1);
+            subject.firstPage = next == null ? 0 : next.bound;
+        }
+    }
+
+    private static long[] without(long[] runs, long run) {
+        int at = Arrays.binarySearch(runs, run);
+        long[] rest = Arrays.copyOf(runs, runs.length - 1);
+        System.arraycopy(runs, at + 1, rest, at, rest.length - at);
+        return rest;
+    }
+
+    /** The first page with this bound or a higher one. */
+    private @Nullable Page pageFrom(SubjectRow subject, long bound) {
+        if (subject.firstPage == 0) {
+            return null;
+        }
+        return bound <= subject.firstPage
+                ? index.get(space, key(subject, subject.firstPage), Page::new)
+                : index.first(space, key(subject, bound), end(subject), Order.ASCENDING, Page::new);
+    }
+
+    private IndexKey key(SubjectRow subject, long bound) {
+        return IndexKey.of(space, KIND, subject.id, bound);
+    }
+
+    private IndexKey end(SubjectRow subject) {
+        return key(subject, Long.MAX_VALUE);
+    }
+}

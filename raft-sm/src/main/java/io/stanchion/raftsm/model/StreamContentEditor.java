@@ -1,0 +1,370 @@
+package io.stanchion.raftsm.model;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.stanchion.raftsm.delivery.state.MessageSet;
+import io.stanchion.raftsm.delivery.state.StreamChange;
+import io.stanchion.raftsm.delivery.state.StreamChange.Cause;
+import io.stanchion.raftsm.model.row.Index;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the changes of one command to the messages of a stream, and keeps the index, the channel and the store in step with them. Appended
+ * messages are visible to the queries of {@link StreamContent} at once. {@link #finish} must be called. Owned by the apply thread.
+ */
+final class StreamContentEditor {
+    /** Fewer messages are removed one by one, because a range delete slows down the reads of the store for a while. */
+    private static final int DROPPED_MESSAGES_MIN = 256;
+
+    private final Stream stream;
+    private final Index index;
+    private final WorkBudget work;
+    private final Cause cause;
+    private final EffectCollector out;
+    private StreamContent content;
+
+    /** The rows that this command has used. Saves computing their keys, which may need hashes. */
+    private final Map<ByteString, SubjectRow> subjects = new LinkedHashMap<>();
+
+    /** The last subject whose lookup has found no row. A publish asks for its subject several times. */
+    private @Nullable ByteString absent;
+
+    private final List<MessageSet> stored = new ArrayList<>();
+    private final TreeMap<Long, Removal> removals = new TreeMap<>();
+    private @Nullable Removal lastRemoval;
+
+    /** The run that is being appended. */
+    private @Nullable OpenRun open;
+
+    /** Of the messages that are appended. */
+    private long timestampNanos;
+
+    private static final class Removal {
+        private final RunDirectory run;
+        private final BitSet offsets = new BitSet();
+        private boolean isRewriteCharged;
+
+        private Removal(RunDirectory run) {
+            this.run = run;
+        }
+    }
+
+    /** Collects the records of a run. Usually they are one slice of the command. */
+    private static final class OpenRun {
+        private final RunDirectory directory;
+        private final ByteString source;
+        private final List<ByteString> slices = new ArrayList<>(1);
+        private int start;
+        private int end;
+
+        private OpenRun(RunDirectory directory, ByteString source, int start) {
+            this.directory = directory;
+            this.source = source;
+            this.start = start;
+            end = start;
+        }
+
+        private void add(int recordStart, int recordEnd) {
+            if (recordStart != end) {
+                slices.add(source.substring(start, end));
+                start = recordStart;
+            }
+            end = recordEnd;
+        }
+
+        private ByteString records() {
+            slices.add(source.substring(start, end));
+            return slices.size() == 1
+                    ? slices.get(0)
+                    : UnsafeByteOperations.unsafeWrap(
+                            ByteString.copyFrom(slices).toByteArray());
+        }
+    }
+
+    StreamContentEditor(Stream stream, WorkBudget work, Cause cause, EffectCollector out) {
+        this.stream = stream;
+        this.work = work;
+        this.cause = cause;
+        this.out = out;
+        content = stream.content();
+        index = content.index;
+        timestampNanos = out.timeNanos();
+    }
+
+    StreamContent content() {
+        return content;
+    }
+
+    WorkBudget work() {
+        return work;
+    }
+
+    /** The row of a subject; null if it has no messages. */
+    @Nullable
+    SubjectRow subject(ByteString subject) {
+        SubjectRow row = subjects.get(subject);
+        if (row == null && !subject.equals(absent)) {
+            work.spend(WorkBudget.ROW);
+            row = content.subject(subject);
+            if (row == null) {
+                absent = subject;
+            } else {
+                subjects.put(row.subject, row);
+            }
+        }
+        return row;
+    }
+
+    /** Gives the next message a sequence after the last one, and a timestamp. Sequences that are left out become holes. */
+    void continueAt(long sequence, long timeNanos) {
+        if (sequence != content.last + 1 || timeNanos != timestampNanos) {
+            closeRun();
+            stream.channel().messages().skipTo(sequence);
+            content.last = sequence - 1;
+            timestampNanos = Math.max(timeNanos, stream.channel().lastTimestampNanos());
+        }
+    }
+
+    /**
+     * Stores a message under the next sequence, and returns the row of its subject.
+     *
+     * @param row the result of {@link #subject} for this subject
+     * @param records has the message at {@code start..end}, with its length. The same for all calls
+     */
+    SubjectRow append(ByteString subject, @Nullable SubjectRow row, int size, ByteString records, int start, int end) {
+        SubjectRow target = row == null ? addSubject(subject) : row;
+        OpenRun run = open;
+        if (run == null || !run.directory.hasRoomFor(target.subject)) {
+            closeRun();
+            run = new OpenRun(new RunDirectory(content.space, content.last + 1, timestampNanos), records, start);
+            index.add(run.directory);
+            open = run;
+        }
+        run.add(start, end);
+        if (run.directory.append(target.subject, size)) {
+            content.postings.add(target, run.directory.first());
+        }
+        content.last++;
+        content.bytes += size;
+        if (content.messages++ == 0) {
+            moveFirstTo(run.directory);
+        }
+        target.messages++;
+        target.last = content.last;
+        index.changed(target);
+        return target;
+    }
+
+    private SubjectRow addSubject(ByteString slice) {
+        ByteString subject =
+                UnsafeByteOperations.unsafeWrap(slice.toByteArray()); // a slice would keep the whole entry in memory
+        SubjectRow row =
+                new SubjectRow(content.space, SubjectRow.key(index, content.space, subject), subject, content.last + 1);
+        index.add(row);
+        subjects.put(subject, row);
+        absent = null;
+        content.subjects++;
+        return row;
+    }
+
+    private void closeRun() {
+        OpenRun run = open;
+        if (run == null) {
+            return;
+        }
+        open = null;
+        RunDirectory directory = run.directory;
+        stream.store(directory, run.records(), directory.writtenBytes(), out);
+        BitSet all = new BitSet();
+        all.set(0, directory.length());
+        stored.add(directory.messages(all));
+        if (directory.isEmpty()) {
+            index.remove(directory);
+        }
+    }
+
+    /** Removes a stored message of this run. */
+    void remove(RunDirectory run, long sequence) {
+        work.spend(WorkBudget.MESSAGE);
+        SubjectRow subject = Objects.requireNonNull(subject(run.subjectAt(sequence)));
+        content.messages--;
+        content.bytes -= run.sizeAt(sequence);
+
+        removalOf(run).offsets.set(run.offsetOf(sequence));
+        boolean hasLeftRun = run.remove(sequence);
+        index.changed(run);
+        if (run.isEmpty() && (open == null || open.directory != run)) {
+            index.remove(run);
+        }
+        removeFromSubject(subject, sequence, hasLeftRun ? run.first() : 0);
+        if (content.messages == 0) {
+            content.first = content.last + 1;
+            content.firstRun = 0;
+            content.firstTimeNanos = 0;
+        } else if (sequence == content.first) {
+            moveFirstTo(run.isEmpty() ? Objects.requireNonNull(content.runAfter(run.last())) : run);
+        }
+    }
+
+    /** @param leftRun the run that has no more messages of the subject now; 0 if there is none */
+    private void removeFromSubject(SubjectRow subject, long sequence, long leftRun) {
+        if (--subject.messages == 0) {
+            index.remove(subject);
+            subjects.remove(subject.subject);
+            content.subjects--;
+            return;
+        }
+        index.changed(subject);
+        if (leftRun != 0) {
+            content.postings.remove(subject, leftRun);
+        }
+        if (sequence == subject.last) {
+            subject.last = content.run(subject.runs[subject.runs.length - 1]).lastOf(subject.subject);
+        }
+    }
+
+    private void moveFirstTo(RunDirectory run) {
+        content.first = run.next(content.first);
+        content.firstRun = run.first();
+        content.firstTimeNanos = run.timestampNanos();
+    }
+
+    private Removal removalOf(RunDirectory run) {
+        Removal removal = lastRemoval;
+        if (removal == null || removal.run != run) {
+            if (removal != null) {
+                chargeRewrite(removal); // early, so that a purge stops in time
+            }
+            work.spend(WorkBudget.ROW);
+            removal = removals.computeIfAbsent(run.first(), first -> new Removal(run));
+            lastRemoval = removal;
+        }
+        return removal;
+    }
+
+    /** Removes the first message, which must exist. */
+    void removeFirst() {
+        remove(run(content.firstRun), content.first);
+    }
+
+    /** Removes the message that was just appended. */
+    void removeNewest() {
+        remove(Objects.requireNonNull(open).directory, content.last);
+    }
+
+    /** The run with the oldest message of a subject. */
+    RunDirectory oldestRunOf(SubjectRow subject) {
+        return run(content.postings.ceiling(subject, 0));
+    }
+
+    private RunDirectory run(long first) {
+        return lastRemoval != null && lastRemoval.run.first() == first ? lastRemoval.run : content.run(first);
+    }
+
+    /** Removes the oldest message of a subject, unless it is after {@code last}. Returns whether it did. */
+    boolean tryRemoveOldest(SubjectRow subject, long last) {
+        RunDirectory run = oldestRunOf(subject);
+        long oldest = run.firstOf(subject.subject);
+        if (oldest <= last) {
+            remove(run, oldest);
+        }
+        return oldest <= last;
+    }
+
+    /**
+     * Removes the messages in {@code first..last} that a test selects, as far as the work allows.
+     *
+     * @param selection gives the test for the sequences of a subject; asked once for each subject
+     * @return the first sequence that was not examined; beyond {@code last} if all were
+     */
+    long removeIf(long first, long last, Function<ByteString, LongPredicate> selection) {
+        Map<ByteString, LongPredicate> tests = new LinkedHashMap<>();
+        long next = first;
+        RunDirectory run = work.isLeft() && first <= last ? content.runFrom(first) : null;
+        while (work.isLeft()) {
+            if (run == null) {
+                return last + 1;
+            }
+            for (long sequence = run.next(next); sequence != 0 && sequence <= last; sequence = run.next(sequence + 1)) {
+                ByteString subject = run.subjectAt(sequence);
+                if (!work.isLeft() && (work.isShareUsedUp() || !tests.containsKey(subject))) {
+                    return sequence; // a test may ask thousands of filters and consumers
+                }
+                work.spend(WorkBudget.MESSAGE);
+                if (tests.computeIfAbsent(subject, selection).test(sequence)) {
+                    remove(run, sequence);
+                }
+            }
+            work.spend(WorkBudget.ROW);
+            next = run.last() + 1;
+            run = next > last ? null : content.runAfter(run.last());
+        }
+        return next;
+    }
+
+    /** Removes all messages, whatever work is left. */
+    void clear() {
+        if (content.messages < DROPPED_MESSAGES_MIN && work.isLeft()) {
+            while (content.messages > 0) {
+                removeFirst();
+            }
+        } else if (content.messages > 0) {
+            finish();
+            subjects.clear();
+            content = stream.replaceContent();
+            report(true, List.of(), List.of());
+        }
+    }
+
+    void finish() {
+        closeRun();
+        if (stored.isEmpty() && removals.isEmpty()) {
+            return;
+        }
+        List<MessageSet> removed = new ArrayList<>(removals.size());
+        for (Removal removal : removals.values()) {
+            removed.add(removal.run.messages(removal.offsets));
+            chargeRewrite(removal);
+            freeSpace(removal.run);
+        }
+        List<MessageSet> appended = List.copyOf(stored);
+        stored.clear();
+        removals.clear();
+        lastRemoval = null;
+        report(false, appended, removed);
+    }
+
+    /** Spends work on the bytes that {@link #freeSpace} makes the store write again. An empty run has none. */
+    private void chargeRewrite(Removal removal) {
+        RunDirectory run = removal.run;
+        if (!removal.isRewriteCharged && run.first() > content.first && run.isShrinkDue()) {
+            removal.isRewriteCharged = true;
+            work.spendOnStored(run.bytes());
+        }
+    }
+
+    /** Trimming the channel frees the runs before the first message, and soon the run of that message, too. */
+    private void freeSpace(RunDirectory run) {
+        BitSet kept = run.first() > content.first ? run.tryShrink() : null;
+        if (kept != null) {
+            stream.channel().messages().runs().shrink(run.first(), run.length(), kept);
+        }
+    }
+
+    private void report(boolean isCleared, List<MessageSet> appended, List<MessageSet> removed) {
+        content.version++;
+        long id = stream.channel().id();
+        stream.onChanged(
+                new StreamChange(id, content.version, content.first, content.last, isCleared, appended, removed, cause),
+                out);
+    }
+}
