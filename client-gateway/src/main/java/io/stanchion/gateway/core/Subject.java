@@ -1,6 +1,5 @@
 package io.stanchion.gateway.core;
 
-import io.netty.buffer.ByteBuf;
 import io.stanchion.proto.Wildcards;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -129,10 +128,6 @@ public final class Subject {
             before = b;
         }
         return before == '.';
-    }
-
-    public void writeTo(ByteBuf out) {
-        out.writeBytes(bytes);
     }
 
     /** Copies the bytes to {@code target}, which must have {@link #length} bytes of space from {@code offset}. */

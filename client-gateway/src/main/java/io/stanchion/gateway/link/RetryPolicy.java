@@ -18,11 +18,6 @@ public interface RetryPolicy {
         return failures -> withJitter(millis);
     }
 
-    /** Gives up when the first attempt and this many retries have failed. */
-    static RetryPolicy limited(int retries, long millis) {
-        return failures -> failures > retries ? GIVE_UP : withJitter(millis);
-    }
-
     /** Adds up to a fifth, so that servers that lost their links together do not dial together. */
     static long withJitter(long millis) {
         return millis + ThreadLocalRandom.current().nextLong(millis / 5 + 1);

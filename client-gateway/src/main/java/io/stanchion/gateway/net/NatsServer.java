@@ -19,6 +19,7 @@ import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.ReservedPort.Purpose;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.ClientNetwork;
+import io.stanchion.gateway.security.NkeyCodec;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
@@ -27,6 +28,7 @@ import io.stanchion.gateway.websocket.UpgradeRequest;
 import io.stanchion.gateway.wire.ServerInfo;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +48,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class NatsServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NatsServer.class);
+    private static final int SERVER_KEY_PREFIX = 0x68;
     private static final long MEMORY_POLL_MILLIS = 100;
 
     private final EventLoops loops;
@@ -145,7 +148,7 @@ public final class NatsServer implements AutoCloseable {
 
     private static ClientEndpoint endpoint(GatewayState state, GatewayConfig config, Acceptor acceptor)
             throws IOException {
-        ServerInfo info = ServerInfoFactory.of(config, acceptor.port(), ServerId.random());
+        ServerInfo info = ServerInfoFactory.of(config, acceptor.port(), randomServerId());
         return new ClientEndpoint(
                 acceptor,
                 state.newPort(ConnectionType.STANDARD, info),
@@ -469,5 +472,12 @@ public final class NatsServer implements AutoCloseable {
                 state.clientErrors(),
                 upgradeRequest -> new NatsSocketHandler(state, web.port(), upgradeRequest, slot));
         state.decodeInTurns(socket);
+    }
+
+    /** Tools recognise a server's ID by the shape of a public server key: 56 base32 characters, the first an N. There is no private key. */
+    private static String randomServerId() {
+        byte[] key = new byte[NkeyCodec.KEY_BYTES];
+        new SecureRandom().nextBytes(key);
+        return NkeyCodec.encode(SERVER_KEY_PREFIX, key);
     }
 }

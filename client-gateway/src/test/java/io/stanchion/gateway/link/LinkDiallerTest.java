@@ -142,7 +142,7 @@ class LinkDiallerTest {
         List<Integer> failureCounts = new CopyOnWriteArrayList<>();
         RetryPolicy twice = failures -> {
             failureCounts.add(failures);
-            return RetryPolicy.limited(1, 1).delayMillis(failures);
+            return failures > 1 ? RetryPolicy.GIVE_UP : 1;
         };
         LinkListener listener = node.listen(NO_TIMEOUTS, null);
         LinkDialler dialler =

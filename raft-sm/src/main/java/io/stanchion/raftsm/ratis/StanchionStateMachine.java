@@ -19,6 +19,7 @@ import io.stanchion.thread.ThreadOwner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -32,6 +33,7 @@ import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -431,7 +433,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
 
     /** Reads this replica's messages, of whatever database it has at that time. */
     public MessageReader messages() {
-        return new ReplicaMessages(() -> running().runs());
+        return new ReplicaMessages();
     }
 
     /** The streams of the database that is open now. */
@@ -503,5 +505,44 @@ public final class StanchionStateMachine extends BaseStateMachine {
     /** Equal on all replicas that have applied the same entries. Must not be called during apply, or while a snapshot is taken or installed. */
     public Digest digest() {
         return running().digest();
+    }
+
+    /** A snapshot for Ratis is the database itself, up to the last entry that is on disk. It has no files that Ratis should know. */
+    private record DatabaseSnapshot(TermIndex termIndex) implements SnapshotInfo {
+        /** Null if nothing is on disk. */
+        static @Nullable DatabaseSnapshot at(LogPosition position) {
+            return position.equals(LogPosition.NONE)
+                    ? null
+                    : new DatabaseSnapshot(TermIndex.valueOf(position.term(), position.index()));
+        }
+
+        @Override
+        public TermIndex getTermIndex() {
+            return termIndex;
+        }
+
+        @Override
+        public List<FileInfo> getFiles() {
+            return List.of();
+        }
+    }
+
+    /** Reads the messages of the database that is open at the time of each call. An installed checkpoint replaces the database. */
+    private final class ReplicaMessages implements MessageReader {
+
+        @Override
+        public void read(long channelId, long first, long last, Sink sink) {
+            running().runs().read(channelId, first, last, sink);
+        }
+
+        @Override
+        public long lastInMemory(long channelId, long first, long last) {
+            return running().runs().lastInMemory(channelId, first, last);
+        }
+
+        @Override
+        public void preload(long channelId, long first, long last) {
+            running().runs().preload(channelId, first, last);
+        }
     }
 }

@@ -78,10 +78,6 @@ public final class SendWindows {
             return plain;
         }
 
-        public Window deliveries() {
-            return deliveries;
-        }
-
         public Window windowOf(Message message) {
             return windowOf(message.term() != null, message.importer());
         }

@@ -79,13 +79,6 @@ public final class LinkJson {
         return bytes;
     }
 
-    /** The copy shares nested objects. */
-    public LinkJson copy() {
-        LinkJson copy = new LinkJson();
-        copy.fields.setAll(fields);
-        return copy;
-    }
-
     public boolean has(String field) {
         return fields.has(field);
     }

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -497,5 +498,40 @@ public final class Membership {
         NON_MEMBER,
         /** The cluster was restored from a backup, and the node is to become a member again. */
         AWAITED
+    }
+
+    /**
+     * Ignores the answers of a second cluster. A member that has lost its disk may have founded one, under its old node ID and at its old
+     * address. Its list of members lacks this node, which would then conclude that it was removed.
+     *
+     * @param groupId of this node's cluster; empty if the cluster was formed from a list of peers
+     */
+    private record SameGroupPeers(Peers peers, Supplier<String> groupId) implements Peers {
+        @Override
+        public PeerStateReply peerState(String nodeId, String directoryId) throws IOException {
+            return checked(nodeId, peers.peerState(nodeId, directoryId));
+        }
+
+        @Override
+        public PeerStateReply exchangeWatermark(String nodeId, String directoryId, Watermark own) throws IOException {
+            return checked(nodeId, peers.exchangeWatermark(nodeId, directoryId, own));
+        }
+
+        private PeerStateReply checked(String nodeId, PeerStateReply reply) throws IOException {
+            if (!reply.getGroupId().isEmpty() && !reply.getGroupId().equals(groupId.get())) {
+                throw new IOException("node " + nodeId + " belongs to another cluster");
+            }
+            return reply;
+        }
+
+        @Override
+        public void removeVoter(String leader) throws IOException {
+            peers.removeVoter(leader);
+        }
+
+        @Override
+        public void addVoter(String leader, String raftId, boolean moved) throws IOException {
+            peers.addVoter(leader, raftId, moved);
+        }
     }
 }
