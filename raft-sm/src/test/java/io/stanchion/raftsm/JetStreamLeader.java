@@ -158,7 +158,7 @@ public final class JetStreamLeader implements JetStreamSink {
         }
     }
 
-    /** @param onReply gets the reply to acks when they are committed */
+    /** Sends a request. {@code onReply} gets the reply to acks when they are committed. */
     public void request(String consumer, ConsumerRequest.Builder request, Consumer<ConsumerReply> onReply) {
         takeEffects();
         consumers.onRequest(

@@ -75,7 +75,7 @@ class StanchionIT {
     @Test
     void shouldSizeItsPoolsFromItsOwnMemory() throws Exception {
         try (Stanchion server = Stanchion.builder().memory(16 << 20).start();
-                Socket client = new Socket(Stanchion.LOOPBACK, server.clientPort())) {
+                Socket client = new Socket(InetAddress.getLoopbackAddress(), server.clientPort())) {
             StringBuilder requests = new StringBuilder("CONNECT {\"verbose\":false}\r\n");
             for (int sid = 0; sid < 2_000; sid++) { // about 2 MB, of which one connection may have half
                 requests.append("SUB orders.%d %d\r\n".formatted(sid, sid));

@@ -107,6 +107,7 @@ final class FetchQueue implements AccountSource {
         return Objects.requireNonNull(running.remove(key));
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // a login is compared by identity
     private synchronized void leave(String key, CompletableFuture<String> login) {
         Set<CompletableFuture<String>> waiting = running.get(key);
         if (waiting != null) {
