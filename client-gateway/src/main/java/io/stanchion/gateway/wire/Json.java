@@ -150,6 +150,13 @@ public final class Json {
         }
     }
 
+    /** Omits the field if the flag is false. */
+    static void writeIfSet(JsonGenerator json, String name, boolean value) throws IOException {
+        if (value) {
+            json.writeBooleanField(name, true);
+        }
+    }
+
     /** The text as a JSON string. */
     public static String quote(String text) {
         return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';

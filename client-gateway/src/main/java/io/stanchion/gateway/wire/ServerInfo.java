@@ -91,15 +91,11 @@ public record ServerInfo(
             json.writeStringField("client_ip", clientIp);
             writeRequirements(json, nonce);
             writeCluster(json);
-            if (lameDuck) {
-                json.writeBooleanField("ldm", true);
-            }
+            Json.writeIfSet(json, "ldm", lameDuck);
             if (boundAccount != null) {
                 json.writeBooleanField("connect_info", true);
                 json.writeStringField("remote_account", boundAccount.account);
-                if (boundAccount.system) {
-                    json.writeBooleanField("acc_is_sys", true);
-                }
+                Json.writeIfSet(json, "acc_is_sys", boundAccount.system);
             }
             json.writeEndObject();
         } catch (IOException e) {
@@ -125,18 +121,10 @@ public record ServerInfo(
     }
 
     private void writeRequirements(JsonGenerator json, String nonce) throws IOException {
-        if (requirements.login) {
-            json.writeBooleanField("auth_required", true);
-        }
-        if (requirements.tls) {
-            json.writeBooleanField("tls_required", true);
-        }
-        if (requirements.tlsPossible) {
-            json.writeBooleanField("tls_available", true);
-        }
-        if (requirements.certificate) {
-            json.writeBooleanField("tls_verify", true);
-        }
+        Json.writeIfSet(json, "auth_required", requirements.login);
+        Json.writeIfSet(json, "tls_required", requirements.tls);
+        Json.writeIfSet(json, "tls_available", requirements.tlsPossible);
+        Json.writeIfSet(json, "tls_verify", requirements.certificate);
         Json.writeIfSet(json, "nonce", nonce);
     }
 
