@@ -22,7 +22,6 @@ import io.stanchion.gateway.security.ClientNetwork;
 import io.stanchion.gateway.security.NkeyCodec;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.tls.ServerTls;
-import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.websocket.Handshake;
 import io.stanchion.gateway.websocket.UpgradeRequest;
 import io.stanchion.gateway.wire.ServerInfo;
@@ -111,9 +110,9 @@ public final class NatsServer implements AutoCloseable {
     static NatsServer build(
             GatewayConfig config, Accounts accounts, BooleanSupplier saturated, BooleanSupplier interestComplete)
             throws IOException {
-        ServerTls tls = load(config.tls(), "tls");
+        ServerTls tls = ServerTls.loadIfOn(config.tls(), "tls");
         WebSocketConfig webSocket = config.webSocket();
-        ServerTls webTls = load(webSocket.tls(), "websocket.tls");
+        ServerTls webTls = ServerTls.loadIfOn(webSocket.tls(), "websocket.tls");
         ReservedPort reserved = ReservedPort.of(Purpose.CLIENTS, config.host(), Math.max(0, config.port()));
         Acceptor webAcceptor = new Acceptor(webSocket.isOn() ? reserve(webSocket, reserved) : ReservedPort.none());
         EventLoops loops = new EventLoops(config.threads());
@@ -163,10 +162,6 @@ public final class NatsServer implements AutoCloseable {
                 acceptor,
                 state.newPort(ConnectionType.WEBSOCKET, info),
                 acceptor.port() == 0 ? List.of() : ClientUrls.of(web.host(), web.advertise(), acceptor.port()));
-    }
-
-    private static @Nullable ServerTls load(TlsSettings tls, String block) throws IOException {
-        return tls.isOn() ? ServerTls.load(tls, block) : null;
     }
 
     /** Sets who may connect, and how. */
@@ -222,7 +217,7 @@ public final class NatsServer implements AutoCloseable {
                 config,
                 new Acceptor(ReservedPort.none()),
                 plain.port().info().serverId());
-        plain.port().secure(load(config.tls(), "tls")); // for monitoring
+        plain.port().secure(ServerTls.loadIfOn(config.tls(), "tls")); // for monitoring
         return new NatsServer(new EventLoops(1), state, plain, web);
     }
 
@@ -242,9 +237,9 @@ public final class NatsServer implements AutoCloseable {
      */
     public void reconfigure(GatewayConfig changed) throws IOException {
         // First, because it fails for an unusable certificate, and then nothing must change.
-        ServerTls tls = load(changed.tls(), "tls");
+        ServerTls tls = ServerTls.loadIfOn(changed.tls(), "tls");
         WebSocketConfig changedWeb = changed.webSocket();
-        ServerTls webTls = load(changedWeb.tls(), "websocket.tls");
+        ServerTls webTls = ServerTls.loadIfOn(changedWeb.tls(), "websocket.tls");
         state.limit(changed.limits(), changed.connectionsMax(), changed.tracedBytesMax());
         configureAccess(changed, tls, webTls);
         warnOfExpiry(Instant.now());

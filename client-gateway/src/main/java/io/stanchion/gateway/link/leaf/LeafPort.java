@@ -60,7 +60,7 @@ final class LeafPort {
         LeafConfig.Authorization own = config.listener().authorization();
         return new Settings(
                 config,
-                tls.isOn() ? ServerTls.load(tls, "leafnodes.tls") : null,
+                ServerTls.loadIfOn(tls, "leafnodes.tls"),
                 own.users().isEmpty()
                         ? null
                         : new Authenticator(own.users(), "", own.timeoutMillis(), ConnectionType.LEAFNODE));

@@ -35,11 +35,7 @@ record LoadedRouteConfig(
                         List.of(User.withPassword(config.user(), Password.of(config.password()))),
                         "",
                         timeouts.loginMillis());
-        return new LoadedRouteConfig(
-                config,
-                timeouts,
-                authenticator,
-                config.tls().isOn() ? ServerTls.load(config.tls(), "cluster.tls") : null);
+        return new LoadedRouteConfig(config, timeouts, authenticator, ServerTls.loadIfOn(config.tls(), "cluster.tls"));
     }
 
     DialSettings dialConfigured(LinkUrl url, RetryPolicy retries) {

@@ -46,7 +46,7 @@ final class LoadedSuperClusterConfig {
                 : new Authenticator(List.of(User.withPassword(config.user(), password)), "", timeouts.loginMillis());
         this.ownLogin =
                 password.isHash() ? Credentials.NONE : new Credentials(config.user(), config.password(), "", "", "");
-        this.tls = config.tls().isOn() ? ServerTls.load(config.tls(), "gateway.tls") : null;
+        this.tls = ServerTls.loadIfOn(config.tls(), "gateway.tls");
         this.dialTls = tls == null ? null : DialTls.of(tls);
         for (RemoteClusterConfig remote : config.remotes()) {
             if (!remote.name().equals(config.name())) {

@@ -63,6 +63,11 @@ public final class ServerTls {
                 .orElseThrow();
     }
 
+    /** Like {@link #load}, but returns null if TLS is off. */
+    public static @Nullable ServerTls loadIfOn(TlsSettings settings, String block) throws IOException {
+        return settings.isOn() ? load(settings, block) : null;
+    }
+
     /**
      * @param block the name of the configuration block, for error messages
      * @throws IOException with one line that names the setting
