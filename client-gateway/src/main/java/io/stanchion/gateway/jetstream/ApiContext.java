@@ -10,13 +10,4 @@ record ApiContext(
         FencedRefusals refusals,
         AdvisoryPublisher advisories,
         ApiCounters counters,
-        QueryPacer pacer) {
-    ApiContext(
-            JetStreamContext service,
-            String domain,
-            Responses responses,
-            FencedRefusals refusals,
-            AdvisoryPublisher advisories) {
-        this(service, domain, responses, refusals, advisories, new ApiCounters(), new QueryPacer(service));
-    }
-}
+        QueryPacer pacer) {}

@@ -43,7 +43,10 @@ public final class JetStreamService implements AutoCloseable {
         this.responses = new Responses(context.router(), context.timers());
         this.advisories = new AdvisoryPublisher(context, domain);
         this.pulls = new PullRequests(context, responses);
-        this.api = new ApiSubjects(new ApiContext(context, domain, responses, refusals, advisories), pulls);
+        this.api = new ApiSubjects(
+                new ApiContext(
+                        context, domain, responses, refusals, advisories, new ApiCounters(), new QueryPacer(context)),
+                pulls);
         this.publishing = new PublishContext(
                 context.account(),
                 domain,

@@ -18,16 +18,12 @@ import org.jspecify.annotations.Nullable;
 /** TLS for dialled links. The certificate of the other server must name the dialled host. Immutable. */
 public final class DialTls {
     /** Presents no certificate, and trusts the authorities of the JVM. */
-    static final DialTls DEFAULT = new DialTls(DialTls::newDefaultEngine, TlsSettings.OFF.timeoutMillis(), null);
+    static final DialTls DEFAULT = new DialTls(DialTls::newDefaultEngine, TlsSettings.OFF.timeoutMillis(), null, "");
 
     private final BiFunction<String, Integer, SSLEngine> engines;
     private final long timeoutMillis;
     private final @Nullable ServerTls listener;
     private final String expectedHost;
-
-    private DialTls(BiFunction<String, Integer, SSLEngine> engines, long timeoutMillis, @Nullable ServerTls listener) {
-        this(engines, timeoutMillis, listener, "");
-    }
 
     private DialTls(
             BiFunction<String, Integer, SSLEngine> engines,
@@ -43,12 +39,12 @@ public final class DialTls {
     /** @throws IOException if a file is unusable, with one line that names the setting */
     public static DialTls of(ClientTlsFiles files, long timeoutMillis) throws IOException {
         SSLContext context = files.newContext();
-        return new DialTls(context::createSSLEngine, timeoutMillis, null);
+        return new DialTls(context::createSSLEngine, timeoutMillis, null, "");
     }
 
     /** Mutual TLS with the certificate, the authorities and the pinned certificates of a listener. */
     public static DialTls of(ServerTls listener) {
-        return new DialTls(listener::newClientEngine, listener.settings().timeoutMillis(), listener);
+        return new DialTls(listener::newClientEngine, listener.settings().timeoutMillis(), listener, "");
     }
 
     private static SSLEngine newDefaultEngine(String host, int port) {
