@@ -5,8 +5,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
@@ -29,9 +27,8 @@ public final class FailedLoginLogger {
 
     private final Consumer<String> log;
     private final Executor atWindowEnd;
-    private final Lock lock = new ReentrantLock();
 
-    // Guarded by the lock
+    // Guarded by this.
     private Map<String, Count> counts = new LinkedHashMap<>();
     private int lines;
 
@@ -57,35 +54,27 @@ public final class FailedLoginLogger {
     }
 
     /** Returns whether the line is within the limits. */
-    private boolean tryCount(String address) {
-        lock.lock();
-        try {
-            if (counts.isEmpty()) {
-                atWindowEnd.execute(this::endWindow);
-            }
-            boolean isTracked = counts.size() < ADDRESSES_MAX || counts.containsKey(address);
-            Count count = counts.computeIfAbsent(isTracked ? address : OTHERS, first -> new Count());
-            if (count.logged > 0 && (count.logged == LINES_PER_ADDRESS_MAX || lines >= LINES_MAX)) {
-                count.suppressed++;
-                return false;
-            }
-            count.logged++;
-            lines++;
-            return true;
-        } finally {
-            lock.unlock();
+    private synchronized boolean tryCount(String address) {
+        if (counts.isEmpty()) {
+            atWindowEnd.execute(this::endWindow);
         }
+        boolean isTracked = counts.size() < ADDRESSES_MAX || counts.containsKey(address);
+        Count count = counts.computeIfAbsent(isTracked ? address : OTHERS, first -> new Count());
+        if (count.logged > 0 && (count.logged == LINES_PER_ADDRESS_MAX || lines >= LINES_MAX)) {
+            count.suppressed++;
+            return false;
+        }
+        count.logged++;
+        lines++;
+        return true;
     }
 
     private void endWindow() {
         Map<String, Count> ended;
-        lock.lock();
-        try {
+        synchronized (this) {
             ended = counts;
             counts = new LinkedHashMap<>();
             lines = 0;
-        } finally {
-            lock.unlock();
         }
         ended.forEach((address, count) -> {
             if (count.suppressed > 0) {
