@@ -5,7 +5,6 @@ import io.stanchion.gateway.security.jwt.Jwt;
 import io.stanchion.gateway.security.jwt.OperatorJwt;
 import io.stanchion.node.config.io.IoErrors;
 import io.stanchion.node.config.syntax.ConfigValue;
-import io.stanchion.node.config.syntax.ConfigValue.Listing;
 import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.Secret;
 import io.stanchion.node.config.type.ValueType;
@@ -14,18 +13,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Reads the setting {@code operator} of nats-server: the JWT of an operator or the file with it, or a list of them. */
 public final class OperatorsType implements ValueType<List<OperatorJwt>> {
     @Override
     public List<OperatorJwt> read(ConfigValue value) throws InvalidValueException {
-        List<OperatorJwt> operators = new ArrayList<>();
-        for (ConfigValue element : value instanceof Listing list ? list.elements() : List.of(value)) {
-            operators.addAll(ValueType.super.read(element));
-        }
-        return List.copyOf(operators);
+        return ValueTypes.readList(value, this);
     }
 
     @Override

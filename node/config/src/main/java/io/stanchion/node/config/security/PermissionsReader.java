@@ -129,9 +129,8 @@ public final class PermissionsReader {
     }
 
     private List<SubjectRules.Entry> entries(String key, ConfigValue value, boolean withGroups) {
-        List<ConfigValue> elements = value instanceof Listing list ? list.elements() : List.of(value);
         List<SubjectRules.Entry> entries = new ArrayList<>();
-        for (ConfigValue element : elements) {
+        for (ConfigValue element : value.asList()) {
             String text = element.text();
             try {
                 SubjectRules.Entry entry = SubjectRules.Entry.parse(text == null ? "" : text);

@@ -126,7 +126,7 @@ public final class TlsType implements ValueType<TlsSettings> {
         if (value == null) {
             return texts;
         }
-        for (ConfigValue element : value instanceof Listing list ? list.elements() : List.of(value)) {
+        for (ConfigValue element : value.asList()) {
             String text = element.text();
             if (text == null) {
                 faults.add(new Fault(element.location(), key + ": must be text, not " + element.describe()));

@@ -116,7 +116,7 @@ public final class UsersReader {
         if (value == null) {
             return types;
         }
-        for (ConfigValue element : value instanceof Listing list ? list.elements() : List.of(value)) {
+        for (ConfigValue element : value.asList()) {
             String text = element.text();
             try {
                 types.add(ConnectionType.valueOf(text == null ? "" : text.toUpperCase(Locale.ROOT)));

@@ -4,7 +4,6 @@ import io.stanchion.node.config.StreamingConfig.DeadLetterRule;
 import io.stanchion.node.config.syntax.ConfigMap.Entry;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.syntax.ConfigValue.Block;
-import io.stanchion.node.config.syntax.ConfigValue.Listing;
 import io.stanchion.node.config.syntax.ConfigValue.Unreadable;
 import io.stanchion.node.config.syntax.SourceLocation;
 import io.stanchion.node.config.type.InvalidValueException;
@@ -30,10 +29,9 @@ final class DeadLettersType implements ValueType<List<DeadLetterRule>> {
 
     @Override
     public List<DeadLetterRule> read(ConfigValue value) throws InvalidValueException {
-        List<ConfigValue> elements = value instanceof Listing list ? list.elements() : List.of(value);
         List<DeadLetterRule> rules = new ArrayList<>();
         List<Fault> faults = new ArrayList<>();
-        for (ConfigValue element : elements) {
+        for (ConfigValue element : value.asList()) {
             if (element instanceof Block block) {
                 DeadLetterRule rule = rule(block, faults);
                 if (rule != null) {

@@ -138,8 +138,7 @@ final class FaultToleranceSettings {
     private static Stream<String> routeUrls(SettingValues values) {
         ConfigValue flag = values.find(ServerModes.ROUTES);
         return (flag != null ? Stream.of(flag) : inBlock(values, "routes"))
-                .flatMap(value ->
-                        value instanceof ConfigValue.Listing list ? list.elements().stream() : Stream.of(value))
+                .flatMap(value -> value.asList().stream())
                 .flatMap(value -> Stream.of(textOf(value).split(",", -1)))
                 .map(String::strip)
                 .filter(url -> !url.isEmpty());

@@ -2,22 +2,16 @@ package io.stanchion.node.config.settings;
 
 import io.stanchion.gateway.websocket.WebOrigin;
 import io.stanchion.node.config.syntax.ConfigValue;
-import io.stanchion.node.config.syntax.ConfigValue.Listing;
 import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
-import java.util.ArrayList;
 import java.util.List;
 
 /** One web site, or a list of them. */
 final class OriginsType implements ValueType<List<WebOrigin>> {
     @Override
     public List<WebOrigin> read(ConfigValue value) throws InvalidValueException {
-        List<WebOrigin> origins = new ArrayList<>();
-        for (ConfigValue element : value instanceof Listing list ? list.elements() : List.of(value)) {
-            origins.addAll(ValueType.super.read(element));
-        }
-        return List.copyOf(origins);
+        return ValueTypes.readList(value, this);
     }
 
     @Override

@@ -1,29 +1,20 @@
 package io.stanchion.node.config.settings;
 
 import io.stanchion.node.config.syntax.ConfigValue;
-import io.stanchion.node.config.syntax.ConfigValue.Listing;
 import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
-import java.util.ArrayList;
 import java.util.List;
 
-/** One string, or a list of strings. */
-final class StringListType implements ValueType<List<String>> {
-    private final String wanted;
-
-    /** @param wanted completes "must be" in an error message */
-    StringListType(String wanted) {
-        this.wanted = wanted;
-    }
-
+/**
+ * One string, or a list of strings.
+ *
+ * @param expected completes "must be" in an error message
+ */
+record StringListType(String expected) implements ValueType<List<String>> {
     @Override
     public List<String> read(ConfigValue value) throws InvalidValueException {
-        List<String> texts = new ArrayList<>();
-        for (ConfigValue element : value instanceof Listing list ? list.elements() : List.of(value)) {
-            texts.addAll(ValueType.super.read(element));
-        }
-        return List.copyOf(texts);
+        return ValueTypes.readList(value, this);
     }
 
     @Override
@@ -34,10 +25,5 @@ final class StringListType implements ValueType<List<String>> {
     @Override
     public String show(List<String> value) {
         return ValueTypes.showList(value, text -> text);
-    }
-
-    @Override
-    public String expected() {
-        return wanted;
     }
 }

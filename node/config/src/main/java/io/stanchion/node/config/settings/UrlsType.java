@@ -2,7 +2,6 @@ package io.stanchion.node.config.settings;
 
 import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.node.config.syntax.ConfigValue;
-import io.stanchion.node.config.syntax.ConfigValue.Listing;
 import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.ValueType;
@@ -18,11 +17,7 @@ record UrlsType(int defaultPort) implements ValueType<List<LinkUrl>> {
 
     @Override
     public List<LinkUrl> read(ConfigValue value) throws InvalidValueException {
-        List<LinkUrl> urls = new ArrayList<>();
-        for (ConfigValue element : value instanceof Listing list ? list.elements() : List.of(value)) {
-            urls.addAll(ValueType.super.read(element));
-        }
-        return List.copyOf(urls);
+        return ValueTypes.readList(value, this);
     }
 
     @Override

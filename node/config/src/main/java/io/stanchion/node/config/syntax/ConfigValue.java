@@ -20,6 +20,11 @@ public sealed interface ConfigValue {
     /** The same value with another location. */
     ConfigValue at(SourceLocation other);
 
+    /** The elements of a list. Any other value counts as a list of one element. */
+    default List<ConfigValue> asList() {
+        return this instanceof Listing list ? list.elements() : List.of(this);
+    }
+
     record Scalar(SourceLocation location, String text) implements ConfigValue {
         @Override
         public String describe() {

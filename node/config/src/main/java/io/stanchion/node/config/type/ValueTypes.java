@@ -49,6 +49,19 @@ public final class ValueTypes {
         return new DurationType(min);
     }
 
+    /** Parses one string, or each string of a list, and concatenates the results. */
+    public static <T> List<T> readList(ConfigValue value, ValueType<List<T>> type) throws InvalidValueException {
+        List<T> items = new ArrayList<>();
+        for (ConfigValue element : value.asList()) {
+            String text = element.text();
+            if (text == null) {
+                throw type.invalidValue(element);
+            }
+            items.addAll(type.parse(text));
+        }
+        return List.copyOf(items);
+    }
+
     /** Shows a list of strings as in a configuration file; an empty list as an empty string. */
     public static <T> String showList(List<T> items, Function<T, String> toText) {
         return items.isEmpty()
@@ -112,14 +125,7 @@ public final class ValueTypes {
     private static final class NatsUrlsType implements ValueType<List<ServerUrl>> {
         @Override
         public List<ServerUrl> read(ConfigValue value) throws InvalidValueException {
-            if (!(value instanceof ConfigValue.Listing list)) {
-                return ValueType.super.read(value);
-            }
-            List<ServerUrl> urls = new ArrayList<>();
-            for (ConfigValue element : list.elements()) {
-                urls.addAll(ValueType.super.read(element));
-            }
-            return List.copyOf(urls);
+            return readList(value, this);
         }
 
         @Override
