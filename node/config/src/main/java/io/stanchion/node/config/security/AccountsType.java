@@ -58,9 +58,7 @@ public final class AccountsType implements ValueType<ConfiguredAccounts> {
             throw invalidValue(value);
         }
         ConfiguredAccounts accounts = complete(drafts, faults);
-        if (!faults.isEmpty()) {
-            throw new InvalidValueException(faults);
-        }
+        InvalidValueException.throwIfAny(faults);
         return accounts;
     }
 

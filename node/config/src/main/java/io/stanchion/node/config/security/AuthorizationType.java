@@ -42,9 +42,7 @@ public final class AuthorizationType implements ValueType<Authorization> {
             block.fault("auth_callout is not supported; remove it, and list the users here");
         }
         block.finish();
-        if (!faults.isEmpty()) {
-            throw new InvalidValueException(faults);
-        }
+        InvalidValueException.throwIfAny(faults);
         return new Authorization(users, single != null, timeout == null ? TIMEOUT : timeout);
     }
 

@@ -30,9 +30,7 @@ public final class HttpAdminsType implements ValueType<List<User>> {
                 block.fault("there are two users of this name; rename or remove one");
             }
         }
-        if (!faults.isEmpty()) {
-            throw new InvalidValueException(faults);
-        }
+        InvalidValueException.throwIfAny(faults);
         return List.copyOf(admins.values());
     }
 

@@ -38,9 +38,7 @@ public final class PreloadType implements ValueType<List<AccountJwt>> {
                 faults.add(new Fault(entry.location(), "the JWT of this account " + e.getMessage()));
             }
         }
-        if (!faults.isEmpty()) {
-            throw new InvalidValueException(faults);
-        }
+        InvalidValueException.throwIfAny(faults);
         return List.copyOf(accounts);
     }
 

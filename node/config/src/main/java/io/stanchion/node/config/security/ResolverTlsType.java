@@ -27,9 +27,7 @@ public final class ResolverTlsType implements ValueType<ClientTlsFiles> {
         if (certificate.isEmpty() != key.isEmpty()) {
             block.fault("cert_file and key_file must be set together");
         }
-        if (!faults.isEmpty()) {
-            throw new InvalidValueException(faults);
-        }
+        InvalidValueException.throwIfAny(faults);
         return AccountServerConfig.tls(certificate, key, authority, isInsecure);
     }
 

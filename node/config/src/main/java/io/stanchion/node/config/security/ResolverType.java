@@ -50,9 +50,7 @@ public final class ResolverType implements ValueType<ResolverConfig> {
         if (removes && !mayDelete) {
             block.fault("hard_delete: has no effect without allow_delete: true");
         }
-        if (!faults.isEmpty()) {
-            throw new InvalidValueException(faults);
-        }
+        InvalidValueException.throwIfAny(faults);
         return new ResolverConfig(
                 directory == null ? "" : directory,
                 mayDelete ? (removes ? Deletion.REMOVES : Deletion.RENAMES) : Deletion.REFUSED,

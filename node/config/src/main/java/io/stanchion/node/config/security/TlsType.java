@@ -64,9 +64,7 @@ public final class TlsType implements ValueType<TlsSettings> {
         if (!settings.isOn() && asksForTls && faults.isEmpty()) {
             block.fault("cert_file and key_file are missing; name the certificate of this server and its key");
         }
-        if (!faults.isEmpty()) {
-            throw new InvalidValueException(faults);
-        }
+        InvalidValueException.throwIfAny(faults);
         return settings;
     }
 

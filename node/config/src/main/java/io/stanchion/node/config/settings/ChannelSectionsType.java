@@ -34,9 +34,7 @@ final class ChannelSectionsType implements ValueType<ChannelSections> {
                 faults.add(new Fault(entry.location(), "invalid channel name \"" + entry.key() + '"'));
             }
         }
-        if (!faults.isEmpty()) {
-            throw new InvalidValueException(faults);
-        }
+        InvalidValueException.throwIfAny(faults);
         return new ChannelSections(byPattern);
     }
 

@@ -45,9 +45,7 @@ final class DeadLettersType implements ValueType<List<DeadLetterRule>> {
         if (faults.isEmpty()) {
             checkChains(rules, value.location(), faults);
         }
-        if (!faults.isEmpty()) {
-            throw new InvalidValueException(faults);
-        }
+        InvalidValueException.throwIfAny(faults);
         return List.copyOf(rules);
     }
 

@@ -33,9 +33,7 @@ abstract class NestedType<T> implements ValueType<T> {
     public final T read(ConfigValue value) throws InvalidValueException {
         List<Fault> faults = new ArrayList<>();
         T read = read(value, faults);
-        if (!faults.isEmpty()) {
-            throw new InvalidValueException(faults);
-        }
+        InvalidValueException.throwIfAny(faults);
         return read;
     }
 

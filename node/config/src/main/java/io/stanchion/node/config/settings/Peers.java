@@ -80,9 +80,7 @@ record Peers(List<Member> members) {
                     members.add(member);
                 }
             }
-            if (!faults.isEmpty()) {
-                throw new InvalidValueException(faults);
-            }
+            InvalidValueException.throwIfAny(faults);
             return new Peers(List.copyOf(members));
         }
 

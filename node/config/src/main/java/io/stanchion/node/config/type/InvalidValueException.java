@@ -29,6 +29,12 @@ public final class InvalidValueException extends Exception {
         this.faults = List.copyOf(faults);
     }
 
+    public static void throwIfAny(List<Fault> faults) throws InvalidValueException {
+        if (!faults.isEmpty()) {
+            throw new InvalidValueException(faults);
+        }
+    }
+
     public List<Fault> faults() {
         return faults;
     }
