@@ -61,7 +61,7 @@ final class ImportsReader {
         ConfigValue service = block.take("service");
         String prefix = block.takeText("prefix");
         String to = block.takeText("to");
-        boolean isShared = Boolean.TRUE.equals(block.take("share", ValueTypes.BOOL));
+        boolean isShared = block.takeFlag("share");
         block.take("allow_trace"); // messages are not traced, so there is nothing to allow
         block.finish();
         if ((stream == null) == (service == null)) {

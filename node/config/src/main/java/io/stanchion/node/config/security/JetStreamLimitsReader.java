@@ -45,8 +45,7 @@ final class JetStreamLimitsReader {
                 .setMaxAckPending(bound(block, "max_ack_pending"))
                 .setMemoryMaxStreamBytes(bound(block, "memory_max_stream_bytes mem_max_stream_bytes"))
                 .setStorageMaxStreamBytes(bound(block, "disk_max_stream_bytes store_max_stream_bytes"))
-                .setMaxBytesRequired(Boolean.TRUE.equals(
-                        block.take("max_bytes_required max_stream_bytes max_bytes", ValueTypes.BOOL)))
+                .setMaxBytesRequired(block.takeFlag("max_bytes_required max_stream_bytes max_bytes"))
                 .build();
         block.finish();
         return limits;

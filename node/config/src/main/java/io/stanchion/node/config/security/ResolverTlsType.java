@@ -10,7 +10,6 @@ import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /** Reads the block {@code resolver_tls} of nats-server. */
 public final class ResolverTlsType implements ValueType<ClientTlsFiles> {
@@ -18,10 +17,10 @@ public final class ResolverTlsType implements ValueType<ClientTlsFiles> {
     public ClientTlsFiles read(ConfigValue value) throws InvalidValueException {
         List<Fault> faults = new ArrayList<>();
         BlockReader block = new BlockReader(value, faults);
-        String certificate = Objects.requireNonNullElse(block.takeText("cert_file"), "");
-        String key = Objects.requireNonNullElse(block.takeText("key_file"), "");
-        String authority = Objects.requireNonNullElse(block.takeText("ca_file"), "");
-        boolean isInsecure = Boolean.TRUE.equals(block.take("insecure", ValueTypes.BOOL));
+        String certificate = block.takeTextOr("cert_file", "");
+        String key = block.takeTextOr("key_file", "");
+        String authority = block.takeTextOr("ca_file", "");
+        boolean isInsecure = block.takeFlag("insecure");
         block.take("timeout verify"); // they concern only the server side of TLS, in nats-server too
         block.finish();
         if (certificate.isEmpty() != key.isEmpty()) {

@@ -17,7 +17,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the setting {@code resolver} of nats-server. */
 public final class ResolverType implements ValueType<ResolverConfig> {
@@ -31,10 +30,10 @@ public final class ResolverType implements ValueType<ResolverConfig> {
         }
         List<Fault> faults = new ArrayList<>();
         BlockReader block = new BlockReader(value, faults);
-        String type = upperCase(block.takeText("type"));
-        String directory = block.takeText("dir");
-        boolean mayDelete = Boolean.TRUE.equals(block.take("allow_delete", ValueTypes.BOOL));
-        boolean removes = Boolean.TRUE.equals(block.take("hard_delete", ValueTypes.BOOL));
+        String type = block.takeTextOr("type", "").toUpperCase(Locale.ROOT);
+        String directory = block.takeTextOr("dir", "");
+        boolean mayDelete = block.takeFlag("allow_delete");
+        boolean removes = block.takeFlag("hard_delete");
         Long limit = block.take("limit", ValueTypes.NUMBER);
         Duration interval = block.take("interval", ValueTypes.duration(Duration.ofMillis(1)));
         block.take("timeout", ValueTypes.TIME); // a node stores all accounts, so it never waits for another node
@@ -44,7 +43,7 @@ public final class ResolverType implements ValueType<ResolverConfig> {
         }
         if (!type.equals(FULL)) {
             block.fault("type: must be full or memory. A node keeps all accounts, so there is no cache");
-        } else if (directory == null || directory.isEmpty()) {
+        } else if (directory.isEmpty()) {
             block.fault("dir: is missing; set a directory for the account JWTs");
         }
         if (removes && !mayDelete) {
@@ -52,15 +51,11 @@ public final class ResolverType implements ValueType<ResolverConfig> {
         }
         InvalidValueException.throwIfAny(faults);
         return new ResolverConfig(
-                directory == null ? "" : directory,
+                directory,
                 mayDelete ? (removes ? Deletion.REMOVES : Deletion.RENAMES) : Deletion.REFUSED,
                 limit == null || limit <= 0 ? Long.MAX_VALUE : limit,
                 interval == null ? ResolverConfig.COMPARE_INTERVAL : interval,
                 null);
-    }
-
-    private static String upperCase(@Nullable String text) {
-        return text == null ? "" : text.toUpperCase(Locale.ROOT);
     }
 
     private static boolean isMemory(String type) {
@@ -69,7 +64,7 @@ public final class ResolverType implements ValueType<ResolverConfig> {
 
     @Override
     public ResolverConfig parse(String text) throws InvalidValueException {
-        if (isMemory(upperCase(text.strip()))) {
+        if (isMemory(text.strip().toUpperCase(Locale.ROOT))) {
             return ResolverConfig.MEMORY;
         }
         Matcher url = URL.matcher(text.strip());

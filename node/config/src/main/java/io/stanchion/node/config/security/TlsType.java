@@ -39,16 +39,14 @@ public final class TlsType implements ValueType<TlsSettings> {
         List<Fault> faults = new ArrayList<>();
         BlockReader block = new BlockReader(value, faults);
         List<Files> certificates = certificates(block, faults);
-        Boolean verify = block.take("verify", ValueTypes.BOOL);
-        Boolean map = block.take("verify_and_map", ValueTypes.BOOL);
+        boolean verify = block.takeFlag("verify");
+        boolean map = block.takeFlag("verify_and_map");
         Duration timeout = block.take("timeout", new AuthorizationType.SecondsType());
         TlsSettings off = TlsSettings.OFF;
         TlsSettings settings = new TlsSettings(
                 certificates,
-                textOr("", block.takeText("ca_file")),
-                Boolean.TRUE.equals(map)
-                        ? ClientCertificate.IS_LOGIN
-                        : Boolean.TRUE.equals(verify) ? ClientCertificate.REQUIRED : ClientCertificate.NONE,
+                block.takeTextOr("ca_file", ""),
+                map ? ClientCertificate.IS_LOGIN : verify ? ClientCertificate.REQUIRED : ClientCertificate.NONE,
                 minVersion(block),
                 cipherSuites(block, faults),
                 curves(block, faults),
@@ -97,8 +95,8 @@ public final class TlsType implements ValueType<TlsSettings> {
     }
 
     private static void addCertificate(BlockReader block, List<Files> found) {
-        String certificate = textOr("", block.takeText("cert_file"));
-        String key = textOr("", block.takeText("key_file"));
+        String certificate = block.takeTextOr("cert_file", "");
+        String key = block.takeTextOr("key_file", "");
         if (certificate.isEmpty() != key.isEmpty()) {
             block.fault("cert_file and key_file must be set together");
         } else if (!certificate.isEmpty()) {
@@ -106,12 +104,8 @@ public final class TlsType implements ValueType<TlsSettings> {
         }
     }
 
-    private static String textOr(String preset, @Nullable String text) {
-        return text == null ? preset : text;
-    }
-
     private static String minVersion(BlockReader block) {
-        String text = textOr("1.2", block.takeText("min_version minimum_version"));
+        String text = block.takeTextOr("min_version minimum_version", "1.2");
         String version = text.toUpperCase(Locale.ROOT).replaceFirst("^TLS ?V?", "");
         if (!version.equals("1.2") && !version.equals("1.3")) {
             block.fault("min_version: must be \"1.2\" or \"1.3\"");
@@ -167,7 +161,7 @@ public final class TlsType implements ValueType<TlsSettings> {
 
     /** True, "auto", or how long to wait for a client that begins with the handshake. */
     private static long firstMillis(BlockReader block) {
-        String text = textOr("false", block.takeText("handshake_first first immediate"));
+        String text = block.takeTextOr("handshake_first first immediate", "false");
         switch (text.toLowerCase(Locale.ROOT)) {
             case "false", "no", "off" -> {
                 return 0;

@@ -26,12 +26,12 @@ final class LeafLoginsType extends NestedType<LeafConfig.Authorization> {
     @Override
     LeafConfig.Authorization read(ConfigValue value, List<Fault> faults) {
         BlockReader block = new BlockReader(value, faults);
-        String account = text(block, "account");
+        String account = block.takeTextOr("account", "");
         Duration timeout = seconds(block, "timeout", ServerLogin.NONE.timeout());
         List<User> users = new ArrayList<>();
         for (ConfigValue element : blocks(block.take("users"), faults)) {
             BlockReader inner = new BlockReader(element, faults);
-            User user = user(inner, text(inner, "account"));
+            User user = user(inner, inner.takeTextOr("account", ""));
             if (user == null) {
                 inner.fault("users: a user needs a name and a password, or an nkey");
             } else if (users.stream().anyMatch(other -> other.name().equals(user.name()))) {
@@ -51,9 +51,9 @@ final class LeafLoginsType extends NestedType<LeafConfig.Authorization> {
 
     /** Reads the rest of a block. Null if the block names no user. */
     private static @Nullable User user(BlockReader block, String account) {
-        String name = text(block, "user username");
+        String name = block.takeTextOr("user username", "");
         Password password = UsersReader.password(block, "password pass");
-        String key = text(block, "nkey");
+        String key = block.takeTextOr("nkey", "");
         refuse(block, "proxy_required", "remove it");
         for (String unsupported : List.of("token", "permissions")) {
             refuse(block, unsupported, "remove this block authorization, so that leaf nodes log in like clients");

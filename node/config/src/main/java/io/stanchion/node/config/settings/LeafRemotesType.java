@@ -60,17 +60,17 @@ final class LeafRemotesType extends NestedType<List<RemoteEntry>> {
     private static RemoteEntry remote(BlockReader block, List<Fault> faults) {
         RemoteEntry remote = new RemoteEntry(
                 URLS.takeFrom(block),
-                text(block, "account local"),
-                text(block, "credentials creds"),
-                new Secret(text(block, "nkey seed")),
+                block.takeTextOr("account local", ""),
+                block.takeTextOr("credentials creds", ""),
+                new Secret(block.takeTextOr("nkey seed", "")),
                 RemoteTls.takeFrom(block, "leafnodes.remotes", faults),
                 subjects(block, "deny_imports deny_import"),
                 subjects(block, "deny_exports deny_export"),
-                flag(block, "no_randomize dont_randomize"),
-                flag(block, "ignore_discovered_servers"),
+                block.takeFlag("no_randomize dont_randomize"),
+                block.takeFlag("ignore_discovered_servers"),
                 seconds(block, "first_info_timeout", FIRST_INFO_TIMEOUT),
                 block.take("dial_timeout", new AuthorizationType.SecondsType()),
-                flag(block, "disabled"));
+                block.takeFlag("disabled"));
         refuse(block, "hub", "remove it, and let the other server dial this one");
         refuse(block, "isolate_leafnode_interest isolate", "remove it");
         refuse(block, "request_isolation", "remove it, or set isolate at the hub");

@@ -61,14 +61,6 @@ abstract class NestedType<T> implements ValueType<T> {
         return List.of();
     }
 
-    static String text(BlockReader block, String names) {
-        return Objects.requireNonNullElse(block.takeText(names), "");
-    }
-
-    static boolean flag(BlockReader block, String names) {
-        return Boolean.TRUE.equals(block.take(names, ValueTypes.BOOL));
-    }
-
     static Duration seconds(BlockReader block, String names, Duration preset) {
         return Objects.requireNonNullElse(block.take(names, new AuthorizationType.SecondsType()), preset);
     }

@@ -23,7 +23,7 @@ final class RemoteClustersType extends NestedType<List<RemoteClusterConfig>> {
         List<RemoteClusterConfig> clusters = new ArrayList<>();
         for (ConfigValue element : blocks(value, faults)) {
             BlockReader block = new BlockReader(element, faults);
-            String name = text(block, "name");
+            String name = block.takeTextOr("name", "");
             if (name.isEmpty()) {
                 block.fault("name: is missing; add the name of the other cluster");
             } else if (clusters.stream().anyMatch(other -> other.name().equals(name))) {

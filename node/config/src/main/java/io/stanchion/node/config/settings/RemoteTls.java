@@ -33,7 +33,7 @@ record RemoteTls(ClientTlsFiles files, Duration timeout, boolean isFirst) {
                 file(block, path, "cert_file"),
                 file(block, path, "key_file"),
                 file(block, path, "ca_file"),
-                NestedType.flag(block, "insecure"));
+                block.takeFlag("insecure"));
         if (files.certificate().file().isEmpty() != files.key().file().isEmpty()) {
             block.fault("cert_file and key_file must be set together");
         }
@@ -41,13 +41,13 @@ record RemoteTls(ClientTlsFiles files, Duration timeout, boolean isFirst) {
         RemoteTls tls = new RemoteTls(
                 files,
                 NestedType.seconds(block, "timeout", TIMEOUT),
-                NestedType.flag(block, "handshake_first first immediate"));
+                block.takeFlag("handshake_first first immediate"));
         block.finish();
         return tls;
     }
 
     private static Named file(BlockReader block, String path, String key) {
-        return new Named(path + ".tls." + key, NestedType.text(block, key));
+        return new Named(path + ".tls." + key, block.takeTextOr(key, ""));
     }
 
     /** Empty for null. */

@@ -22,7 +22,7 @@ record ServerLogin(String user, Secret password, Duration timeout) {
         @Override
         ServerLogin read(ConfigValue value, List<Fault> faults) {
             BlockReader block = new BlockReader(value, faults);
-            String user = text(block, "user username");
+            String user = block.takeTextOr("user username", "");
             String password = block.takeText("password pass");
             if (password != null) {
                 UsersReader.password(block, "password", password);

@@ -72,6 +72,16 @@ public final class BlockReader {
         return text;
     }
 
+    public String takeTextOr(String names, String preset) {
+        String text = takeText(names);
+        return text == null ? preset : text;
+    }
+
+    /** False if none of the keys is present. */
+    public boolean takeFlag(String names) {
+        return Boolean.TRUE.equals(take(names, ValueTypes.BOOL));
+    }
+
     public <T> @Nullable T take(String names, ValueType<T> type) {
         ConfigValue value = take(names);
         if (value == null || value instanceof Unreadable) {
