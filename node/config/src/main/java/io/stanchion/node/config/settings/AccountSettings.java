@@ -105,7 +105,7 @@ final class AccountSettings {
         if (!name.isEmpty() && !exists(name, values)) {
             errors.add(
                     values.locationOf(setting),
-                    setting.section().pathOf(setting.name()),
+                    setting.path(),
                     "there is no such account; add it to accounts, or correct the name");
         }
     }

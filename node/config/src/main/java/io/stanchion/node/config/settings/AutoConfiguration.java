@@ -100,7 +100,7 @@ public final class AutoConfiguration {
             if (port == peerPort() || port == raftPort()) {
                 errors.add(
                         values.locationOf(other),
-                        other.section().pathOf(other.name()),
+                        other.path(),
                         port + " is a port for the other nodes already (peer port " + peerPort() + ", Raft port "
                                 + raftPort() + "); choose another");
             }

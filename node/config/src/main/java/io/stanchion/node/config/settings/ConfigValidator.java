@@ -88,7 +88,7 @@ final class ConfigValidator {
             if (earlier != null && !earlier.equals(purpose)) { // two ports for monitoring have an error of their own
                 errors.add(
                         values.locationOf(setting),
-                        setting.section().pathOf(setting.name()),
+                        setting.path(),
                         port + " is the port for " + earlier + " already; choose another");
             }
         });

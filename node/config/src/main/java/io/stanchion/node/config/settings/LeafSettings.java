@@ -182,7 +182,7 @@ final class LeafSettings {
     }
 
     private static void checkAccount(String account, Setting<?> setting, SettingValues values, ConfigErrors errors) {
-        String key = setting.section().pathOf(setting.name());
+        String key = setting.path();
         if (OperatorSettings.areOn(values) && Nkey.parse(Nkey.Role.ACCOUNT, account) == null) {
             errors.add(
                     values.locationOf(setting), key, "with an operator, account must be the public key of an account");

@@ -98,7 +98,7 @@ final class LinkSettings {
             if (!NAME.matcher(values.get(name)).matches()) {
                 errors.add(
                         values.locationOf(name),
-                        name.section().pathOf(name.name()),
+                        name.path(),
                         "other servers refuse this name; choose one without blanks, of at most 256 characters");
             }
         }

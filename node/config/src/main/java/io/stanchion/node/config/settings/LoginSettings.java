@@ -101,7 +101,7 @@ final class LoginSettings {
                 && (user.name().isEmpty() || !guests.contains(user.name())))) {
             errors.add(
                     values.locationOf(setting),
-                    setting.section().pathOf(setting.name()),
+                    setting.path(),
                     "a user needs a name and a password, or an nkey: {user: alice, password: \"...\"}. A name alone is"
                             + " enough only for the no_auth_user, or with tls { verify_and_map: true }");
         }
@@ -114,7 +114,7 @@ final class LoginSettings {
         if (!name.isEmpty() && !isKnown) {
             errors.add(
                     values.locationOf(setting),
-                    setting.section().pathOf(setting.name()),
+                    setting.path(),
                     "there is no such user in authorization or accounts; add the user, or correct the name");
         }
     }

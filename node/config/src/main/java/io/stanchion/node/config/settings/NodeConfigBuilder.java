@@ -306,7 +306,7 @@ final class NodeConfigBuilder {
         Map<String, EffectiveSetting> byKey = new TreeMap<>();
         for (Setting<?> setting : Settings.ALL) {
             if (isShown(setting)) {
-                byKey.put(setting.section().pathOf(setting.name()), effectiveSetting(setting));
+                byKey.put(setting.path(), effectiveSetting(setting));
             }
         }
         return new Report(effective(), Map.copyOf(byKey), warnings, configFiles);

@@ -180,7 +180,7 @@ final class OperatorSettings {
         if (isGiven) {
             errors.add(
                     values.locationOf(setting),
-                    setting.section().pathOf(setting.name()),
+                    setting.path(),
                     "cannot be combined with an operator, whose accounts issue all users; remove one of the two");
         }
     }
@@ -250,7 +250,7 @@ final class OperatorSettings {
         if (keys.stream().anyMatch(key -> Nkey.parse(Role.ACCOUNT, key) == null)) {
             errors.add(
                     values.locationOf(setting),
-                    setting.section().pathOf(setting.name()),
+                    setting.path(),
                     "is not the public key of an account, which begins with A and has 56 characters");
         }
     }

@@ -64,11 +64,7 @@ final class PeerSecuritySettings {
     }
 
     private static Named named(Setting<String> setting, SettingValues values) {
-        return new Named(pathOf(setting), values.get(setting));
-    }
-
-    private static String pathOf(Setting<?> setting) {
-        return setting.section().pathOf(setting.name());
+        return new Named(setting.path(), values.get(setting));
     }
 
     static void checkFiles(SettingValues values, ConfigErrors errors) {
@@ -81,14 +77,14 @@ final class PeerSecuritySettings {
             if (!given.contains(file)) {
                 errors.add(
                         values.locationOf(given.get(0)),
-                        pathOf(file),
+                        file.path(),
                         "is missing; set all three: the certificate of this node, its key, and the authority of the cluster");
             }
         }
         if (!values.get(ClusterSettings.PEER_SECRET).isEmpty()) {
             errors.add(
                     values.locationOf(ClusterSettings.PEER_SECRET),
-                    pathOf(ClusterSettings.PEER_SECRET),
+                    ClusterSettings.PEER_SECRET.path(),
                     "has no effect beside certificates; remove one of the two");
         }
     }
@@ -98,7 +94,7 @@ final class PeerSecuritySettings {
         if (!secret.isEmpty() && secret.value().length() < SECRET_LENGTH_MIN) {
             errors.add(
                     values.locationOf(ClusterSettings.PEER_SECRET),
-                    pathOf(ClusterSettings.PEER_SECRET),
+                    ClusterSettings.PEER_SECRET.path(),
                     "can be guessed, because it has less than " + SECRET_LENGTH_MIN
                             + " characters; take a random one, the same on all nodes: " + suggestion());
         }
@@ -130,7 +126,7 @@ final class PeerSecuritySettings {
         if (!isSecured(values)) {
             errors.add(
                     values.locationOf(ClusterSettings.CLUSTERED),
-                    pathOf(ClusterSettings.PEER_SECRET),
+                    ClusterSettings.PEER_SECRET.path(),
                     "is missing, and without peers anybody could join this cluster. Add this line to the block cluster"
                             + " of all nodes: " + suggestion() + " (or put that text into the environment variable "
                             + SECRET_VARIABLE + ", or add a block tls with certificates)");
@@ -140,7 +136,7 @@ final class PeerSecuritySettings {
     private static void reportMissing(String danger, SettingValues values, ConfigErrors errors) {
         errors.add(
                 values.locationOf(ClusterSettings.PEERS),
-                pathOf(ClusterSettings.PEER_SECRET),
+                ClusterSettings.PEER_SECRET.path(),
                 "is missing, and " + danger + ". Add this line to the block cluster of all nodes: " + suggestion()
                         + " (or a block tls with certificates)");
     }

@@ -151,7 +151,7 @@ final class SectionReader {
     private void report(Setting<?> setting, Entry entry, InvalidValueException invalid) {
         for (InvalidValueException.Fault fault : invalid.faults()) {
             SourceLocation where = fault.location() == null ? entry.value().location() : fault.location();
-            errors.add(where, setting.section().pathOf(setting.name()), fault.message());
+            errors.add(where, setting.path(), fault.message());
         }
         values.markUnusable(setting);
     }

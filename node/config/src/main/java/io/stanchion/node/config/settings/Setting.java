@@ -94,6 +94,11 @@ public record Setting<T>(
         return names.get(0);
     }
 
+    /** The name with its enclosing blocks, such as {@code streaming.cluster.secret}. */
+    String path() {
+        return section.pathOf(name());
+    }
+
     /** Whether its text may hold a password, a token or a key. */
     public boolean isSecret() {
         return type.holdsSecret();

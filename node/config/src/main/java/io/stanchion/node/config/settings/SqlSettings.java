@@ -98,15 +98,11 @@ final class SqlSettings {
         if (!DRIVERS.contains(values.get(driver))) {
             errors.add(
                     values.isSet(driver) ? values.locationOf(driver) : asked,
-                    "set " + pathOf(driver) + " to postgres or mysql");
+                    "set " + driver.path() + " to postgres or mysql");
         }
         if (values.get(source).isEmpty()) {
-            errors.add(asked, "set " + pathOf(source) + " to the address of the database");
+            errors.add(asked, "set " + source.path() + " to the address of the database");
         }
-    }
-
-    private static String pathOf(Setting<?> setting) {
-        return setting.section().pathOf(setting.name());
     }
 
     static SqlConfig build(SettingValues values) {
@@ -115,7 +111,7 @@ final class SqlSettings {
         return new SqlConfig(
                 values.get(isStore(values) ? DRIVER : MIRROR_DRIVER),
                 values.get(source),
-                location.line() > 0 ? location + ": " + pathOf(source) : location.toString(),
+                location.line() > 0 ? location + ": " + source.path() : location.toString(),
                 !values.get(Settings.DIR).isEmpty());
     }
 }
