@@ -17,15 +17,11 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * The commands for what is in a running cluster: {@code stanchion channels} and its neighbours. Any node can be asked. {@link ClusterCommand} is
@@ -39,9 +35,6 @@ import picocli.CommandLine.Spec;
 public final class AdminCommand extends StreamAdminCommand {
     private static final String CHANNEL = "CHANNEL";
     private static final String CHANNEL_OR_STREAM = "A channel or a stream.";
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     @Mixin
     private ConnectionOptions connectionOptions = new ConnectionOptions();
@@ -333,10 +326,5 @@ public final class AdminCommand extends StreamAdminCommand {
 
     private AdminConnection adminConnection() throws IOException {
         return connectionOptions.connect(commandLine(), AdminConnection::localOrStandalone);
-    }
-
-    @Override
-    CommandLine commandLine() {
-        return Objects.requireNonNull(spec).commandLine();
     }
 }

@@ -17,7 +17,6 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.StreamTotals;
 import io.stanchion.raftsm.store.DatabaseCopy;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,11 +27,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code stanchion backup}: copies the state of a running cluster into a directory, and manages the copies. */
 @Command(
@@ -43,12 +40,9 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
-public final class BackupCommand implements Callable<Integer> {
+public final class BackupCommand extends BaseCommand implements Callable<Integer> {
     private static final String DIRECTORY = "DIRECTORY";
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     @Parameters(paramLabel = DIRECTORY, arity = "0..1", description = "Where the backups of this cluster are.")
     private @Nullable Path directory;
@@ -85,9 +79,7 @@ public final class BackupCommand implements Callable<Integer> {
                         .take(node, seen);
                 printResult(result);
                 if (!result.warning().isEmpty()) {
-                    commandLine()
-                            .getErr()
-                            .println("This backup may not be usable: " + result.warning() + ". Earlier ones are kept.");
+                    err().println("This backup may not be usable: " + result.warning() + ". Earlier ones are kept.");
                     return false;
                 }
                 report(connection, seen.getClusterId());
@@ -104,7 +96,7 @@ public final class BackupCommand implements Callable<Integer> {
             PeerAddress node = connection.findAlive();
             connection.calls().reportBackup(node.host(), node.port(), clusterId);
         } catch (IOException e) {
-            commandLine().getErr().println("The backup is stored, but the metrics will not show it: " + e.getMessage());
+            err().println("The backup is stored, but the metrics will not show it: " + e.getMessage());
         }
     }
 
@@ -120,7 +112,7 @@ public final class BackupCommand implements Callable<Integer> {
     private void printProgress(long copiedBytes) {
         if (System.nanoTime() - printedNanos > PROGRESS_NANOS) {
             printedNanos = System.nanoTime();
-            commandLine().getErr().println("copied " + ListTables.size(copiedBytes) + " so far");
+            err().println("copied " + ListTables.size(copiedBytes) + " so far");
         }
     }
 
@@ -236,7 +228,7 @@ public final class BackupCommand implements Callable<Integer> {
                     String file) {
         return run(() -> {
             try (BackupDirectory dir = BackupDirectory.openToRead(backups);
-                    ProgressPrinter progress = new ProgressPrinter(commandLine().getErr())) {
+                    ProgressPrinter progress = new ProgressPrinter(err())) {
                 BackupVerifier backupVerifier = new BackupVerifier(dir);
                 List<String> corrupt = backupVerifier.compareFiles(progress);
                 corrupt.forEach(out()::println);
@@ -292,13 +284,13 @@ public final class BackupCommand implements Callable<Integer> {
 
     private int run(Work work) {
         try {
-            return work.isDone() ? CommandLine.ExitCode.OK : ClusterCommand.STATUS_REFUSED;
+            return work.isDone() ? CommandLine.ExitCode.OK : STATUS_REFUSED;
         } catch (IOException e) {
-            commandLine().getErr().println(reason(e));
-            return ClusterCommand.STATUS_REFUSED;
+            err().println(reason(e));
+            return STATUS_REFUSED;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return ClusterCommand.STATUS_REFUSED;
+            return STATUS_REFUSED;
         }
     }
 
@@ -311,13 +303,5 @@ public final class BackupCommand implements Callable<Integer> {
 
     private AdminConnection adminConnection() throws IOException {
         return connectionOptions.connect(commandLine(), AdminConnection::configuredOrLocal);
-    }
-
-    private PrintWriter out() {
-        return commandLine().getOut();
-    }
-
-    private CommandLine commandLine() {
-        return Objects.requireNonNull(spec).commandLine();
     }
 }

@@ -9,15 +9,11 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code stanchion cluster certificates}: an authority and certificates for operators who have none. It talks to no node. */
 @Command(
@@ -27,11 +23,8 @@ import picocli.CommandLine.Spec;
             "The first run also makes an authority that signs them. Later runs use it, to renew certificates or for new nodes."
         },
         mixinStandardHelpOptions = true)
-final class CertificatesCommand implements Callable<Integer> {
+final class CertificatesCommand extends BaseCommand implements Callable<Integer> {
     private static final String ON_NODES = "/etc/stanchion/tls/";
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "Where to put them. Default: ${DEFAULT-VALUE}")
     private Path directory = Path.of("certificates");
@@ -41,13 +34,13 @@ final class CertificatesCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        CommandLine line = Objects.requireNonNull(spec).commandLine();
+        CommandLine line = commandLine();
         try {
             make(line.getOut());
             return CommandLine.ExitCode.OK;
         } catch (IOException e) {
             line.getErr().println("no certificates were made: " + e);
-            return ClusterCommand.STATUS_REFUSED;
+            return STATUS_REFUSED;
         }
     }
 

@@ -8,15 +8,12 @@ import io.stanchion.raftsm.cipher.Encryption;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code stanchion check-upgrade}: checks that this version can read the data of an older version. */
 @Command(
@@ -27,10 +24,7 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
-public final class CheckUpgradeCommand implements Callable<Integer> {
-    @Spec
-    private @Nullable CommandSpec spec;
-
+public final class CheckUpgradeCommand extends BaseCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "DIRECTORY",
             description = "Where the backups of the cluster are, or the data directory of a node that is stopped.")
@@ -45,7 +39,7 @@ public final class CheckUpgradeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        CommandLine commandLine = Objects.requireNonNull(spec).commandLine();
+        CommandLine commandLine = commandLine();
         PrintWriter out = commandLine.getOut();
         String version = "version " + ProgramName.VERSION;
         try (ProgressPrinter progress = new ProgressPrinter(commandLine.getErr())) {
@@ -67,7 +61,7 @@ public final class CheckUpgradeCommand implements Callable<Integer> {
         } catch (IOException e) {
             commandLine.getErr().println(version + " cannot take over: " + BackupCommand.reason(e));
             commandLine.getErr().println("Nothing was changed. Let the nodes run with their present version.");
-            return ClusterCommand.STATUS_REFUSED;
+            return STATUS_REFUSED;
         }
     }
 

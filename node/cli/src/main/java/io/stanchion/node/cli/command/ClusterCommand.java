@@ -7,19 +7,13 @@ import io.stanchion.proto.peer.Replacement;
 import io.stanchion.proto.peer.StatusReply;
 import io.stanchion.raftsm.ratis.GroupMember;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code stanchion cluster}: shows the members of a running cluster and changes them. Any node can be asked: it names the leader. */
 @Command(
@@ -29,12 +23,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         modelTransformer = ConnectionOptions.Inherited.class,
         subcommands = CertificatesCommand.class)
-public final class ClusterCommand {
-    static final int STATUS_REFUSED = 1;
-
-    @Spec
-    private @Nullable CommandSpec spec;
-
+public final class ClusterCommand extends BaseCommand {
     @Mixin
     private ConnectionOptions connectionOptions = new ConnectionOptions();
 
@@ -96,10 +85,6 @@ public final class ClusterCommand {
                 .toProto();
     }
 
-    private ParameterException usage(String problem) {
-        return UsageErrors.error(commandLine(), problem);
-    }
-
     /** Returns the text to print after success. */
     private interface Work {
         String done() throws IOException, InterruptedException;
@@ -113,7 +98,7 @@ public final class ClusterCommand {
             }
             return CommandLine.ExitCode.OK;
         } catch (IOException e) {
-            commandLine().getErr().println(e.getMessage());
+            err().println(e.getMessage());
             return STATUS_REFUSED;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -182,16 +167,8 @@ public final class ClusterCommand {
     private AdminConnection adminConnection() throws IOException {
         return connectionOptions.connect(commandLine(), configFile -> {
             AdminConnection local = AdminConnection.local(configFile);
-            commandLine().getErr().println(local.how()); // standard output is for scripts
+            err().println(local.how()); // standard output is for scripts
             return local;
         });
-    }
-
-    private PrintWriter out() {
-        return commandLine().getOut();
-    }
-
-    private CommandLine commandLine() {
-        return Objects.requireNonNull(spec).commandLine();
     }
 }

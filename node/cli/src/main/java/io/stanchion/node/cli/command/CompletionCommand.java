@@ -1,25 +1,20 @@
 package io.stanchion.node.cli.command;
 
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** {@code stanchion completion}. */
 @Command(
         name = "completion",
         description = {"Prints a completion script for bash and zsh.", "To use it: source <(stanchion completion)"},
         mixinStandardHelpOptions = true)
-final class CompletionCommand implements Runnable {
-    @Spec
-    private @Nullable CommandSpec spec;
-
+final class CompletionCommand extends BaseCommand implements Runnable {
     @Override
     public void run() {
-        CommandSpec root = Objects.requireNonNull(spec).root();
+        CommandSpec root = spec().root();
         addNames(root.commandLine(), Objects.requireNonNull(root.subcommands().get("help")));
         root.commandLine().getOut().println(AutoComplete.bash(root.name(), root.commandLine()));
     }

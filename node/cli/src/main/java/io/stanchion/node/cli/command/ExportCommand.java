@@ -19,13 +19,11 @@ import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.StreamTotals;
 import io.stanchion.raftsm.store.Directories;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -34,9 +32,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code stanchion export}: writes a running cluster, or a backup, into a database from which nats-streaming-server can start. */
 @Command(
@@ -47,16 +43,13 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
-final class ExportCommand implements Callable<Integer> {
+final class ExportCommand extends BaseCommand implements Callable<Integer> {
     private static final String KEY_VARIABLE = ImportRequirements.KEY_VARIABLE;
 
     private enum Cipher {
         AES,
         CHACHA
     }
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     @Mixin
     private final SqlOptions sql = new SqlOptions();
@@ -125,18 +118,18 @@ final class ExportCommand implements Callable<Integer> {
         }
         List<SqlSource> targets = sql.sources(commandLine());
         if (targets.size() != 1) {
-            throw UsageErrors.error(commandLine(), "name one database with --sql");
+            throw usage("name one database with --sql");
         } else if (time != null && backups == null) {
-            throw UsageErrors.error(commandLine(), "--at needs --backup");
+            throw usage("--at needs --backup");
         }
         try (InterruptOnExit interrupt = new InterruptOnExit();
-                ProgressPrinter progress = new ProgressPrinter(commandLine().getErr())) {
+                ProgressPrinter progress = new ProgressPrinter(err())) {
             export(targets.get(0), progress);
             return CommandLine.ExitCode.OK;
         } catch (IOException | SQLException e) {
             String reason = e instanceof IOException failure ? BackupCommand.reason(failure) : e.getMessage();
-            commandLine().getErr().println("nothing was exported: " + reason);
-            return ClusterCommand.STATUS_REFUSED;
+            err().println("nothing was exported: " + reason);
+            return STATUS_REFUSED;
         }
     }
 
@@ -224,22 +217,18 @@ final class ExportCommand implements Callable<Integer> {
             throw new IOException("account " + account + " has no channels; name one of \"more_accounts\", or leave out"
                     + " --account for the home account");
         } else if (!accounts.isEmpty()) {
-            commandLine().getErr().println("left out, because each account needs its own database: " + others);
+            err().println("left out, because each account needs its own database: " + others);
         }
     }
 
     private void warnOfStreams(MachineState state) {
         StreamTotals streams = StreamTotals.of(state);
         if (state.streams().all().size() > streams.streams()) {
-            commandLine()
-                    .getErr()
-                    .println(
+            err().println(
                             "left out of the channels that are streams too: headers, and the consumers that only JetStream has");
         }
         if (streams.streams() > 0) {
-            commandLine()
-                    .getErr()
-                    .println("left out, because nats-streaming-server has no JetStream: "
+            err().println("left out, because nats-streaming-server has no JetStream: "
                             + BackupCommand.content(streams)
                             + ", with their consumers; \"stanchion backup\" copies everything");
         }
@@ -259,13 +248,5 @@ final class ExportCommand implements Callable<Integer> {
         out().println("Start nats-streaming-server with -cid " + backup.source().clusterId() + " -store SQL"
                 + (payloadEncryption().isOn() ? " -encrypt" : "")
                 + ", and with limits that hold this data: it deletes what exceeds them.");
-    }
-
-    private PrintWriter out() {
-        return commandLine().getOut();
-    }
-
-    private CommandLine commandLine() {
-        return Objects.requireNonNull(spec).commandLine();
     }
 }

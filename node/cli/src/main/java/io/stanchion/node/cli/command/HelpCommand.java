@@ -3,32 +3,26 @@ package io.stanchion.node.cli.command;
 import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Column;
 import picocli.CommandLine.Help.TextTable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code stanchion help}. Unlike picocli's own help command, it also lists and explains nested commands. */
 @Command(name = "help", description = "Lists the commands, or explains one.", mixinStandardHelpOptions = true)
-final class HelpCommand implements Callable<Integer> {
+final class HelpCommand extends BaseCommand implements Callable<Integer> {
     private static final int NAME_WIDTH = 32;
     private static final int DESCRIPTION_WIDTH = 88;
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     @Parameters(paramLabel = "COMMAND", description = "For example: cluster status")
     private List<String> names = List.of();
 
     @Override
     public Integer call() {
-        CommandLine root = Objects.requireNonNull(spec).root().commandLine();
+        CommandLine root = spec().root().commandLine();
         CommandLine command = root;
         for (String name : names) {
             command = command.getSubcommands().get(name);

@@ -20,18 +20,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code stanchion import}: moves the data of a stopped nats-streaming-server into a running cluster, or into a single node. */
 @Command(
@@ -44,11 +40,8 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
-public final class ImportCommand implements Callable<Integer> {
+public final class ImportCommand extends BaseCommand implements Callable<Integer> {
     private static final String KEY_VARIABLE = ImportRequirements.KEY_VARIABLE;
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     @Parameters(
             paramLabel = "DIRECTORY",
@@ -131,10 +124,10 @@ public final class ImportCommand implements Callable<Integer> {
         try {
             return (source.isGiven() ? moveFromServer() : move())
                     ? CommandLine.ExitCode.OK
-                    : ClusterCommand.STATUS_REFUSED;
+                    : STATUS_REFUSED;
         } catch (IOException e) {
-            commandLine().getErr().println(e.getMessage());
-            return ClusterCommand.STATUS_REFUSED;
+            err().println(e.getMessage());
+            return STATUS_REFUSED;
         }
     }
 
@@ -167,7 +160,7 @@ public final class ImportCommand implements Callable<Integer> {
         if (leavesDurables) {
             store.leaveDurables();
         }
-        Consumer<String> notes = commandLine().getErr()::println;
+        Consumer<String> notes = err()::println;
         ImportRequirements required = new ImportRequirements(commandLine().getParseResult());
         boolean lacksKey = encryptionKey.isEmpty() && !isNotEncrypted && store.looksEncrypted();
         if (lacksKey) {
@@ -190,7 +183,7 @@ public final class ImportCommand implements Callable<Integer> {
                         : reason -> notes.accept("the limits of Stanchion are not checked: " + reason));
         required.check();
         ImportTable table =
-                new ImportTable(commandLine().getOut(), commandLine().getErr(), store);
+                new ImportTable(out(), err(), store);
         if (isCheck) {
             boolean isComplete = table.print(StoreImporter.check(store, options, table), true);
             if (target.isPresent()) {
@@ -207,7 +200,7 @@ public final class ImportCommand implements Callable<Integer> {
                 return false;
             }
         }
-        end.finish(connection, !leavesDurables, commandLine().getOut());
+        end.finish(connection, !leavesDurables, out());
         return true;
     }
 
@@ -231,7 +224,7 @@ public final class ImportCommand implements Callable<Integer> {
     private TargetLimits checkLimits(AdminConnection connection, OldStore store, ReadOptions options)
             throws IOException {
         TargetLimits limits = TargetLimits.ask(store, account, dropsOverLimits, request -> ask(connection, request));
-        commandLine().getErr().println("comparing the old data with the limits of this cluster");
+        err().println("comparing the old data with the limits of this cluster");
         limits.check(store, options);
         return limits;
     }
@@ -263,7 +256,7 @@ public final class ImportCommand implements Callable<Integer> {
     /** Returns whether the move has ended, or whether the comparison has found no difference. */
     private boolean moveFromServer() throws IOException, InterruptedException {
         LiveImportTable table =
-                new LiveImportTable(commandLine().getOut(), commandLine().getErr());
+                new LiveImportTable(out(), err());
         try (InterruptOnExit interrupt = new InterruptOnExit();
                 LiveSourceServer server = source.connect(commandLine())) {
             if (isCheck) {
@@ -289,7 +282,7 @@ public final class ImportCommand implements Callable<Integer> {
                         + " --finish to end the move.");
                 return false;
             }
-            end.finish(connection, true, commandLine().getOut());
+            end.finish(connection, true, out());
             return true;
         }
     }
@@ -300,7 +293,7 @@ public final class ImportCommand implements Callable<Integer> {
 
     private boolean verify(Comparison comparison) throws IOException, InterruptedException {
         NativeCryptography.begin();
-        VerificationPrinter printer = new VerificationPrinter(commandLine().getOut());
+        VerificationPrinter printer = new VerificationPrinter(out());
         try (PersistentAdminConnection cluster = new PersistentAdminConnection(adminConnection())) {
             comparison.run(new TargetReader(cluster, account), printer);
         }
@@ -309,9 +302,5 @@ public final class ImportCommand implements Callable<Integer> {
 
     private AdminConnection adminConnection() throws IOException {
         return connectionOptions.connect(commandLine(), AdminConnection::configuredOrLocal);
-    }
-
-    private CommandLine commandLine() {
-        return Objects.requireNonNull(spec).commandLine();
     }
 }

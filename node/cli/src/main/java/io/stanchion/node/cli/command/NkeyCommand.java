@@ -17,10 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code stanchion nkey}, with the options and the output of NATS' {@code nk}. */
 @Command(
@@ -31,11 +28,8 @@ import picocli.CommandLine.Spec;
         },
         sortOptions = false,
         mixinStandardHelpOptions = true)
-final class NkeyCommand implements Callable<Integer> {
+final class NkeyCommand extends BaseCommand implements Callable<Integer> {
     private static final int STATUS_FAILED = 1;
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     @Option(
             names = {"-gen", "--gen"},
@@ -110,10 +104,10 @@ final class NkeyCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try {
-            output().forEach(commandLine().getOut()::println);
+            output().forEach(out()::println);
             return CommandLine.ExitCode.OK;
         } catch (IOException e) {
-            commandLine().getErr().println(e.getMessage());
+            err().println(e.getMessage());
             return STATUS_FAILED;
         }
     }
@@ -123,7 +117,7 @@ final class NkeyCommand implements Callable<Integer> {
             NkeyPair pair = generate(roleOf(type));
             return printsPublicKey || !prefix.isEmpty() ? List.of(pair.seed(), pair.publicKey()) : List.of(pair.seed());
         } else if (entropyFile != null || !prefix.isEmpty()) {
-            throw error("-e and -pre need -gen");
+            throw usage("-e and -pre need -gen");
         } else if (fileToSign != null) {
             return List.of(signer("-sign needs -inkey").sign(KeyFiles.read(fileToSign)));
         } else if (fileToVerify != null) {
@@ -132,7 +126,7 @@ final class NkeyCommand implements Callable<Integer> {
         } else if (seedFile != null && printsPublicKey) {
             return List.of(KeyFiles.readSeed(seedFile).publicKey());
         }
-        throw error("use -gen, -sign, -verify, or -inkey with -pubout");
+        throw usage("use -gen, -sign, -verify, or -inkey with -pubout");
     }
 
     private Role roleOf(String name) {
@@ -140,14 +134,14 @@ final class NkeyCommand implements Callable<Integer> {
                 .filter(role ->
                         role.name().equalsIgnoreCase(name) || (role == Role.CURVE && name.equalsIgnoreCase("x25519")))
                 .findFirst()
-                .orElseThrow(() -> error("-gen takes one of " + String.join(", ", new Types())));
+                .orElseThrow(() -> usage("-gen takes one of " + String.join(", ", new Types())));
     }
 
     private NkeyPair generate(Role role) throws IOException {
         if (entropyFile == null) {
             return search(role, prefix.toUpperCase(Locale.ROOT));
         } else if (!prefix.isEmpty()) {
-            throw error("use either -e or -pre");
+            throw usage("use either -e or -pre");
         }
         byte[] seed = KeyFiles.read(entropyFile, NkeyCodec.KEY_BYTES);
         if (seed.length < NkeyCodec.KEY_BYTES) {
@@ -158,7 +152,7 @@ final class NkeyCommand implements Callable<Integer> {
 
     private NkeyPair search(Role role, String wanted) throws IOException {
         if (!wanted.matches("([A-D][A-Z2-7]*)?")) { // the second digit of a key has only two bits of the key
-            throw error("-pre must begin with A, B, C or D, and have only letters and the digits 2 to 7");
+            throw usage("-pre must begin with A, B, C or D, and have only letters and the digits 2 to 7");
         }
         SecureRandom random = new SecureRandom();
         byte[] seed = new byte[NkeyCodec.KEY_BYTES];
@@ -174,7 +168,7 @@ final class NkeyCommand implements Callable<Integer> {
 
     private NkeyPair signer(String problemWithoutSeed) throws IOException {
         if (seedFile == null) {
-            throw error(problemWithoutSeed);
+            throw usage(problemWithoutSeed);
         }
         NkeyPair pair = KeyFiles.readSeed(seedFile);
         if (pair.role() == Role.CURVE) {
@@ -185,7 +179,7 @@ final class NkeyCommand implements Callable<Integer> {
 
     private void verify(Path file) throws IOException {
         if (signatureFile == null) {
-            throw error("-verify needs -sigfile");
+            throw usage("-verify needs -sigfile");
         }
         String signature = KeyFiles.lines(signatureFile).collect(Collectors.joining());
         if (!verifier().hasSigned(KeyFiles.read(file), signature)) {
@@ -199,13 +193,5 @@ final class NkeyCommand implements Callable<Integer> {
         }
         NkeyPair pair = signer("-verify needs -pubin or -inkey");
         return Objects.requireNonNull(Nkey.parse(pair.role(), pair.publicKey()));
-    }
-
-    private ParameterException error(String problem) {
-        return UsageErrors.error(commandLine(), problem);
-    }
-
-    private CommandLine commandLine() {
-        return Objects.requireNonNull(spec).commandLine();
     }
 }

@@ -14,13 +14,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 
 /** {@code stanchion passwd}, with the options and the output of NATS' {@code mkpasswd}. */
@@ -31,7 +26,7 @@ import picocli.CommandLine.Unmatched;
             "Without -p or --stdin, it generates a password and prints it too."
         },
         mixinStandardHelpOptions = true)
-final class PasswdCommand implements Runnable {
+final class PasswdCommand extends BaseCommand implements Runnable {
     private static final int COST_MIN = 4;
     private static final int COST_MAX = 31;
 
@@ -44,9 +39,6 @@ final class PasswdCommand implements Runnable {
     private static final int GENERATED_LENGTH = 22;
 
     private final InputStream in;
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     @Option(
             names = {"-p", "--prompt"},
@@ -77,13 +69,13 @@ final class PasswdCommand implements Runnable {
     @Override
     public void run() {
         if (!unexpected.isEmpty()) {
-            throw error("unknown argument. Other users can see arguments, so pass a password with -p or --stdin");
+            throw usage("unknown argument. Other users can see arguments, so pass a password with -p or --stdin");
         } else if (cost < COST_MIN || cost > COST_MAX) {
-            throw error("--cost must be between " + COST_MIN + " and " + COST_MAX);
+            throw usage("--cost must be between " + COST_MIN + " and " + COST_MAX);
         } else if (prompts && readsInput) {
-            throw error("use either -p or --stdin");
+            throw usage("use either -p or --stdin");
         }
-        PrintWriter out = commandLine().getOut();
+        PrintWriter out = out();
         String password;
         if (prompts || readsInput) {
             password = checked(prompts ? prompt() : readLine());
@@ -105,11 +97,11 @@ final class PasswdCommand implements Runnable {
     private String prompt() {
         Console console = System.console();
         if (console == null) {
-            throw error("-p needs a terminal; in a script, use --stdin");
+            throw usage("-p needs a terminal; in a script, use --stdin");
         }
         char[] password = console.readPassword("Enter Password: ");
         if (password == null || !Arrays.equals(password, console.readPassword("Reenter Password: "))) {
-            throw error("the passwords do not match");
+            throw usage("the passwords do not match");
         }
         return new String(password);
     }
@@ -119,22 +111,14 @@ final class PasswdCommand implements Runnable {
             String line = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine();
             return Objects.requireNonNullElse(line, "");
         } catch (IOException e) {
-            throw error("cannot read standard input: " + e.getMessage());
+            throw usage("cannot read standard input: " + e.getMessage());
         }
     }
 
     private String checked(String password) {
         if (password.isEmpty() || password.getBytes(StandardCharsets.UTF_8).length > PASSWORD_BYTES_MAX) {
-            throw error("a password must have 1 to " + PASSWORD_BYTES_MAX + " bytes");
+            throw usage("a password must have 1 to " + PASSWORD_BYTES_MAX + " bytes");
         }
         return password;
-    }
-
-    private ParameterException error(String problem) {
-        return UsageErrors.error(commandLine(), problem);
-    }
-
-    private CommandLine commandLine() {
-        return Objects.requireNonNull(spec).commandLine();
     }
 }

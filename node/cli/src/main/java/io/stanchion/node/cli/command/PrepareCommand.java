@@ -2,13 +2,9 @@ package io.stanchion.node.cli.command;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** {@code stanchion prepare}. The launcher starts it with the JVM options of a node. */
 @Command(
@@ -18,16 +14,13 @@ import picocli.CommandLine.Spec;
             "It runs a temporary cluster for up to a minute. Run it after you install or upgrade Stanchion or Java."
         },
         mixinStandardHelpOptions = true)
-final class PrepareCommand implements Callable<Integer> {
+final class PrepareCommand extends BaseCommand implements Callable<Integer> {
     /** Set by the launcher to the file that it looks for at each start; empty if caches are turned off. */
     private static final String FILE_PROPERTY = "stanchion.cache.file";
 
-    @Spec
-    private @Nullable CommandSpec spec;
-
     @Override
     public Integer call() throws InterruptedException {
-        CommandLine command = Objects.requireNonNull(spec).commandLine();
+        CommandLine command = commandLine();
         String file = System.getProperty(FILE_PROPERTY, "");
         if (file.isEmpty()) {
             command.getErr().println("stanchion: STANCHION_CACHE is off, so nodes would not use a startup cache");

@@ -13,19 +13,15 @@ import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.ratis.LoggedMessages;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code stanchion recover}: the decisions about damaged data that only an operator may take. */
 @Command(
@@ -36,10 +32,7 @@ import picocli.CommandLine.Spec;
                     + " machine of the node, as its user."
         },
         mixinStandardHelpOptions = true)
-final class RecoverCommand {
-    @Spec
-    private @Nullable CommandSpec spec;
-
+final class RecoverCommand extends BaseCommand {
     /** The data that a command reads. */
     static final class Source {
         @Parameters(paramLabel = "DIRECTORY", description = "The data directory of the node.")
@@ -155,11 +148,7 @@ final class RecoverCommand {
     }
 
     private int refuse(String reason) {
-        Objects.requireNonNull(spec).commandLine().getErr().println(reason);
-        return ClusterCommand.STATUS_REFUSED;
-    }
-
-    private PrintWriter out() {
-        return Objects.requireNonNull(spec).commandLine().getOut();
+        err().println(reason);
+        return STATUS_REFUSED;
     }
 }

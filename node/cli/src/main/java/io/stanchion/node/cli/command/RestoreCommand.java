@@ -10,7 +10,6 @@ import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.raftsm.store.DatabaseCopy;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -18,16 +17,13 @@ import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code stanchion restore}: makes the data directory of a node from a backup. */
 @Command(
@@ -38,10 +34,7 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
-public final class RestoreCommand implements Callable<Integer> {
-    @Spec
-    private @Nullable CommandSpec spec;
-
+public final class RestoreCommand extends BaseCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DIRECTORY", description = "Where the backups are.")
     private Path directory = Path.of("");
 
@@ -77,7 +70,7 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         Instant until = until(commandLine(), time);
         try (BackupDirectory dir = BackupDirectory.openToRead(directory);
-                ProgressPrinter progress = new ProgressPrinter(commandLine().getErr())) {
+                ProgressPrinter progress = new ProgressPrinter(err())) {
             Manifest backup = dir.latest(until);
             NodeConfig config = config(backup);
             NativeCryptography.allow(); // a restore uses TLS to check that the old cluster is stopped
@@ -88,8 +81,8 @@ public final class RestoreCommand implements Callable<Integer> {
             printNextSteps(config);
             return CommandLine.ExitCode.OK;
         } catch (IOException e) {
-            commandLine().getErr().println(BackupCommand.reason(e));
-            return ClusterCommand.STATUS_REFUSED;
+            err().println(BackupCommand.reason(e));
+            return STATUS_REFUSED;
         }
     }
 
@@ -138,13 +131,5 @@ public final class RestoreCommand implements Callable<Integer> {
         out().println("Start this node, node " + config.cluster().nodeId()
                 + ", and wait until it is ready. Then start the other nodes with empty data directories: they copy the"
                 + " data from it.");
-    }
-
-    private PrintWriter out() {
-        return commandLine().getOut();
-    }
-
-    private CommandLine commandLine() {
-        return Objects.requireNonNull(spec).commandLine();
     }
 }

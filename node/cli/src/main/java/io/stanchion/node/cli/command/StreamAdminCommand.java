@@ -11,27 +11,19 @@ import io.stanchion.proto.admin.PurgeStreamRequest;
 import io.stanchion.proto.admin.StreamConsumersRequest;
 import io.stanchion.proto.admin.StreamsRequest;
 import java.util.function.Supplier;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** The commands for the streams and consumers of JetStream. {@link AdminCommand} inherits them, because picocli calls all on one object. */
 @Command
-abstract class StreamAdminCommand {
+abstract class StreamAdminCommand extends BaseCommand {
     private static final String STREAM = "STREAM";
     private static final String CONSUMER = "CONSUMER";
     private static final String STREAM_NAME = "NAME or ACCOUNT/NAME; all if it is left out.";
 
     abstract AdminClient adminClient();
-
-    abstract CommandLine commandLine();
-
-    final ParameterException usage(String problem) {
-        return UsageErrors.error(commandLine(), problem);
-    }
 
     /** Turns the {@link IllegalArgumentException} for a wrong option into a usage error. */
     final <T> T parsed(Supplier<T> options) {

@@ -1,21 +1,14 @@
 package io.stanchion.node.cli.command;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Stands for a command of the add-on {@code tests} where that is not installed, and says how to install it. */
 @Command(description = "Needs the archive \"tests\", which is not installed.")
-final class UninstalledCommand implements Callable<Integer> {
+final class UninstalledCommand extends BaseCommand implements Callable<Integer> {
     private static final List<String> NAMES = List.of("demo", "bench", "chaos");
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     static void addTo(CommandLine root) {
         for (String name : NAMES) {
@@ -27,7 +20,7 @@ final class UninstalledCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        CommandLine command = Objects.requireNonNull(spec).commandLine();
+        CommandLine command = commandLine();
         command.getErr()
                 .println("stanchion: \"" + command.getCommandName()
                         + "\" is in an archive of its own; add it to this installation:"
