@@ -4,13 +4,7 @@ import io.stanchion.node.monitor.JsonRecords;
 import io.stanchion.node.monitor.NodeInfo;
 
 /** Answers {@code IDZ} with only the names of this node. */
-final class IdzService implements SystemService {
-    private final NodeInfo nodeInfo;
-
-    IdzService(NodeInfo nodeInfo) {
-        this.nodeInfo = nodeInfo;
-    }
-
+record IdzService(NodeInfo nodeInfo) implements SystemService {
     @Override
     public String answer(SystemRequest request) {
         return JsonRecords.compact(new Idz(

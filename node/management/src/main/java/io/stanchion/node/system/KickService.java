@@ -6,15 +6,7 @@ import io.stanchion.node.audit.AuditLog;
 import io.stanchion.node.monitor.NodeView;
 
 /** Disconnects the client or the leaf link with the number {@code cid}. Spokes and most client libraries connect again. */
-final class KickService implements SystemService {
-    private final Envelope envelope;
-    private final NodeView node;
-
-    KickService(Envelope envelope, NodeView node) {
-        this.envelope = envelope;
-        this.node = node;
-    }
-
+record KickService(Envelope envelope, NodeView node) implements SystemService {
     @Override
     public String answer(SystemRequest request) throws FailedRequestException {
         long id = request.options().number("cid");

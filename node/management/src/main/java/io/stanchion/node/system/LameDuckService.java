@@ -5,15 +5,7 @@ import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.node.audit.AuditLog;
 
 /** Tells the client with the number {@code cid} that this node is about to stop. What the client does then is up to its library. */
-final class LameDuckService implements SystemService {
-    private final Envelope envelope;
-    private final ConnectionDirectory connections;
-
-    LameDuckService(Envelope envelope, ConnectionDirectory connections) {
-        this.envelope = envelope;
-        this.connections = connections;
-    }
-
+record LameDuckService(Envelope envelope, ConnectionDirectory connections) implements SystemService {
     @Override
     public String answer(SystemRequest request) throws FailedRequestException {
         ConnectionStatus client = connections.sendLameDuckInfo(request.options().number("cid"));

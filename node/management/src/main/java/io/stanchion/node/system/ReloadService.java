@@ -3,17 +3,12 @@ package io.stanchion.node.system;
 import io.stanchion.node.audit.AuditLog;
 import java.util.function.Supplier;
 
-/** Reads the configuration of this node again, as the signal SIGHUP does. */
-final class ReloadService implements SystemService {
-    private final Envelope envelope;
-    private final Supplier<String> reload;
-
-    /** @param reload returns why nothing has changed; empty if the configuration is in effect */
-    ReloadService(Envelope envelope, Supplier<String> reload) {
-        this.envelope = envelope;
-        this.reload = reload;
-    }
-
+/**
+ * Reads the configuration of this node again, as the signal SIGHUP does.
+ *
+ * @param reload returns why nothing has changed; empty if the configuration is in effect
+ */
+record ReloadService(Envelope envelope, Supplier<String> reload) implements SystemService {
     @Override
     public String answer(SystemRequest request) throws FailedRequestException {
         String problem = reload.get();
