@@ -52,6 +52,11 @@ final class ComponentConfigs {
                 cluster.elections());
     }
 
+    static NodeInfo.Monitor monitor(NodeConfig config) {
+        NodeConfig.MonitorConfig http = config.monitor();
+        return new NodeInfo.Monitor(new NodeInfo.Address(http.host(), http.port()), http.secure(), http.basePath());
+    }
+
     static NodeInfo nodeInfo(NodeConfig config, NatsServer server, String streamingId) {
         GatewayConfig clients = config.gateway();
         return new NodeInfo(

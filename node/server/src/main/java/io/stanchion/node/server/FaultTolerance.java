@@ -66,10 +66,7 @@ final class FaultTolerance {
                 NatsServer.withoutClients(
                         config.gateway(), new Accounts(config.accounts().system(), config.memory())));
         NodeInfo nodeInfo = ComponentConfigs.nodeInfo(config, gateway, serverId);
-        NodeInfo.Monitor monitor = new NodeInfo.Monitor(
-                new NodeInfo.Address(config.monitor().host(), config.monitor().port()),
-                config.monitor().secure(),
-                config.monitor().basePath());
+        NodeInfo.Monitor monitor = ComponentConfigs.monitor(config);
         StandbyView view = new StandbyView(waiting, gateway, config.admin(), nodeInfo.start());
         standbyMonitor.add(
                 STANDBY_MONITOR,

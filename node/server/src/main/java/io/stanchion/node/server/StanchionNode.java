@@ -163,10 +163,7 @@ public final class StanchionNode implements AutoCloseable {
 
     /** Monitoring starts first, so that it can report why the node is not ready. Without a monitoring port, only the pages are created. */
     private Pages startMonitor(NodeInfo nodeInfo, NodeView view) throws IOException {
-        NodeInfo.Monitor monitor = new NodeInfo.Monitor(
-                new NodeInfo.Address(config.monitor().host(), config.monitor().port()),
-                config.monitor().secure(),
-                config.monitor().basePath());
+        NodeInfo.Monitor monitor = ComponentConfigs.monitor(config);
         if (!config.monitor().isOn()) {
             return new Pages(nodeInfo, monitor, view, Clock.systemUTC());
         }
