@@ -6,8 +6,8 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.memory.ChargedMap;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.MemoryBoundedMap;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.core.router.SubjectMatch;
@@ -44,10 +44,10 @@ public final class ClientAuthorizer {
     /** The ack inboxes of nats-streaming-server have two tokens, and permissions such as {@code _INBOX.*} rely on that. */
     private static final Subject ACK_INBOX = Subject.of("_INBOX.stan-ack");
 
-    private final ChargedMap<Boolean> mayPublish = new ChargedMap<>(DECISIONS_MAX, decision -> 0);
+    private final MemoryBoundedMap<Boolean> mayPublish = new MemoryBoundedMap<>(DECISIONS_MAX, decision -> 0);
     private final ResponsePermits responsePermits;
     private final ExpectedReplies requestedReplies = new ExpectedReplies();
-    private final StreamingPrefixes streamingPrefixes = new StreamingPrefixes();
+    private final StreamingInboxPrefixes streamingPrefixes = new StreamingInboxPrefixes();
     private Permissions permissions = Permissions.NONE;
     private JwtPrincipal.Limits limits = JwtPrincipal.Limits.NONE;
     private Account account;
@@ -65,7 +65,7 @@ public final class ClientAuthorizer {
     /**
      * Clears cached decisions and response permits, and sets the owner that is charged for new ones; null once the connection is closed.
      */
-    public void chargeTo(ClientMemory.@Nullable Owner owner) {
+    public void chargeTo(ClientMemoryQuota.@Nullable Owner owner) {
         mayPublish.reset(owner == null ? null : new MemoryCharge(account.evictableMemory(), owner));
         responsePermits.reset(owner == null ? null : new MemoryCharge(account.evictableMemory(), owner));
         requestedReplies.chargeTo(owner == null ? null : new MemoryCharge(account.evictableMemory(), owner));

@@ -6,7 +6,7 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.ClientNetwork;
@@ -47,7 +47,7 @@ final class ClientLogin {
     private final ConnectionName name;
     private final long network;
     private final GatewayState gateway;
-    private final ClientPort port;
+    private final ClientPortSettings port;
     private final EventLoopContext loopContext;
     private final ClientAuthorizer authorizer;
     private final JwtLogin token;
@@ -91,7 +91,7 @@ final class ClientLogin {
             Connection connection,
             ConnectionName name,
             GatewayState gateway,
-            ClientPort port,
+            ClientPortSettings port,
             Credentials upgradeCredentials,
             EventLoopContext loopContext,
             ClientAuthorizer authorizer) {
@@ -121,13 +121,13 @@ final class ClientLogin {
     }
 
     /** Any thread: who is charged for this connection. The clients that have not logged in count as an account of their own. */
-    ClientMemory.Owner owner() {
+    ClientMemoryQuota.Owner owner() {
         User present = user;
-        return present == null ? ClientMemory.Owner.of("", "", name.id()) : ownerOf(present);
+        return present == null ? ClientMemoryQuota.Owner.of("", "", name.id()) : ownerOf(present);
     }
 
-    private ClientMemory.Owner ownerOf(User present) {
-        return ClientMemory.Owner.of(present.account(), present.name(), name.id());
+    private ClientMemoryQuota.Owner ownerOf(User present) {
+        return ClientMemoryQuota.Owner.of(present.account(), present.name(), name.id());
     }
 
     /** The nonce for the client to sign; empty if no user has a key. */
@@ -364,10 +364,10 @@ final class ClientLogin {
     /** Closes the connection, and returns false, if its user or its account would exceed its share of the memory. */
     private boolean tryCharge(User present) {
         releaseCharge();
-        long jwtBytes = token.isUsed() ? ConnectionCost.ofJwt(jwtLength, present.permissions()) : 0;
-        for (ClientMemory memory : List.of(gateway.connectionMemory(), gateway.clientMemory())) {
+        long jwtBytes = token.isUsed() ? ConnectionHeapCost.ofJwt(jwtLength, present.permissions()) : 0;
+        for (ClientMemoryQuota memory : List.of(gateway.connectionMemory(), gateway.clientMemory())) {
             charge = new MemoryCharge(memory, ownerOf(present));
-            if (charge.tryResize(ConnectionCost.of(port) + jwtBytes)) {
+            if (charge.tryResize(ConnectionHeapCost.of(port) + jwtBytes)) {
                 return true;
             }
         }

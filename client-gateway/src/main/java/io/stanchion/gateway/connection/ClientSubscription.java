@@ -1,6 +1,6 @@
 package io.stanchion.gateway.connection;
 
-import io.stanchion.gateway.connection.status.InterestStatus;
+import io.stanchion.gateway.connection.status.ClientSubscriptionStatus;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
@@ -10,7 +10,7 @@ import io.stanchion.gateway.core.Receiver;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
 import java.util.concurrent.atomic.AtomicLong;
@@ -54,7 +54,7 @@ final class ClientSubscription implements Subscriber {
     /** The subscriptions in the accounts from which this account imports streams. */
     private @Nullable Interest imported;
 
-    /** Bytes charged to {@link ClientMemory} for this subscription. */
+    /** Bytes charged to {@link ClientMemoryQuota} for this subscription. */
     private long memoryBytes;
 
     ClientSubscription(
@@ -112,8 +112,8 @@ final class ClientSubscription implements Subscriber {
     }
 
     /** On the event loop. */
-    InterestStatus status(long connectionId) {
-        return new InterestStatus(
+    ClientSubscriptionStatus status(long connectionId) {
+        return new ClientSubscriptionStatus(
                 connectionId,
                 authorizer.account().name(),
                 pattern.toString(),

@@ -4,13 +4,13 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
-import io.stanchion.gateway.connection.status.InterestStatus;
+import io.stanchion.gateway.connection.status.ClientSubscriptionStatus;
 import io.stanchion.gateway.connection.status.SingleWriterCounter;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.flow.AccountTimeShares;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.security.ClientNetwork;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.tls.TlsErrors;
@@ -34,18 +34,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The lifecycle of one client connection, which ends in one of three ways: {@link #close} flushes pending output first, {@link #abort}
- * discards it, and {@link #closeGracefully} moves the client to another node without message loss. {@link ClientOperations} executes what
+ * discards it, and {@link #closeGracefully} moves the client to another node without message loss. {@link ClientProtocolHandler} executes what
  * the client sends.
  *
  * <p>Owned by its event loop. Other threads may call the methods marked "Any thread".
  */
-public final class Connection implements BufferHolder, LargeMessageReader.Source {
+public final class Connection implements EvictableSocket, LargeMessageReader.Source {
     private static final Logger log = LoggerFactory.getLogger(Connection.class);
     private static final long SETTLE_MILLIS = 10;
 
     private final ConnectionName name;
     private final GatewayState gateway;
-    private final ClientPort port;
+    private final ClientPortSettings port;
     private final ConnectionLimits limits;
     private final EventLoopContext loopContext;
     private final NatsParser parser;
@@ -57,7 +57,7 @@ public final class Connection implements BufferHolder, LargeMessageReader.Source
     private final ClientAuthorizer authorizer;
     private final SubscriptionTable subscriptions;
     private final ClientLogin login;
-    private final ClientOperations operations;
+    private final ClientProtocolHandler operations;
     private final NatsSink beforeLogin;
     private final ProtocolTrace trace;
     private final ReadThrottle readThrottle;
@@ -85,7 +85,7 @@ public final class Connection implements BufferHolder, LargeMessageReader.Source
     /** @param upgradeRequest what the WebSocket handshake revealed about the client */
     Connection(
             GatewayState gateway,
-            ClientPort port,
+            ClientPortSettings port,
             Channel socket,
             String clientIp,
             int clientPort,
@@ -110,7 +110,7 @@ public final class Connection implements BufferHolder, LargeMessageReader.Source
                 gateway, port, writer, readThrottle, () -> fail("Stale Connection", CloseReason.STALE_CONNECTION));
         this.lingeringClose = new LingeringClose(socket);
         this.login = new ClientLogin(this, name, gateway, port, upgradeRequest.credentials(), loopContext, authorizer);
-        this.operations = new ClientOperations(
+        this.operations = new ClientProtocolHandler(
                 this, gateway, parser, writer, subscriptions, readThrottle, pings, stats, login, authorizer);
         this.beforeLogin = new PreLoginSink(login, operations);
     }
@@ -120,7 +120,7 @@ public final class Connection implements BufferHolder, LargeMessageReader.Source
         return name.id();
     }
 
-    ClientPort port() {
+    ClientPortSettings port() {
         return port;
     }
 
@@ -145,7 +145,7 @@ public final class Connection implements BufferHolder, LargeMessageReader.Source
 
     /** Any thread. */
     @Override
-    public ClientMemory.Owner owner() {
+    public ClientMemoryQuota.Owner owner() {
         return login.owner();
     }
 
@@ -175,7 +175,7 @@ public final class Connection implements BufferHolder, LargeMessageReader.Source
     }
 
     /** Any thread: the client's subscriptions, read asynchronously on its event loop. */
-    CompletableFuture<List<InterestStatus>> interests() {
+    CompletableFuture<List<ClientSubscriptionStatus>> interests() {
         return subscriptions.statuses();
     }
 

@@ -3,7 +3,7 @@ package io.stanchion.gateway.connection;
 import io.stanchion.gateway.connection.status.AccountStatus;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
-import io.stanchion.gateway.connection.status.InterestStatus;
+import io.stanchion.gateway.connection.status.ClientSubscriptionStatus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -89,14 +89,14 @@ public final class ConnectionDirectory {
     }
 
     /** The subscriptions of a connection; empty if it is closed. Blocks on the connection's event loop, with a short timeout. */
-    public List<InterestStatus> interests(long connectionId) {
+    public List<ClientSubscriptionStatus> interests(long connectionId) {
         Connection connection = open.get(connectionId);
         return connection == null ? List.of() : await(connection.interests());
     }
 
     /** The subscriptions of all connections, in the order of their IDs. */
-    public List<InterestStatus> interests() {
-        List<CompletableFuture<List<InterestStatus>>> asked = new ArrayList<>();
+    public List<ClientSubscriptionStatus> interests() {
+        List<CompletableFuture<List<ClientSubscriptionStatus>>> asked = new ArrayList<>();
         open.keySet().stream().sorted().forEach(id -> {
             Connection connection = open.get(id);
             if (connection != null) {
@@ -121,7 +121,7 @@ public final class ConnectionDirectory {
         }
     }
 
-    private static List<InterestStatus> await(CompletableFuture<List<InterestStatus>> answer) {
+    private static List<ClientSubscriptionStatus> await(CompletableFuture<List<ClientSubscriptionStatus>> answer) {
         try {
             return answer.get(LOOP_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {

@@ -104,8 +104,8 @@ public final class ConnectionSlots {
      * @param network see {@link io.stanchion.gateway.security.ClientNetwork}
      * @param onLost called on any thread when the client is evicted; must close the connection and not block
      */
-    public @Nullable Slot tryAcquire(long network, ClientPort port, Runnable onLost) {
-        return tryAcquire(network, ConnectionCost.beforeLogin(port), onLost);
+    public @Nullable Slot tryAcquire(long network, ClientPortSettings port, Runnable onLost) {
+        return tryAcquire(network, ConnectionHeapCost.beforeLogin(port), onLost);
     }
 
     /** @param bytes the memory that the connection uses until its client has completed CONNECT */

@@ -10,7 +10,7 @@ import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountRules;
 import io.stanchion.gateway.core.account.Accounts;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.security.ClientErrorLogger;
 import io.stanchion.gateway.security.FailedLoginLogger;
@@ -48,8 +48,8 @@ public final class GatewayState {
     private volatile ReconnectCoordinator reconnectCoordinator = ReconnectCoordinator.NONE;
     private final DrainingPublishers drainingPublishers = new DrainingPublishers();
     private final ConnectionSlots slots;
-    private final ClientMemory clientMemory;
-    private final ClientMemory connectionMemory;
+    private final ClientMemoryQuota clientMemory;
+    private final ClientMemoryQuota connectionMemory;
     private final LargeMessageMemory largeMessages;
     private final ClientErrorLogger clientErrors = new ClientErrorLogger(log::error);
     private final FailedLoginLogger failedLogins = new FailedLoginLogger(log::error);
@@ -59,11 +59,11 @@ public final class GatewayState {
     private final Map<Long, Connection> connections = new ConcurrentHashMap<>();
 
     /** The connections and links whose socket is open. A closed connection may still be flushing its output. */
-    private final Set<BufferHolder> sockets = ConcurrentHashMap.newKeySet();
+    private final Set<EvictableSocket> sockets = ConcurrentHashMap.newKeySet();
 
     private final Map<EventLoop, EventLoopContext> loopContexts = new ConcurrentHashMap<>();
     private volatile Predicate<String> isExempt = account -> false;
-    private volatile ClientMemory allowance;
+    private volatile ClientMemoryQuota allowance;
     private final GatewayMetrics metrics;
     private final ConnectionDirectory directory = new ConnectionDirectory(connections);
 
@@ -84,10 +84,10 @@ public final class GatewayState {
         this.accounts = accounts;
         this.bounds = new Bounds(limits, connectionsMax, tracedBytesMax);
         MemoryPlan plan = accounts.memoryPlan();
-        this.clientMemory = ClientMemory.forConnectionsAndSubscriptions(plan, accounts::peerInterestBytes);
+        this.clientMemory = ClientMemoryQuota.forConnectionsAndSubscriptions(plan, accounts::peerInterestBytes);
         this.slots = new ConnectionSlots(connectionsMax, plan.bytes(MemoryPool.CLIENT_LOGINS));
-        this.connectionMemory = ClientMemory.forConnectionsOnly(plan);
-        this.allowance = ClientMemory.forRequestsDuringSaturation(plan);
+        this.connectionMemory = ClientMemoryQuota.forConnectionsOnly(plan);
+        this.allowance = ClientMemoryQuota.forRequestsDuringSaturation(plan);
         this.largeMessages = new LargeMessageMemory(plan, MemoryPool.LARGE_FROM_CLIENTS);
         this.metrics = new GatewayMetrics(connections::size, largeMessages);
         this.saturated = saturated;
@@ -96,8 +96,8 @@ public final class GatewayState {
     }
 
     /** Adds a port for clients. */
-    public ClientPort newPort(ConnectionType type, ServerInfo info) {
-        return new ClientPort(type, info, connections.values());
+    public ClientPortSettings newPort(ConnectionType type, ServerInfo info) {
+        return new ClientPortSettings(type, info, connections.values());
     }
 
     /** Changes the limits. If there are too many connections now, the newest are closed. */
@@ -158,11 +158,11 @@ public final class GatewayState {
     }
 
     /** Puts a socket under the {@link MemoryGuard}, until {@link #onSocketClosed}. */
-    public void onSocketOpened(BufferHolder socket) {
+    public void onSocketOpened(EvictableSocket socket) {
         sockets.add(socket);
     }
 
-    Collection<BufferHolder> sockets() {
+    Collection<EvictableSocket> sockets() {
         return sockets;
     }
 
@@ -171,12 +171,12 @@ public final class GatewayState {
         return slots;
     }
 
-    public ClientMemory clientMemory() {
+    public ClientMemoryQuota clientMemory() {
         return clientMemory;
     }
 
     /** Connections are charged here first, and to {@link #clientMemory} when their share of this is used up. */
-    ClientMemory connectionMemory() {
+    ClientMemoryQuota connectionMemory() {
         return connectionMemory;
     }
 
@@ -204,7 +204,7 @@ public final class GatewayState {
     /** Resumes reading from the clients that were paused because the streaming service was saturated. */
     public void resumePublishers() {
         if (!saturated.getAsBoolean()) {
-            allowance = ClientMemory.forRequestsDuringSaturation(accounts.memoryPlan());
+            allowance = ClientMemoryQuota.forRequestsDuringSaturation(accounts.memoryPlan());
         }
         loopContexts.values().forEach(EventLoopContext::resumePublishers);
     }
@@ -251,7 +251,7 @@ public final class GatewayState {
     }
 
     /** What clients may still send to the saturated streaming service. Nothing is released: it is replaced when the saturation ends. */
-    ClientMemory allowance() {
+    ClientMemoryQuota allowance() {
         return allowance;
     }
 
@@ -290,7 +290,7 @@ public final class GatewayState {
         return slot;
     }
 
-    public void onSocketClosed(BufferHolder socket) {
+    public void onSocketClosed(EvictableSocket socket) {
         sockets.remove(socket);
     }
 

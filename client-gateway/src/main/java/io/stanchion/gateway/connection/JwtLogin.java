@@ -25,7 +25,7 @@ final class JwtLogin {
     private final Connection connection;
     private final ConnectionName name;
     private final GatewayState gateway;
-    private final ClientPort port;
+    private final ClientPortSettings port;
     private final EventLoopContext loopContext;
 
     private @Nullable JwtPrincipal principal;
@@ -45,7 +45,7 @@ final class JwtLogin {
             Connection connection,
             ConnectionName name,
             GatewayState gateway,
-            ClientPort port,
+            ClientPortSettings port,
             EventLoopContext loopContext) {
         this.connection = connection;
         this.name = name;

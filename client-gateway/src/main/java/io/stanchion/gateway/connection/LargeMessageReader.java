@@ -2,9 +2,9 @@ package io.stanchion.gateway.connection;
 
 import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
-import io.stanchion.gateway.wire.LargePayloads;
+import io.stanchion.gateway.wire.LargePayloadCollector;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the large messages of one client or link into {@link ChunkedBuffer}s. The connection is paused until the node has memory for the whole message.
  * Others may wait for that memory, so a client that then sends too slowly is disconnected. Owned by the connection's event loop.
  */
-public final class LargeMessageReader implements LargePayloads {
+public final class LargeMessageReader implements LargePayloadCollector {
     private final Source connection;
     private final GatewayState gateway;
     private final EventLoopContext loopContext;
@@ -43,7 +43,7 @@ public final class LargeMessageReader implements LargePayloads {
 
     /** The connection from which the messages come. */
     public interface Source {
-        ClientMemory.Owner owner();
+        ClientMemoryQuota.Owner owner();
 
         /** Stops parsing and reading. Idempotent. */
         void pause();

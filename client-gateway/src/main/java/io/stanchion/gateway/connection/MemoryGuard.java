@@ -23,19 +23,19 @@ final class MemoryGuard implements Runnable {
     /** A sixteenth, because a buffer can be several times as large as the bytes that wait in it. */
     private static final int SMALL_SHARE = 16;
 
-    private final Collection<? extends BufferHolder> connections;
+    private final Collection<? extends EvictableSocket> connections;
     private final LongSupplier usedBytes;
     private final long maxBytes;
 
     /** @param connections all connections with an open socket, including those that are closing */
-    MemoryGuard(Collection<? extends BufferHolder> connections, LongSupplier usedBytes, long maxBytes) {
+    MemoryGuard(Collection<? extends EvictableSocket> connections, LongSupplier usedBytes, long maxBytes) {
         this.connections = connections;
         this.usedBytes = usedBytes;
         this.maxBytes = maxBytes;
     }
 
     /** Direct memory is not in the {@link MemoryPlan}: all nodes of a JVM share one allocator, and each sees the usage of all. */
-    static MemoryGuard ofNetworkBuffers(Collection<? extends BufferHolder> connections) {
+    static MemoryGuard ofNetworkBuffers(Collection<? extends EvictableSocket> connections) {
         return new MemoryGuard(
                 connections, PooledByteBufAllocator.DEFAULT::pinnedDirectMemory, PlatformDependent.maxDirectMemory());
     }
@@ -45,7 +45,7 @@ final class MemoryGuard implements Runnable {
      * size, and the guard acts at half of its limit. So the limit is four times the pool.
      */
     static MemoryGuard ofQueuedDeliveries(
-            Collection<? extends BufferHolder> connections,
+            Collection<? extends EvictableSocket> connections,
             Collection<EventLoopContext> loopContexts,
             MemoryPlan plan) {
         return new MemoryGuard(
@@ -67,14 +67,14 @@ final class MemoryGuard implements Runnable {
         if (used <= maxBytes / 2) {
             return;
         }
-        EvictionPolicy<BufferHolder> holders = new EvictionPolicy<>(connections.stream()
-                .map(connection -> new Held<BufferHolder>(connection.owner(), connection, connection.heldBytes()))
+        EvictionPolicy<EvictableSocket> holders = new EvictionPolicy<>(connections.stream()
+                .map(connection -> new Held<EvictableSocket>(connection.owner(), connection, connection.heldBytes()))
                 .filter(held -> held.bytes() > 0)
                 .toList());
         long excess = (long) ((used - maxBytes / 4) * Math.min(1, (double) holders.bytes() / used));
         while (excess > 0 && holders.bytes() > 0) {
             boolean sparesSmall = holders.bytes() <= maxBytes / SMALL_SHARE;
-            Held<BufferHolder> next = holders.removeLargest();
+            Held<EvictableSocket> next = holders.removeLargest();
             if (sparesSmall && next.bytes() < LARGE_MIN_BYTES) {
                 return;
             }

@@ -27,13 +27,13 @@ public final class NatsSocketHandler extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(NatsSocketHandler.class);
 
     private final GatewayState gateway;
-    private final ClientPort port;
+    private final ClientPortSettings port;
     private final ConnectionSlots.@Nullable Slot slot;
     private UpgradeRequest upgradeRequest;
     private @Nullable Connection connection;
 
     /** For a client that acquires its connection slot when the socket becomes active. */
-    public NatsSocketHandler(GatewayState gateway, ClientPort port, UpgradeRequest upgradeRequest) {
+    public NatsSocketHandler(GatewayState gateway, ClientPortSettings port, UpgradeRequest upgradeRequest) {
         this(gateway, port, upgradeRequest, null);
     }
 
@@ -42,7 +42,7 @@ public final class NatsSocketHandler extends ChannelInboundHandlerAdapter {
      * @param slot the slot of the client, if it already has one
      */
     public NatsSocketHandler(
-            GatewayState gateway, ClientPort port, UpgradeRequest upgradeRequest, ConnectionSlots.@Nullable Slot slot) {
+            GatewayState gateway, ClientPortSettings port, UpgradeRequest upgradeRequest, ConnectionSlots.@Nullable Slot slot) {
         this.slot = slot;
         this.gateway = gateway;
         this.port = port;

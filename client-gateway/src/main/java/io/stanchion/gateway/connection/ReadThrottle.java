@@ -6,7 +6,7 @@ import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.flow.AccountTimeShares;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.ResumableJob;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.wire.NatsParser;
 import io.stanchion.gateway.wire.NatsSink;
@@ -50,7 +50,7 @@ final class ReadThrottle {
     private boolean hasWaited;
 
     /** The allowance that {@link #charge} belongs to. */
-    private @Nullable ClientMemory allowance;
+    private @Nullable ClientMemoryQuota allowance;
 
     private @Nullable MemoryCharge charge;
 
@@ -159,7 +159,7 @@ final class ReadThrottle {
 
     /** Charges a request to the saturated service. Returns false if it exceeds the allowance. */
     boolean tryCharge(int payloadBytes) {
-        ClientMemory present = gateway.allowance();
+        ClientMemoryQuota present = gateway.allowance();
         if (charge == null || allowance != present) {
             allowance = present;
             charge = new MemoryCharge(present, connection.owner());

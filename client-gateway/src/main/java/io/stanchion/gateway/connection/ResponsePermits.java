@@ -1,7 +1,7 @@
 package io.stanchion.gateway.connection;
 
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.memory.ChargedMap;
+import io.stanchion.gateway.core.memory.MemoryBoundedMap;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -15,7 +15,7 @@ final class ResponsePermits {
     private static final int SIZE_MAX = 10_000;
     private static final int ANSWER_BYTES = 32;
 
-    private final ChargedMap<AllowedReply> open = new ChargedMap<>(SIZE_MAX, answer -> ANSWER_BYTES);
+    private final MemoryBoundedMap<AllowedReply> open = new MemoryBoundedMap<>(SIZE_MAX, answer -> ANSWER_BYTES);
     private final LongSupplier nanoTime;
 
     private static final class AllowedReply {
@@ -40,7 +40,7 @@ final class ResponsePermits {
         this.nanoTime = nanoTime;
     }
 
-    /** See {@link ChargedMap#reset}. */
+    /** See {@link MemoryBoundedMap#reset}. */
     void reset(@Nullable MemoryCharge charge) {
         open.reset(charge);
     }

@@ -1,8 +1,8 @@
 package io.stanchion.gateway.connection;
 
 import io.stanchion.gateway.connection.status.CloseReason;
-import io.stanchion.gateway.connection.status.InterestStatus;
-import io.stanchion.gateway.core.ImportProbation;
+import io.stanchion.gateway.connection.status.ClientSubscriptionStatus;
+import io.stanchion.gateway.core.SlowImporterLimit;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Receiver;
@@ -13,9 +13,9 @@ import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.flow.AccountTimeShares;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.TaskQueue;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.ShrinkingMap;
-import io.stanchion.gateway.core.router.SubscriptionCost;
+import io.stanchion.gateway.core.router.SubscriptionHeapCost;
 import io.stanchion.gateway.wire.NatsWriter;
 import java.util.List;
 import java.util.Map;
@@ -38,10 +38,10 @@ final class SubscriptionTable implements Receiver {
     private final ConnectionLimits limits;
     private final ConnectionStats stats;
     private final ClientAuthorizer authorizer;
-    private final ClientMemory memory;
+    private final ClientMemoryQuota memory;
 
     /** Changes only while the table is empty. */
-    private ClientMemory.Owner owner = ClientMemory.Owner.of("", "", 0);
+    private ClientMemoryQuota.Owner owner = ClientMemoryQuota.Owner.of("", "", 0);
 
     private long takenBytes;
     private final Map<Subject, ClientSubscription> bySid = new ShrinkingMap<>();
@@ -157,7 +157,7 @@ final class SubscriptionTable implements Receiver {
      */
     boolean tryAdd(Subject pattern, @Nullable Subject group, Subject sid, String user) {
         if (bySid.isEmpty()) {
-            owner = ClientMemory.Owner.of(authorizer.account().name(), user, connection.id());
+            owner = ClientMemoryQuota.Owner.of(authorizer.account().name(), user, connection.id());
         }
         long bytes = memoryBytes(pattern, group, sid);
         if (!tryTake(bytes)) {
@@ -176,9 +176,9 @@ final class SubscriptionTable implements Receiver {
     }
 
     private long memoryBytes(Subject pattern, @Nullable Subject group, Subject sid) {
-        long bytes = SubscriptionCost.local(pattern, group, sid);
+        long bytes = SubscriptionHeapCost.local(pattern, group, sid);
         for (Subject imported : authorizer.account().importedPatterns(pattern)) {
-            bytes += SubscriptionCost.local(imported, group, sid);
+            bytes += SubscriptionHeapCost.local(imported, group, sid);
         }
         return bytes;
     }
@@ -234,7 +234,7 @@ final class SubscriptionTable implements Receiver {
         count(-1);
         subscription.close();
         takenBytes -= subscription.memoryBytes();
-        ClientMemory.Owner charged = owner;
+        ClientMemoryQuota.Owner charged = owner;
         cleanup.add(() -> {
             subscription.deactivate();
             memory.release(charged, subscription.memoryBytes());
@@ -298,15 +298,15 @@ final class SubscriptionTable implements Receiver {
     }
 
     /** Any thread. */
-    CompletableFuture<List<InterestStatus>> statuses() {
-        CompletableFuture<List<InterestStatus>> answer = new CompletableFuture<>();
+    CompletableFuture<List<ClientSubscriptionStatus>> statuses() {
+        CompletableFuture<List<ClientSubscriptionStatus>> answer = new CompletableFuture<>();
         if (!writer.loopContext().tryExecute(() -> answer.complete(readStatuses()))) {
             answer.complete(List.of());
         }
         return answer;
     }
 
-    private List<InterestStatus> readStatuses() {
+    private List<ClientSubscriptionStatus> readStatuses() {
         return bySid.values().stream()
                 .map(subscription -> subscription.status(connection.id()))
                 .toList();
@@ -329,7 +329,7 @@ final class SubscriptionTable implements Receiver {
     }
 
     @Override
-    public ImportProbation probation() {
+    public SlowImporterLimit probation() {
         return authorizer.account().importProbation();
     }
 

@@ -1,6 +1,6 @@
 /**
  * Client connections: their sockets, logins, permissions, subscriptions, limits and pending output, and the publish
- * order across a reconnect. Start with {@code Connection} and {@code ClientOperations}.
+ * order across a reconnect. Start with {@code Connection} and {@code ClientProtocolHandler}.
  */
 @NullMarked
 package io.stanchion.gateway.connection;

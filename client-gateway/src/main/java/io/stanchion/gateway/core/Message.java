@@ -55,9 +55,9 @@ public record Message(
         return recipient != null && recipient.isPrivate();
     }
 
-    /** See {@link ImportingSender#importer}; empty unless this is a request from another account. */
+    /** See {@link CrossAccountSender#importer}; empty unless this is a request from another account. */
     public String importer() {
-        return sender instanceof ImportingSender importing ? importing.importer() : "";
+        return sender instanceof CrossAccountSender importing ? importing.importer() : "";
     }
 
     /** The same message with other subjects. It shares the content. */

@@ -36,7 +36,7 @@ public interface MessageBus {
     Object destination(Subject subject, @Nullable Recipient recipient);
 
     /** Enforces the access rules of the streaming service for clients. An external NATS server applies only its own permissions. */
-    void guardWith(StreamingGuard guard);
+    void guardWith(StreamingAccessRules guard);
 
     /** Whether a null {@link #destination} proves that there is no subscriber on this node or on any connected node. */
     boolean isInterestKnown();

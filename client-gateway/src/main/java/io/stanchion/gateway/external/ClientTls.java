@@ -31,7 +31,7 @@ final class ClientTls {
             log.warn("STREAM: the certificate of the NATS server is not verified (streaming.tls.skip_verify)");
         }
         AtomicReference<SSLContext> latest = new AtomicReference<>(load(tls));
-        return new NameCheckingContext(
+        return new HostVerifyingSslContext(
                 Objects.requireNonNull(latest.get()), () -> reload(tls, latest), tls.serverName());
     }
 

@@ -13,12 +13,12 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.NoResponders;
-import io.stanchion.gateway.core.StreamingGuard;
+import io.stanchion.gateway.core.StreamingAccessRules;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
@@ -49,7 +49,7 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
     private static final long OUTGOING_DELIVERY_BYTES_MAX = 8L << 20;
     private static final long WAITING_MESSAGES_MAX = 1L << 19;
     private static final long WAITING_BYTES_MAX = MemoryPool.EXTERNAL_INPUT.fixedBytes() / 2; // for each dispatcher
-    private static final ClientMemory.Owner ALL_CLIENTS = ClientMemory.Owner.of("", "", 0);
+    private static final ClientMemoryQuota.Owner ALL_CLIENTS = ClientMemoryQuota.Owner.of("", "", 0);
     private static final Duration PUSH_TIMEOUT = Duration.ofSeconds(2);
 
     /**
@@ -66,7 +66,7 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
     private static final String WANTS_TLS = "SSL required by server";
 
     private final Connection connection;
-    private final ConnectionEvents events;
+    private final ExternalNatsListener events;
     private final Dispatcher requests;
 
     /** Separate from requests, which may have to wait for the log: heartbeat replies must not wait. */
@@ -75,7 +75,7 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
     private final LargeMessageMemory largeRequests;
     private volatile BooleanSupplier receivesAcks = () -> true;
 
-    private ExternalNats(Connection connection, ConnectionEvents events, MemoryPlan memory) {
+    private ExternalNats(Connection connection, ExternalNatsListener events, MemoryPlan memory) {
         this.connection = connection;
         this.events = events;
         this.requests = dispatcher(connection);
@@ -99,14 +99,14 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
     public static ExternalNats connect(
             ExternalNatsConfig config, String name, Consumer<String> onClosed, MemoryPlan memory)
             throws IOException, InterruptedException {
-        ConnectionEvents events = new ConnectionEvents(name, onClosed);
+        ExternalNatsListener events = new ExternalNatsListener(name, onClosed);
         Options options = options(config, events, config.isSecure());
         try {
             return new ExternalNats(Nats.connect(options), events, memory);
         } catch (IOException | IllegalArgumentException | IllegalStateException e) {
             String problem = events.lastProblemOr(e.getMessage());
             if (!config.isSecure() && problem.contains(WANTS_TLS)) {
-                return connectSecured(config, new ConnectionEvents(name, onClosed), memory);
+                return connectSecured(config, new ExternalNatsListener(name, onClosed), memory);
             }
             throw failed(config, problem, e);
         }
@@ -114,11 +114,11 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
 
     /** Checks that the certificates and credentials are usable, without connecting. */
     public static void checkFiles(ExternalNatsConfig config) throws IOException {
-        options(config, new ConnectionEvents("check", reason -> {}), config.isSecure());
+        options(config, new ExternalNatsListener("check", reason -> {}), config.isSecure());
     }
 
     /** For a server that requires TLS although none is configured. Uses the JVM's default trust store. */
-    private static ExternalNats connectSecured(ExternalNatsConfig config, ConnectionEvents events, MemoryPlan memory)
+    private static ExternalNats connectSecured(ExternalNatsConfig config, ExternalNatsListener events, MemoryPlan memory)
             throws IOException, InterruptedException {
         Options options = options(config, events, true);
         try {
@@ -128,7 +128,7 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
         }
     }
 
-    private static Options options(ExternalNatsConfig config, ConnectionEvents events, boolean secured)
+    private static Options options(ExternalNatsConfig config, ExternalNatsListener events, boolean secured)
             throws IOException {
         Options.Builder options = new Options.Builder()
                 .servers(config.urls().stream().map(ServerUrl::withLogin).toArray(String[]::new))
@@ -231,7 +231,7 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
     }
 
     @Override
-    public void guardWith(StreamingGuard guard) {}
+    public void guardWith(StreamingAccessRules guard) {}
 
     @Override
     public boolean isInterestKnown() {

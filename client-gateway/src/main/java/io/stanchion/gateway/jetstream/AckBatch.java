@@ -62,7 +62,7 @@ final class AckBatch {
         this.permissions = sender.permissions();
         this.charge = context.newCharge(sender);
         this.isPermitted = context.channelAccess().mayConsume(sender.permissions(), stream, consumer);
-        request.setRestrictedUser(ChannelAccess.restrictedUser(login, sender.permissions(), consumer));
+        request.setRestrictedUser(ChannelAuthorizer.restrictedUser(login, sender.permissions(), consumer));
     }
 
     /** The open batch of this thread. The caller adds one ack, and then calls {@link #sendAllSoon}. */

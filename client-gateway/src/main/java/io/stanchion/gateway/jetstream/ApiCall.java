@@ -5,7 +5,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
-import io.stanchion.gateway.core.memory.ClientMemory.Owner;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.gateway.service.ReplicatedLog;
@@ -73,7 +73,7 @@ final class ApiCall {
         this.match = match;
         this.replyTo = ReplyAddress.of(request);
         this.login = sender.login();
-        this.permissions = SubjectAccess.permissionsOf(sender);
+        this.permissions = SubjectAuthorizer.permissionsOf(sender);
         this.channelPermissions = sender.permissions();
         this.source = sender.source();
         this.link = Caller.linkOf(request);
@@ -154,9 +154,9 @@ final class ApiCall {
         return channelPermissions;
     }
 
-    /** See {@link ChannelAccess#restrictedUser}. */
+    /** See {@link ChannelAuthorizer#restrictedUser}. */
     String restrictedUser(String consumer) {
-        return ChannelAccess.restrictedUser(login, channelPermissions, consumer);
+        return ChannelAuthorizer.restrictedUser(login, channelPermissions, consumer);
     }
 
     long source() {
@@ -219,7 +219,7 @@ final class ApiCall {
     /** The next step runs only if the log has not refused the command. */
     void append(CommandProto.Builder command, Step<ReplyProto> next) {
 
-        CommandQueue commands = service.resources().commands();
+        ApiCommandLimiter commands = service.resources().commands();
 
         CommandProto built = command.setLinkEpoch(linkEpoch).build();
         long queuedNanos = System.nanoTime();

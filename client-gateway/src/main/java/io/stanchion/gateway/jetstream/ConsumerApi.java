@@ -35,7 +35,7 @@ final class ConsumerApi {
             throw new ApiException(JetStreamError.CONSUMER_CONFIG_REQUIRED);
         }
         JetStreamContext service = call.context().service();
-        ConsumerConfig config = ConsumerConfigRules.complete(
+        ConsumerConfig config = ConsumerConfigValidator.complete(
                 withSubjectNames(call, request.config.toProto()),
                 service.settings().get());
         // Without a name in the subject, the body can have one.
@@ -44,7 +44,7 @@ final class ConsumerApi {
                 JetStreamError.CHANNEL_NOT_PERMITTED);
         Recipient recipient = config.getDeliverSubject().isEmpty()
                 ? Recipient.ofJetStream(call.login(), false)
-                : SubjectAccess.recipient(call.login(), call.permissions(), Subject.of(config.getDeliverSubject()));
+                : SubjectAuthorizer.recipient(call.login(), call.permissions(), Subject.of(config.getDeliverSubject()));
         put(
                 call,
                 PutConsumerProto.newBuilder()

@@ -3,7 +3,7 @@ package io.stanchion.gateway.jetstream;
 import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.service.BytesCache;
+import io.stanchion.gateway.service.DecodedNameCache;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.proto.GoDuration;
 import io.stanchion.proto.jetstream.ConsumerAck;
@@ -33,8 +33,8 @@ final class JetStreamAckRequests {
     private final PullRequests pulls;
     private final String stream;
     private final int consumerStart;
-    private final BytesCache<String> names =
-            new BytesCache<>(CACHED_NAMES, bytes -> new String(bytes, StandardCharsets.UTF_8));
+    private final DecodedNameCache<String> names =
+            new DecodedNameCache<>(CACHED_NAMES, bytes -> new String(bytes, StandardCharsets.UTF_8));
 
     JetStreamAckRequests(JetStreamContext context, Responses responses, PullRequests pulls, String stream) {
         this.context = context;

@@ -2,7 +2,7 @@ package io.stanchion.gateway.jetstream;
 
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Timers;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.ExposedChannels;
@@ -34,8 +34,8 @@ public record JetStreamContext(
         return resources.publishers(account);
     }
 
-    ChannelAccess channelAccess() {
-        return new ChannelAccess(router, exposed);
+    ChannelAuthorizer channelAccess() {
+        return new ChannelAuthorizer(router, exposed);
     }
 
     LeaderRequest.Builder newRequest(Login login) {
@@ -43,6 +43,6 @@ public record JetStreamContext(
     }
 
     MemoryCharge newCharge(Sender sender) {
-        return resources.newCharge(ClientMemory.Owner.of(account, sender.user(), sender.source()));
+        return resources.newCharge(ClientMemoryQuota.Owner.of(account, sender.user(), sender.source()));
     }
 }

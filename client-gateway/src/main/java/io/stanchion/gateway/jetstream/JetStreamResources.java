@@ -2,7 +2,7 @@ package io.stanchion.gateway.jetstream;
 
 import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.memory.MemoryPlan;
@@ -18,8 +18,8 @@ public final class JetStreamResources implements AutoCloseable {
 
     private final MemoryPlan plan;
     private final FairExecutor worker;
-    private final ClientMemory memory;
-    private final CommandQueue commands = new CommandQueue();
+    private final ClientMemoryQuota memory;
+    private final ApiCommandLimiter commands = new ApiCommandLimiter();
     private final Map<String, PublisherIds> publishers = new ConcurrentHashMap<>();
     private final MessageCounters traffic = new MessageCounters();
 
@@ -33,7 +33,7 @@ public final class JetStreamResources implements AutoCloseable {
     JetStreamResources(FairExecutor worker, MemoryPlan plan, long memoryBytes) {
         this.plan = plan;
         this.worker = worker;
-        this.memory = ClientMemory.forQueuedItems(memoryBytes);
+        this.memory = ClientMemoryQuota.forQueuedItems(memoryBytes);
     }
 
     /** The tasks of a user run in order. The queue has no limit of its own, because each task holds a {@link #newCharge charge}. */
@@ -45,7 +45,7 @@ public final class JetStreamResources implements AutoCloseable {
         return plan;
     }
 
-    MemoryCharge newCharge(ClientMemory.Owner owner) {
+    MemoryCharge newCharge(ClientMemoryQuota.Owner owner) {
         return new MemoryCharge(memory, owner);
     }
 
@@ -59,7 +59,7 @@ public final class JetStreamResources implements AutoCloseable {
     }
 
     /** Only for tasks of {@link #execute}. */
-    CommandQueue commands() {
+    ApiCommandLimiter commands() {
         return commands;
     }
 

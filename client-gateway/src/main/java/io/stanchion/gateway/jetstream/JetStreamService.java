@@ -24,7 +24,7 @@ public final class JetStreamService implements AutoCloseable {
     private final String domain;
     private final Responses responses;
     private final AdvisoryPublisher advisories;
-    private final ApiSubjects api;
+    private final ApiDispatcher api;
     private final PullRequests pulls;
     private final PublishContext publishing;
 
@@ -43,7 +43,7 @@ public final class JetStreamService implements AutoCloseable {
         this.responses = new Responses(context.router(), context.timers());
         this.advisories = new AdvisoryPublisher(context, domain);
         this.pulls = new PullRequests(context, responses);
-        this.api = new ApiSubjects(
+        this.api = new ApiDispatcher(
                 new ApiContext(
                         context, domain, responses, refusals, advisories, new ApiCounters(), new QueryPacer(context)),
                 pulls);
@@ -63,10 +63,10 @@ public final class JetStreamService implements AutoCloseable {
     /** Answers the requests in an account without JetStream with an error, until the result is closed. */
     public static Interest refuse(Router router) {
         return router.subscribe(
-                ApiSubjects.patternOf(ApiSubjects.PREFIX),
+                ApiDispatcher.patternOf(ApiDispatcher.PREFIX),
                 null,
                 SubscriptionScope.NODE,
-                request -> ApiSubjects.refuse(router, request));
+                request -> ApiDispatcher.refuse(router, request));
     }
 
     public synchronized void start() {
@@ -90,7 +90,7 @@ public final class JetStreamService implements AutoCloseable {
         return new StreamInterests(
                 context.router(),
                 name,
-                new StreamCapture(publishing, name),
+                new StreamPublishRequests(publishing, name),
                 new JetStreamAckRequests(context, responses, pulls, name));
     }
 

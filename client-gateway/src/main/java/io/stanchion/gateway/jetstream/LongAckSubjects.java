@@ -45,7 +45,7 @@ final class LongAckSubjects {
         JetStreamAckRequests acks = acksOfStream.apply(tokens.get(STREAM_TOKEN));
         Sender sender = Objects.requireNonNull(ack.sender());
         return acks != null
-                && SubjectAccess.permissionsOf(sender).publish().permits(plain)
+                && SubjectAuthorizer.permissionsOf(sender).publish().permits(plain)
                 && acks.onAck(ack.withSubjects(plain, ack.reply()));
     }
 }

@@ -31,7 +31,7 @@ final class PendingStreamPublication implements StreamPublication, Runnable {
     /** The tags and lengths of the conditions in the log entry, and their numbers. */
     private static final int CONDITIONS_BYTES = 48;
 
-    private final StreamCapture stream;
+    private final StreamPublishRequests stream;
     private final Subject subject;
     private final @Nullable ReplyAddress ackTo;
     private final PublishConditions.@Nullable Builder conditions;
@@ -50,7 +50,7 @@ final class PendingStreamPublication implements StreamPublication, Runnable {
 
     /** Must be called during the delivery of the message, on the same thread. */
     PendingStreamPublication(
-            StreamCapture stream,
+            StreamPublishRequests stream,
             Message message,
             @Nullable ReplyAddress ackTo,
             PublishConditions.@Nullable Builder conditions) {

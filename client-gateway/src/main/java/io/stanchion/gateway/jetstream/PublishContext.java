@@ -20,5 +20,5 @@ record PublishContext(
         Responses responses,
         PublisherIds publishers,
         MessageCounters traffic,
-        ChannelAccess channelAccess,
+        ChannelAuthorizer channelAccess,
         MemoryPlan memory) {}

@@ -73,7 +73,7 @@ final class PullRequests {
                 .setConsumer(ConsumerRequest.newBuilder()
                         .setStream(stream)
                         .setConsumer(consumer)
-                        .setRestrictedUser(ChannelAccess.restrictedUser(sender.login(), sender.permissions(), consumer))
+                        .setRestrictedUser(ChannelAuthorizer.restrictedUser(sender.login(), sender.permissions(), consumer))
                         .setPull(pull))
                 .build();
         Subject subject = request.subject();

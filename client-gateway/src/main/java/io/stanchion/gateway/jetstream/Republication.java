@@ -49,7 +49,7 @@ public final class Republication {
         Subject subject = transform.apply(stored);
         Router router = context.router();
         if (!transform.matches(stored)
-                || !SubjectAccess.isDeliverable(subject)
+                || !SubjectAuthorizer.isDeliverable(subject)
                 || router.streaming().isRequest(subject)
                 || !router.hasInterest(subject)) {
             return true;
@@ -88,7 +88,7 @@ public final class Republication {
     /** The sender has no permissions, so an exposed channel of NATS Streaming refuses the message. */
     private void passToStreams(Message message) {
         context.router().forEachPlain(message.subject(), subscriber -> {
-            if (subscriber instanceof StreamCapture stream) {
+            if (subscriber instanceof StreamPublishRequests stream) {
                 stream.deliver(message);
             }
         });

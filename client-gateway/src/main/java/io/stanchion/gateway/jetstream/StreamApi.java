@@ -58,9 +58,9 @@ final class StreamApi {
                 JetStreamError.SUBJECTS_OF_CHANNELS);
     }
 
-    private static StreamConfigRules rules(ApiCall call) {
+    private static StreamConfigValidator rules(ApiCall call) {
         JetStreamContext service = call.context().service();
-        return new StreamConfigRules(service.settings().get(), service.cluster().get(), call.permissions());
+        return new StreamConfigValidator(service.settings().get(), service.cluster().get(), call.permissions());
     }
 
     private static void advise(ApiCall call, Advisory.Kind kind) {

@@ -18,12 +18,12 @@ import java.util.Set;
  */
 final class StreamInterests {
     private final Router router;
-    private final StreamCapture capture;
+    private final StreamPublishRequests capture;
     private final JetStreamAckRequests acks;
     private final List<Interest> consumers;
     private final Map<String, Interest> bySubject = new HashMap<>();
 
-    StreamInterests(Router router, String name, StreamCapture capture, JetStreamAckRequests acks) {
+    StreamInterests(Router router, String name, StreamPublishRequests capture, JetStreamAckRequests acks) {
         this.router = router;
         this.capture = capture;
         this.acks = acks;

@@ -5,9 +5,9 @@ import io.stanchion.gateway.connection.GatewayState;
 import io.stanchion.gateway.connection.LargeMessageReader;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.link.LinkInput.Pause;
-import io.stanchion.gateway.wire.LargePayloads;
+import io.stanchion.gateway.wire.LargePayloadCollector;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * subscriber. It waits only for memory and for the mesh, and for at most half of {@code write_deadline} in each case: the other server closes
  * a link that is not read for that deadline.
  */
-final class LargeLinkMessageReader implements LargePayloads, LargeMessageReader.Source {
+final class LargeLinkMessageReader implements LargePayloadCollector, LargeMessageReader.Source {
     private final Link link;
     private final GatewayState gateway;
     private final LargeMessageReader messages;
@@ -79,7 +79,7 @@ final class LargeLinkMessageReader implements LargePayloads, LargeMessageReader.
     }
 
     @Override
-    public ClientMemory.Owner owner() {
+    public ClientMemoryQuota.Owner owner() {
         return link.memory().owner();
     }
 

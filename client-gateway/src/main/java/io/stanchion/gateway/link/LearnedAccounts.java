@@ -2,7 +2,7 @@ package io.stanchion.gateway.link;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Accounts;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.service.RateLimitedLogger;
 import org.slf4j.Logger;
@@ -21,7 +21,7 @@ public final class LearnedAccounts {
 
     private static final int NAME_LENGTH_MAX = 256;
 
-    private static final ClientMemory.Owner OWNER = new ClientMemory.Owner("", "accounts of links", 0);
+    private static final ClientMemoryQuota.Owner OWNER = new ClientMemoryQuota.Owner("", "accounts of links", 0);
 
     private final RateLimitedLogger refusals = new RateLimitedLogger(log::warn);
     private final Accounts accounts;
@@ -32,7 +32,7 @@ public final class LearnedAccounts {
     /** Guarded by itself. */
     private final MemoryCharge charge;
 
-    LearnedAccounts(Accounts accounts, ClientMemory memory) {
+    LearnedAccounts(Accounts accounts, ClientMemoryQuota memory) {
         this.accounts = accounts;
         this.bytesMax = memory.maxBytes() / 4;
         this.charge = new MemoryCharge(memory, OWNER);

@@ -11,7 +11,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.flow.AccountTimeShares;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.router.Hop;
 import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.InterestLine;
@@ -56,7 +56,7 @@ public final class Link {
     private static final Logger log = LoggerFactory.getLogger(Link.class);
 
     /** Is charged for the buffers and large messages of routes and super-cluster links, which have all accounts. No account has this name. */
-    public static final ClientMemory.Owner TRUSTED_OWNER = new ClientMemory.Owner("", "links", 0);
+    public static final ClientMemoryQuota.Owner TRUSTED_OWNER = new ClientMemoryQuota.Owner("", "links", 0);
 
     /** Routes and super-cluster links together get the time of one account. The name of an account has no spaces. */
     private static final String SHARED_LINKS = "shared links";
@@ -77,7 +77,7 @@ public final class Link {
     private final LinkLogin login;
     private final LinkPings pings;
     private final LinkMemory memory;
-    private final Map<Subject, LinkBinding> bindings = new ConcurrentHashMap<>();
+    private final Map<Subject, LinkAccountBinding> bindings = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable CloseReason> closeReason = new AtomicReference<>();
 
     private volatile LinkIdentity identity = LinkIdentity.UNKNOWN;
@@ -219,7 +219,7 @@ public final class Link {
      * @param charged pays for the buffers of the link, and for the heap of a spoke
      * @return false if the link is closed
      */
-    public boolean establish(ClientMemory.Owner charged, LinkIdentity other) {
+    public boolean establish(ClientMemoryQuota.Owner charged, LinkIdentity other) {
         assert loopContext.inEventLoop();
         if (isClosed() || !login.tryComplete()) {
             close(CloseReason.CONNECTIONS_EXCEEDED);
@@ -282,9 +282,9 @@ public final class Link {
      *
      * @param accepts whether the other server may get a message; called on any thread
      */
-    public LinkBinding bind(Account account, Hop hop, String spokeCluster, Login user, Predicate<Message> accepts) {
-        LinkBinding binding = new LinkBinding(this, account, hop, spokeCluster, user, accepts);
-        LinkBinding replaced = bindings.put(Subject.of(account.name()), binding);
+    public LinkAccountBinding bind(Account account, Hop hop, String spokeCluster, Login user, Predicate<Message> accepts) {
+        LinkAccountBinding binding = new LinkAccountBinding(this, account, hop, spokeCluster, user, accepts);
+        LinkAccountBinding replaced = bindings.put(Subject.of(account.name()), binding);
         if (replaced != null) {
             replaced.close();
         }
@@ -295,8 +295,8 @@ public final class Link {
     }
 
     /** Null if the link is not joined to the account with this name. */
-    public @Nullable LinkBinding binding(Subject account) {
-        LinkBinding binding = bindings.get(account);
+    public @Nullable LinkAccountBinding binding(Subject account) {
+        LinkAccountBinding binding = bindings.get(account);
         return binding == null || binding.isClosed() ? null : binding;
     }
 
@@ -391,7 +391,7 @@ public final class Link {
         login.stop();
         pings.stop();
         CompletableFuture<Void> interestRemoved = CompletableFuture.allOf(
-                bindings.values().stream().map(LinkBinding::closeInTurns).toArray(CompletableFuture<?>[]::new));
+                bindings.values().stream().map(LinkAccountBinding::closeInTurns).toArray(CompletableFuture<?>[]::new));
         output.close();
         output.buffer().whenDrained(() -> lingeringClose.close(reason));
         context.links().onClosed(this, reason);
@@ -440,7 +440,7 @@ public final class Link {
         return start;
     }
 
-    Collection<LinkBinding> bindings() {
+    Collection<LinkAccountBinding> bindings() {
         return bindings.values();
     }
 

@@ -10,7 +10,7 @@ import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.account.Accounts;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.NatsServer;
@@ -37,7 +37,7 @@ public final class LinkContext {
     private final Supplier<String> clusterIdentity;
     private final EventLoop control;
     private final ServedLinks serving;
-    private final ClientMemory memory;
+    private final ClientMemoryQuota memory;
     private final LinkDirectory links = new LinkDirectory();
     private final ConnectionSlots loginSlots;
     private final FairExecutor lookups =
@@ -49,7 +49,7 @@ public final class LinkContext {
         this.server = server;
         this.facts = facts;
         MemoryPlan plan = server.accounts().memoryPlan();
-        this.memory = ClientMemory.forLinks(plan);
+        this.memory = ClientMemoryQuota.forLinks(plan);
         this.loginSlots = new ConnectionSlots(Integer.MAX_VALUE, plan.bytes(MemoryPool.LINK_LOGINS));
         this.learnedAccounts = new LearnedAccounts(server.accounts(), memory);
         this.clusterName = clusterName;
@@ -67,7 +67,7 @@ public final class LinkContext {
     }
 
     /** The memory of routes, gateways and links to hubs. Clients cannot use it up. */
-    public ClientMemory memory() {
+    public ClientMemoryQuota memory() {
         return memory;
     }
 

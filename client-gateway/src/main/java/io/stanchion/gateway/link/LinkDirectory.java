@@ -5,7 +5,7 @@ import io.stanchion.gateway.link.status.LinkServiceStatus;
 import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.status.LinkTotals;
 import io.stanchion.gateway.link.status.LinkTraffic;
-import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,14 +31,14 @@ public final class LinkDirectory {
         long failedHandshakes;
     }
 
-    public NetworkStatus status(List<LinkServiceStatus> services) {
+    public ServerLinksStatus status(List<LinkServiceStatus> services) {
         List<LinkStatus> links = new ArrayList<>();
         Map<LinkProtocol, LinkTotals> totals = new EnumMap<>(LinkProtocol.class);
         for (LinkProtocol protocol : LinkProtocol.values()) {
             links.addAll(statuses(protocol));
             totals.put(protocol, totals(protocol));
         }
-        return new NetworkStatus(services, links, totals);
+        return new ServerLinksStatus(services, links, totals);
     }
 
     /** The established links, oldest first. */
@@ -86,7 +86,7 @@ public final class LinkDirectory {
                 link.streaming(),
                 link.bindings().stream()
                         .filter(binding -> !binding.isClosed())
-                        .map(LinkBinding::status)
+                        .map(LinkAccountBinding::status)
                         .sorted(Comparator.comparing(LinkStatus.AccountInterest::account))
                         .toList());
     }

@@ -90,7 +90,7 @@ final class LinkInput implements LinkSink {
     private final class SharedLink implements LoadShedder.Source {
         @Override
         public boolean isTenant(Subject account) {
-            LinkBinding binding = link.binding(account);
+            LinkAccountBinding binding = link.binding(account);
             return binding != null
                     && !binding.accountLink()
                             .account()

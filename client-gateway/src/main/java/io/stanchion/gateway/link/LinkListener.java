@@ -2,7 +2,7 @@ package io.stanchion.gateway.link;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
-import io.stanchion.gateway.connection.ConnectionCost;
+import io.stanchion.gateway.connection.ConnectionHeapCost;
 import io.stanchion.gateway.connection.ConnectionSlots;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.Acceptor;
@@ -107,7 +107,7 @@ public final class LinkListener implements AutoCloseable {
             return null; // closed already
         }
         long network = ClientNetwork.of(remote.getAddress().getAddress());
-        int bytes = LinkMemory.ofLink(hasTls) + ConnectionCost.ofLogin(hasTls);
+        int bytes = LinkMemory.ofLink(hasTls) + ConnectionHeapCost.ofLogin(hasTls);
         return context.loginSlots().tryAcquire(network, bytes, () -> {
             context.gateway()
                     .clientErrors()

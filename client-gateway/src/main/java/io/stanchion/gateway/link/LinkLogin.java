@@ -1,6 +1,6 @@
 package io.stanchion.gateway.link;
 
-import io.stanchion.gateway.connection.ConnectionCost;
+import io.stanchion.gateway.connection.ConnectionHeapCost;
 import io.stanchion.gateway.connection.GatewayState;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.link.status.LinkIdentity;
@@ -71,7 +71,7 @@ final class LinkLogin {
 
     /** A dialect may keep the CONNECT while its password is checked, and parts of it afterwards. The slot has paid for a usual one. */
     void charge(LinkJson connect) {
-        chargedBytes = Math.max(0, connect.heapBytes() - ConnectionCost.ofLogin(false));
+        chargedBytes = Math.max(0, connect.heapBytes() - ConnectionHeapCost.ofLogin(false));
         if (chargedBytes > 0 && endpoint instanceof LinkEndpoint.Accepted accepted) {
             accepted.slot().grow(chargedBytes);
         }

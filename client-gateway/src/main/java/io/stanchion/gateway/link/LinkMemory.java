@@ -1,9 +1,9 @@
 package io.stanchion.gateway.link;
 
-import io.stanchion.gateway.connection.BufferHolder;
-import io.stanchion.gateway.connection.ConnectionCost;
+import io.stanchion.gateway.connection.EvictableSocket;
+import io.stanchion.gateway.connection.ConnectionHeapCost;
 import io.stanchion.gateway.connection.status.CloseReason;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 
@@ -11,9 +11,9 @@ import io.stanchion.gateway.link.wire.LinkProtocol;
  * The memory of one link. A spoke logs in as a user, so its heap is charged like that of a client, with the same shares for users and accounts.
  * Each other link has a share of its own in the {@link LinkContext#memory memory for links}.
  *
- * <p>Owned by the link's event loop; any thread may use it as a {@link BufferHolder}.
+ * <p>Owned by the link's event loop; any thread may use it as a {@link EvictableSocket}.
  */
-final class LinkMemory implements BufferHolder {
+final class LinkMemory implements EvictableSocket {
     /** An upper bound for a link and its dialect, without TLS and interest. */
     private static final int LINK_BYTES = 12 << 10;
 
@@ -22,29 +22,29 @@ final class LinkMemory implements BufferHolder {
 
     private final Link link;
     private final LinkContext context;
-    private volatile ClientMemory.Owner owner;
+    private volatile ClientMemoryQuota.Owner owner;
     private MemoryCharge charge;
     private long lineBytes;
 
     LinkMemory(Link link, LinkContext context) {
         this.link = link;
         this.context = context;
-        this.owner = ClientMemory.Owner.of("", "", link.id());
+        this.owner = ClientMemoryQuota.Owner.of("", "", link.id());
         this.charge = newCharge();
     }
 
     private MemoryCharge newCharge() {
         return link.protocol() == LinkProtocol.LEAF && !link.isDialled()
                 ? new MemoryCharge(context.gateway().clientMemory(), owner)
-                : new MemoryCharge(context.memory(), ClientMemory.Owner.of("link " + link.id(), "", link.id()));
+                : new MemoryCharge(context.memory(), ClientMemoryQuota.Owner.of("link " + link.id(), "", link.id()));
     }
 
     static int ofLink(boolean hasTls) {
-        return LINK_BYTES + (hasTls ? ConnectionCost.TLS_BYTES : 0);
+        return LINK_BYTES + (hasTls ? ConnectionHeapCost.TLS_BYTES : 0);
     }
 
     /** Charges the link itself, its login, and all that was charged so far, to the owner that has logged in. */
-    boolean tryTransferTo(ClientMemory.Owner loggedIn, long loginBytes) {
+    boolean tryTransferTo(ClientMemoryQuota.Owner loggedIn, long loginBytes) {
         long bytes = charge.bytes() + ofLink(link.isSecure()) + loginBytes;
         charge.release();
         owner = loggedIn;
@@ -87,7 +87,7 @@ final class LinkMemory implements BufferHolder {
     }
 
     @Override
-    public ClientMemory.Owner owner() {
+    public ClientMemoryQuota.Owner owner() {
         return owner;
     }
 

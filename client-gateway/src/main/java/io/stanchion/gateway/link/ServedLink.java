@@ -7,7 +7,7 @@ import io.stanchion.gateway.core.PublishOrder;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLink;
 import io.stanchion.gateway.core.router.Hop;
-import io.stanchion.gateway.core.router.ServiceMode;
+import io.stanchion.gateway.core.router.LinkServingMode;
 import io.stanchion.proto.Login;
 import java.util.Collection;
 import java.util.Map;
@@ -94,10 +94,10 @@ public final class ServedLink {
                         ? known
                         : new Attachment(accountLink, key));
         if (serving.rivals().isKnown(key)) {
-            accountLink.setServiceMode(ServiceMode.OFF); // before the first request is read
+            accountLink.setServiceMode(LinkServingMode.OFF); // before the first request is read
         }
         link.execute(() -> update(attachment));
-        return new LinkClients(this, attachment, login, permissions);
+        return new LinkClientsSender(this, attachment, login, permissions);
     }
 
     /** Follows a change of the assignment or of the known rivals. */
@@ -110,7 +110,7 @@ public final class ServedLink {
         if (group.hasServingNode()) {
             announce(attachment, hasRival ? 0 : serving.epochOf(group));
         } else {
-            attachment.accountLink.setServiceMode(hasRival ? ServiceMode.OFF : ServiceMode.SERVED);
+            attachment.accountLink.setServiceMode(hasRival ? LinkServingMode.OFF : LinkServingMode.SERVED);
         }
     }
 
@@ -120,12 +120,12 @@ public final class ServedLink {
         }
         attachment.announcedEpoch = epoch;
         long change = ++attachment.changes;
-        attachment.accountLink.setServiceMode(epoch == 0 ? ServiceMode.OFF : ServiceMode.ANNOUNCED);
+        attachment.accountLink.setServiceMode(epoch == 0 ? LinkServingMode.OFF : LinkServingMode.ANNOUNCED);
         if (epoch != 0) {
             var unused = link.roundTrip().thenRun(() -> {
                 if (change == attachment.changes) {
                     attachment.servedEpoch = epoch;
-                    attachment.accountLink.setServiceMode(ServiceMode.SERVED);
+                    attachment.accountLink.setServiceMode(LinkServingMode.SERVED);
                 }
             });
         }
@@ -137,7 +137,7 @@ public final class ServedLink {
             return State.RIVAL;
         }
         boolean isServed = !group.hasServingNode()
-                || attachments.values().stream().anyMatch(each -> each.accountLink.serviceMode() == ServiceMode.SERVED);
+                || attachments.values().stream().anyMatch(each -> each.accountLink.serviceMode() == LinkServingMode.SERVED);
         return isServed ? State.SERVED : State.STANDBY;
     }
 
@@ -150,7 +150,7 @@ public final class ServedLink {
             return Optional.empty();
         }
         return attachments.values().stream()
-                .filter(each -> each.accountLink.serviceMode() == ServiceMode.SERVED)
+                .filter(each -> each.accountLink.serviceMode() == LinkServingMode.SERVED)
                 .findAny()
                 .map(each -> id + "." + each.epoch());
     }

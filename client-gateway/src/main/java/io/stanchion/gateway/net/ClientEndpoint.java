@@ -1,6 +1,6 @@
 package io.stanchion.gateway.net;
 
-import io.stanchion.gateway.connection.ClientPort;
+import io.stanchion.gateway.connection.ClientPortSettings;
 import io.stanchion.gateway.wire.ServerInfo;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -9,10 +9,10 @@ import java.util.Set;
 /** One client port: whether it is open, and the addresses at which clients reach it on this node and on other nodes. Thread-safe. */
 final class ClientEndpoint {
     private final Acceptor acceptor;
-    private final ClientPort port;
+    private final ClientPortSettings port;
     private volatile List<String> ownUrls;
 
-    ClientEndpoint(Acceptor acceptor, ClientPort port, List<String> ownUrls) {
+    ClientEndpoint(Acceptor acceptor, ClientPortSettings port, List<String> ownUrls) {
         this.acceptor = acceptor;
         this.port = port;
         this.ownUrls = ownUrls;
@@ -22,7 +22,7 @@ final class ClientEndpoint {
         return acceptor;
     }
 
-    ClientPort port() {
+    ClientPortSettings port() {
         return port;
     }
 

@@ -2,7 +2,7 @@ package io.stanchion.gateway.net;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
-import io.stanchion.gateway.connection.ClientPort;
+import io.stanchion.gateway.connection.ClientPortSettings;
 import io.stanchion.gateway.connection.Connection;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.ConnectionLimits;
@@ -280,7 +280,7 @@ public final class NatsServer implements AutoCloseable {
     }
 
     /** The port for plain NATS connections, whose TLS also serves monitoring, or the port for WebSockets. */
-    public ClientPort clientPort(ConnectionType type) {
+    public ClientPortSettings clientPort(ConnectionType type) {
         return type == ConnectionType.WEBSOCKET ? web.port() : plain.port();
     }
 

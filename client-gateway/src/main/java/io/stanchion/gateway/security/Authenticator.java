@@ -168,7 +168,7 @@ public final class Authenticator {
         return AlternativeNames.userNames(certificate).stream()
                 .filter(names::contains)
                 .findFirst()
-                .or(() -> new SubjectName(certificate.getSubjectX500Principal()).findIn(names))
+                .or(() -> new CertificateSubject(certificate.getSubjectX500Principal()).findIn(names))
                 .map(byName::get)
                 .orElse(null);
     }

@@ -7,7 +7,7 @@ import io.stanchion.proto.QualifiedName;
  * A message for a channel of NATS Streaming. Its record has the fields 3 and 4 of pb.MsgProto. All names contain the account, see {@link
  * QualifiedName}.
  */
-public interface ChannelPublication extends LoggedMessage {
+public interface ChannelPublication extends AppendableMessage {
     /** Empty if the publisher sent none. */
     ByteString connId();
 

@@ -6,7 +6,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.EvictionPolicy;
 import io.stanchion.gateway.core.memory.EvictionPolicy.Held;
 import io.stanchion.memory.MemoryPool;
@@ -81,7 +81,7 @@ final class PendingReplies {
         }
 
         Held<Inbox> sample() {
-            return new Held<>(ClientMemory.Owner.of("", address.user(), 0), this, bytes);
+            return new Held<>(ClientMemoryQuota.Owner.of("", address.user(), 0), this, bytes);
         }
     }
 

@@ -7,7 +7,7 @@ import io.stanchion.proto.stream.StreamCommand;
 import org.jspecify.annotations.Nullable;
 
 /** A message for a JetStream stream, see {@link StreamRecords}. Exactly one of the callbacks is called, on any thread; it must not block. */
-public interface StreamPublication extends LoggedMessage {
+public interface StreamPublication extends AppendableMessage {
     /** The command that stores the message, without an action. */
     StreamCommand command();
 

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.stan;
 
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.StreamingGuard;
+import io.stanchion.gateway.core.StreamingAccessRules;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.QualifiedName;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Checks each delivery to a restricted user against the current permissions of its connection. So a reload, a changed JWT and a reconnect
  * with fewer permissions all have the same effect, on whichever node they happen. Thread-safe.
  */
-final class DeliveryAuthorizer implements StreamingGuard {
+final class DeliveryAuthorizer implements StreamingAccessRules {
     private final List<Subject> requests;
     private final Subject acks;
     private final StanAuthorizer authorizer;

@@ -7,7 +7,7 @@ import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.service.WireReader;
+import io.stanchion.gateway.service.ProtobufFieldReader;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.stan.PubMsg;
 import java.io.IOException;
@@ -59,8 +59,8 @@ record LargePubMsg(byte[] fields, @Nullable ByteBuf data, boolean isTooLarge) {
     private static LargePubMsg of(ByteBuf fields, @Nullable ByteBuf data) {
         int bytes = fields.readableBytes();
         return new LargePubMsg(
-                ByteBufUtil.getBytes(fields, 0, Math.min(bytes, WireReader.BYTES_MAX)),
+                ByteBufUtil.getBytes(fields, 0, Math.min(bytes, ProtobufFieldReader.BYTES_MAX)),
                 data,
-                bytes > WireReader.BYTES_MAX);
+                bytes > ProtobufFieldReader.BYTES_MAX);
     }
 }

@@ -9,10 +9,10 @@ import io.stanchion.gateway.core.PublishOrder;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
-import io.stanchion.gateway.service.BytesCache;
+import io.stanchion.gateway.service.DecodedNameCache;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.gateway.service.ReplySender;
-import io.stanchion.gateway.service.WireReader;
+import io.stanchion.gateway.service.ProtobufFieldReader;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.QualifiedName;
@@ -36,9 +36,9 @@ final class PublishRequests implements Subscriber {
     private final StanCounters counters;
     private final StanAuthorizer authorizer;
     private final RefusalLogger refusals;
-    private final BytesCache<Channel> channels;
-    private final BytesCache<Client> clients;
-    private final BytesCache<ByteString> connIds;
+    private final DecodedNameCache<Channel> channels;
+    private final DecodedNameCache<Client> clients;
+    private final DecodedNameCache<ByteString> connIds;
 
     PublishRequests(
             StanContext context,
@@ -57,19 +57,19 @@ final class PublishRequests implements Subscriber {
         this.counters = counters;
         this.authorizer = authorizer;
         this.refusals = refusals;
-        this.channels = new BytesCache<>(NAMES, bytes -> Channel.of(account, subjectPrefix, bytes));
-        this.clients = new BytesCache<>(NAMES, bytes -> Client.of(account, bytes));
+        this.channels = new DecodedNameCache<>(NAMES, bytes -> Channel.of(account, subjectPrefix, bytes));
+        this.clients = new DecodedNameCache<>(NAMES, bytes -> Client.of(account, bytes));
         this.connIds =
-                new BytesCache<>(NAMES, bytes -> AccountScopedLog.fullConnId(account, ByteString.copyFrom(bytes)));
+                new DecodedNameCache<>(NAMES, bytes -> AccountScopedLog.fullConnId(account, ByteString.copyFrom(bytes)));
     }
 
     @Override
     public boolean deliver(Message message) {
         if (isLarge(message)) {
             LargePubMsg large = LargePubMsg.of(message);
-            read(message, WireReader.of(large.fields()), large.data(), large.isTooLarge());
+            read(message, ProtobufFieldReader.of(large.fields()), large.data(), large.isTooLarge());
         } else {
-            read(message, WireReader.of(message), null, false);
+            read(message, ProtobufFieldReader.of(message), null, false);
         }
         return true;
     }
@@ -79,7 +79,7 @@ final class PublishRequests implements Subscriber {
     }
 
     /** @param largeData the data if it is large; the reader has the other fields then */
-    private void read(Message message, WireReader in, @Nullable ByteBuf largeData, boolean isTooLarge) {
+    private void read(Message message, ProtobufFieldReader in, @Nullable ByteBuf largeData, boolean isTooLarge) {
         PubFields fields = new PubFields();
         byte[] payload = in.payload();
         while (in.next()) {
@@ -206,7 +206,7 @@ final class PublishRequests implements Subscriber {
             return Math.max(channelLength, Math.max(clientIdLength, connIdLength));
         }
 
-        void read(WireReader in) {
+        void read(ProtobufFieldReader in) {
             int field = in.field();
             boolean known = field <= PubMsg.CONN_ID_FIELD_NUMBER || field == PubMsg.SHA256_FIELD_NUMBER;
             if (!known || !in.isBytes()) {

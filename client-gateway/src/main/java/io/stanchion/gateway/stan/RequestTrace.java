@@ -4,7 +4,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Receiver;
 import io.stanchion.gateway.core.Subscriber;
-import io.stanchion.gateway.service.WireReader;
+import io.stanchion.gateway.service.ProtobufFieldReader;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.stan.ConnectRequest;
 import io.stanchion.proto.stan.PubMsg;
@@ -75,7 +75,7 @@ final class RequestTrace implements Subscriber {
     static Subscriber publishes(Subscriber served, RefusalLogger names) {
         return new RequestTrace(served, message -> {
             PubMsg.Builder request = PubMsg.newBuilder();
-            WireReader in = WireReader.of(message);
+            ProtobufFieldReader in = ProtobufFieldReader.of(message);
             while (in.next()) {
                 switch (in.field()) {
                     case PubMsg.CLIENT_ID_FIELD_NUMBER -> request.setClientId(in.text());

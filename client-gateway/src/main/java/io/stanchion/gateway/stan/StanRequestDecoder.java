@@ -1,7 +1,7 @@
 package io.stanchion.gateway.stan;
 
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.service.WireReader;
+import io.stanchion.gateway.service.ProtobufFieldReader;
 import io.stanchion.proto.stan.Ack;
 import io.stanchion.proto.stan.CloseRequest;
 import io.stanchion.proto.stan.ConnectRequest;
@@ -19,7 +19,7 @@ public final class StanRequestDecoder {
 
     public static @Nullable ConnectRequest connect(Message message) {
         ConnectRequest.Builder request = ConnectRequest.newBuilder();
-        WireReader in = WireReader.of(message);
+        ProtobufFieldReader in = ProtobufFieldReader.of(message);
         while (in.next()) {
             switch (in.field()) {
                 case ConnectRequest.CLIENT_ID_FIELD_NUMBER -> request.setClientId(in.text());
@@ -36,7 +36,7 @@ public final class StanRequestDecoder {
 
     public static @Nullable Ping ping(Message message) {
         Ping.Builder request = Ping.newBuilder();
-        WireReader in = WireReader.of(message);
+        ProtobufFieldReader in = ProtobufFieldReader.of(message);
         while (in.next()) {
             if (in.field() == Ping.CONN_ID_FIELD_NUMBER) {
                 request.setConnId(in.bytes());
@@ -47,7 +47,7 @@ public final class StanRequestDecoder {
 
     public static @Nullable SubscriptionRequest subscribe(Message message) {
         SubscriptionRequest.Builder request = SubscriptionRequest.newBuilder();
-        WireReader in = WireReader.of(message);
+        ProtobufFieldReader in = ProtobufFieldReader.of(message);
         while (in.next()) {
             switch (in.field()) {
                 case SubscriptionRequest.CLIENT_ID_FIELD_NUMBER -> request.setClientId(in.text());
@@ -68,7 +68,7 @@ public final class StanRequestDecoder {
 
     public static @Nullable UnsubscribeRequest unsubscribe(Message message) {
         UnsubscribeRequest.Builder request = UnsubscribeRequest.newBuilder();
-        WireReader in = WireReader.of(message);
+        ProtobufFieldReader in = ProtobufFieldReader.of(message);
         while (in.next()) {
             switch (in.field()) {
                 case UnsubscribeRequest.CLIENT_ID_FIELD_NUMBER -> request.setClientId(in.text());
@@ -83,7 +83,7 @@ public final class StanRequestDecoder {
 
     public static @Nullable CloseRequest close(Message message) {
         CloseRequest.Builder request = CloseRequest.newBuilder();
-        WireReader in = WireReader.of(message);
+        ProtobufFieldReader in = ProtobufFieldReader.of(message);
         while (in.next()) {
             if (in.field() == CloseRequest.CLIENT_ID_FIELD_NUMBER) {
                 request.setClientId(in.text());
@@ -95,7 +95,7 @@ public final class StanRequestDecoder {
     /** The sequence of an {@link Ack}; 0, which no message has, if there is none. */
     static long ackedSequence(Message message) {
         long sequence = 0;
-        WireReader in = WireReader.of(message);
+        ProtobufFieldReader in = ProtobufFieldReader.of(message);
         while (in.next()) {
             if (in.field() == Ack.SEQUENCE_FIELD_NUMBER) {
                 sequence = in.int64();

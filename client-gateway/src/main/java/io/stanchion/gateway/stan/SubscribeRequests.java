@@ -16,7 +16,7 @@ import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.service.ReplySender;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.StanErrors;
-import io.stanchion.proto.SubscribeCheck;
+import io.stanchion.proto.SubscribeValidator;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
@@ -118,7 +118,7 @@ final class SubscribeRequests implements Subscriber {
     }
 
     private static Refusal.Code firstFault(SubscriptionRequest request, boolean ackWaitMillis) {
-        Refusal.Code fault = SubscribeCheck.firstError(
+        Refusal.Code fault = SubscribeValidator.firstError(
                 request.getClientId(),
                 request.getAckWaitInSecs(),
                 ackWaitMillis,

@@ -48,7 +48,7 @@ public final class NatsParser extends IncrementalParser<NatsSink> {
     /** Bytes of the control line which are known to hold no LF. */
     private int scanned;
 
-    private @Nullable LargePayloads largePayloads;
+    private @Nullable LargePayloadCollector largePayloads;
     private int argumentCount;
     /** Length of the PUB or HPUB line whose payload is incomplete. */
     private int lineLength;
@@ -76,7 +76,7 @@ public final class NatsParser extends IncrementalParser<NatsSink> {
     }
 
     /** Without a collector, large payloads are read like small ones. */
-    public void collectWith(LargePayloads collector) {
+    public void collectWith(LargePayloadCollector collector) {
         largePayloads = collector;
     }
 

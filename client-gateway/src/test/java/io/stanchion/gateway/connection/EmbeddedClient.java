@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 /** One client of a gateway, without a network. The test thread runs the event loop and advances its clock. */
 final class EmbeddedClient implements AutoCloseable {
     private final GatewayState gateway;
-    private final ClientPort port;
+    private final ClientPortSettings port;
     private final EmbeddedChannel socket = new EmbeddedChannel();
 
     /** Connects and discards INFO. */
@@ -49,7 +49,7 @@ final class EmbeddedClient implements AutoCloseable {
         return gateway;
     }
 
-    ClientPort port() {
+    ClientPortSettings port() {
         return port;
     }
 

@@ -6,19 +6,19 @@ import static io.stanchion.gateway.connection.ExpectedReplies.RECENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ExpectedRepliesTest {
-    private final ClientMemory memory = new ClientMemory(64 << 20, () -> 0);
+    private final ClientMemoryQuota memory = new ClientMemoryQuota(64 << 20, () -> 0);
     private final ExpectedReplies replies = new ExpectedReplies();
 
     @BeforeEach
     void charge() {
-        replies.chargeTo(new MemoryCharge(memory, ClientMemory.Owner.of("SHOP", "ann", 0)));
+        replies.chargeTo(new MemoryCharge(memory, ClientMemoryQuota.Owner.of("SHOP", "ann", 0)));
     }
 
     private static Subject reply(int number) {

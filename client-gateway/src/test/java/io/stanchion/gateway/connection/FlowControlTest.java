@@ -48,7 +48,7 @@ class FlowControlTest {
     private long nanos;
     private final GatewayState gateway =
             new GatewayState(accounts, ConnectionLimits.defaults(), 1_000, 0, () -> false, () -> true, () -> nanos);
-    private final ClientPort port = gateway.newPort(
+    private final ClientPortSettings port = gateway.newPort(
             ConnectionType.STANDARD,
             new ServerInfo("N", "n", "2", "", 1, 1 << 20, "", List.of(), false, ServerInfo.Requirements.NONE, null));
 

@@ -35,7 +35,7 @@ class LargeOutputTest {
 
     @BeforeEach
     void connect() {
-        ClientPort port = gateway.newPort(
+        ClientPortSettings port = gateway.newPort(
                 ConnectionType.STANDARD,
                 new ServerInfo(
                         "N", "n", "2", "", 1, MESSAGE_BYTES, "", List.of(), false, ServerInfo.Requirements.NONE, null));

@@ -25,7 +25,7 @@ class MemoryGuardTest {
 
     private final GatewayState gateway =
             new GatewayState(new Accounts(), ConnectionLimits.defaults(), 10, 0, () -> false, () -> true, () -> 0);
-    private final ClientPort port = gateway.newPort(
+    private final ClientPortSettings port = gateway.newPort(
             ConnectionType.STANDARD,
             new ServerInfo("N", "n", "2", "", 1, MEGABYTE, "", List.of(), false, ServerInfo.Requirements.NONE, null));
 
@@ -120,7 +120,7 @@ class MemoryGuardTest {
         plain.writeInbound(Unpooled.copiedBuffer("PING", StandardCharsets.US_ASCII));
         plain.writeInbound(Unpooled.wrappedBuffer(new byte[50_000])); // the rest of this line is dropped
 
-        assertThat(gateway.sockets()).extracting(BufferHolder::heldBytes).contains(40_000L, 65_536L);
+        assertThat(gateway.sockets()).extracting(EvictableSocket::heldBytes).contains(40_000L, 65_536L);
         List.of(tls, plain).forEach(EmbeddedChannel::finishAndReleaseAll);
     }
 }

@@ -40,7 +40,7 @@ class ReadThrottleTest {
     private boolean isSaturated = true;
     private final GatewayState gateway =
             new GatewayState(accounts, ConnectionLimits.defaults(), 10_000, 0, () -> isSaturated, () -> true, () -> 0);
-    private final ClientPort port = gateway.newPort(
+    private final ClientPortSettings port = gateway.newPort(
             ConnectionType.STANDARD,
             new ServerInfo("N", "n", "2", "", 1, MEGABYTE, "", List.of(), false, ServerInfo.Requirements.NONE, null));
 

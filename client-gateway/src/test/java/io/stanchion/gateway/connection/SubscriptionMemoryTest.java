@@ -15,9 +15,9 @@ import io.stanchion.gateway.core.account.AccountRules;
 import io.stanchion.gateway.core.account.AccountRules.Limits;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.account.Import;
-import io.stanchion.gateway.core.memory.ClientMemory;
-import io.stanchion.gateway.core.memory.ClientMemory.Owner;
-import io.stanchion.gateway.core.router.SubscriptionCost;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
+import io.stanchion.gateway.core.router.SubscriptionHeapCost;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
@@ -49,7 +49,7 @@ class SubscriptionMemoryTest {
     private static final int RESERVE = MAX / 8;
 
     private long peerBytes;
-    private final ClientMemory memory = new ClientMemory(MAX, () -> peerBytes);
+    private final ClientMemoryQuota memory = new ClientMemoryQuota(MAX, () -> peerBytes);
 
     /** Opens a connection that subscribes until it is refused. */
     private long fillConnection(Owner owner) {
@@ -155,7 +155,7 @@ class SubscriptionMemoryTest {
         assertThat(lines.toString()).containsPattern("cid:\\d+ .* Subject \"from.>\" was unsubscribed");
     }
 
-    private static void exhaust(ClientMemory memory) {
+    private static void exhaust(ClientMemoryQuota memory) {
         int accounts = 0;
         for (long bytes = 1L << 40; bytes > 0; bytes /= 2) {
             while (memory.tryTake(Owner.of("A" + accounts, "user", 0), bytes, 0)) {
@@ -178,11 +178,11 @@ class SubscriptionMemoryTest {
     void shouldCountSubscriptionsToImportedMessagesTwice() {
         GatewayState gateway =
                 new GatewayState(new Accounts(), ConnectionLimits.defaults(), 10, 0, () -> false, () -> true, () -> 0);
-        ClientPort port = gateway.newPort(
+        ClientPortSettings port = gateway.newPort(
                 ConnectionType.STANDARD,
                 new ServerInfo("N", "n", "2", "", 1, 1_000, "", List.of(), false, ServerInfo.Requirements.NONE, null));
         EmbeddedChannel socket = new EmbeddedChannel(new NatsSocketHandler(gateway, port, UpgradeRequest.UNKNOWN));
-        ClientMemory shared = gateway.clientMemory();
+        ClientMemoryQuota shared = gateway.clientMemory();
 
         say(socket, "SUB from.> 1\r\nSUB orders 2\r\n");
         long before = shared.takenBytes();
@@ -209,7 +209,7 @@ class SubscriptionMemoryTest {
         try (client) {
             client.write("CONNECT {}\r\nCONNECT {}\r\n");
 
-            assertThat(client.gateway().connectionMemory().takenBytes()).isEqualTo(ConnectionCost.of(client.port()));
+            assertThat(client.gateway().connectionMemory().takenBytes()).isEqualTo(ConnectionHeapCost.of(client.port()));
         }
         assertThat(client.gateway().connectionMemory().takenBytes()).isZero();
     }
@@ -222,7 +222,7 @@ class SubscriptionMemoryTest {
 
             client.write("CONNECT {}\r\n");
 
-            assertThat(client.gateway().clientMemory().takenBytes()).isEqualTo(ConnectionCost.of(client.port()));
+            assertThat(client.gateway().clientMemory().takenBytes()).isEqualTo(ConnectionHeapCost.of(client.port()));
         }
         assertThat(client.gateway().clientMemory().takenBytes()).isZero();
     }
@@ -235,7 +235,7 @@ class SubscriptionMemoryTest {
             client.write("CONNECT {}\r\n");
 
             assertThat(client.gateway().connectionMemory().takenBytes())
-                    .isEqualTo(ConnectionCost.PLAIN_BYTES + ConnectionCost.INFLATER_BYTES);
+                    .isEqualTo(ConnectionHeapCost.PLAIN_BYTES + ConnectionHeapCost.INFLATER_BYTES);
         }
     }
 
@@ -244,10 +244,10 @@ class SubscriptionMemoryTest {
     @CsvSource({"10000, false", "5000, true"})
     void shouldFitTheStreamingClientsOfOneUserIntoTheDefaultHeap(int clients, boolean isTls) {
         long heap = 910L << 20;
-        ClientMemory connections = new ClientMemory(heap / MemoryPool.CONNECTIONS.divisor(), () -> 0);
-        ClientMemory shared = new ClientMemory(heap / MemoryPool.SUBSCRIPTIONS.divisor(), () -> 0);
-        long connection = ConnectionCost.PLAIN_BYTES + (isTls ? ConnectionCost.TLS_BYTES : 0L);
-        long inboxes = 5 * SubscriptionCost.local(Subject.of("_INBOX." + "x".repeat(22)), null, Subject.of("1"));
+        ClientMemoryQuota connections = new ClientMemoryQuota(heap / MemoryPool.CONNECTIONS.divisor(), () -> 0);
+        ClientMemoryQuota shared = new ClientMemoryQuota(heap / MemoryPool.SUBSCRIPTIONS.divisor(), () -> 0);
+        long connection = ConnectionHeapCost.PLAIN_BYTES + (isTls ? ConnectionHeapCost.TLS_BYTES : 0L);
+        long inboxes = 5 * SubscriptionHeapCost.local(Subject.of("_INBOX." + "x".repeat(22)), null, Subject.of("1"));
 
         int admitted = 0;
         while ((connections.tryTake(ANN, connection, 0) || shared.tryTake(ANN, connection, 0))
@@ -275,7 +275,7 @@ class SubscriptionMemoryTest {
         Permissions responder = new Permissions(SubjectRules.NONE, SubjectRules.ALL, 1, -1);
         User ann = new User("ann", null, null, responder, Set.of());
         Accounts accounts = new Accounts();
-        ClientMemory evictable = accounts.global().evictableMemory();
+        ClientMemoryQuota evictable = accounts.global().evictableMemory();
         try (EmbeddedClient client = new EmbeddedClient(accounts, new Authenticator(List.of(ann), "ann", 2_000))) {
             client.write("CONNECT {}\r\nSUB requests 1\r\n");
             for (int i = 0; i < 20; i++) {

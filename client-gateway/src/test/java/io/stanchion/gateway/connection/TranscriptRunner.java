@@ -38,7 +38,7 @@ final class TranscriptRunner {
     private final List<User> users = new ArrayList<>();
     private long nanos;
     private GatewayState gateway;
-    private ClientPort port;
+    private ClientPortSettings port;
 
     /** Decides how the input of a client is split into reads. */
     @FunctionalInterface

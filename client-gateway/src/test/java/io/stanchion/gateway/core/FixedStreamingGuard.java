@@ -5,7 +5,7 @@ import io.stanchion.proto.Recipient;
 import java.util.List;
 
 /** A streaming service with these requests, without sessions, that permits all deliveries but those of the channel "revoked". */
-public record FixedStreamingGuard(List<Subject> requests, Subject exclusiveSubject) implements StreamingGuard {
+public record FixedStreamingGuard(List<Subject> requests, Subject exclusiveSubject) implements StreamingAccessRules {
     public FixedStreamingGuard(List<Subject> requests) {
         this(requests, null);
     }

@@ -263,15 +263,15 @@ class ApiRequestsTest {
 
     @Test
     void shouldHoldBackTheFurtherCommandsOfOneUserOnly() {
-        for (int i = 0; i < CommandQueue.PER_USER_MAX + 2; i++) {
+        for (int i = 0; i < ApiCommandLimiter.PER_USER_MAX + 2; i++) {
             js.ask("$JS.API.STREAM.PURGE.S" + i, "");
         }
         js.send(JetStreamFixture.user("ann", ">", ">"), "$JS.API.STREAM.PURGE.T", INBOX, "", "");
         js.applied(StreamReply.newBuilder());
 
-        assertThat(js.commands.subList(CommandQueue.PER_USER_MAX, js.commands.size()))
+        assertThat(js.commands.subList(ApiCommandLimiter.PER_USER_MAX, js.commands.size()))
                 .extracting(command -> command.getStream().getName())
-                .containsExactly("T", "S" + CommandQueue.PER_USER_MAX);
+                .containsExactly("T", "S" + ApiCommandLimiter.PER_USER_MAX);
     }
 
     @Test

@@ -2,8 +2,8 @@ package io.stanchion.gateway.jetstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.proto.BridgeNames;
-import io.stanchion.proto.BridgeNames.Durable;
+import io.stanchion.proto.ExposedNames;
+import io.stanchion.proto.ExposedNames.Durable;
 import io.stanchion.proto.ChannelExposure;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.command.JetStreamSettings;
@@ -20,22 +20,22 @@ class BridgeNamesTest {
     @CsvSource({"orders, orders", "orders.eu.new, orders:eu:new", "a:b, a=3Ab", "a=3Ab, a=3D3Ab", "a\\b.ü, a=5Cb:=C3=BC"
     })
     void shouldNameAStreamSoThatItsChannelCanBeTold(String channel, String stream) {
-        assertThat(BridgeNames.streamOf(channel)).isEqualTo(stream);
-        assertThat(BridgeNames.channelOf(stream)).isEqualTo(channel);
+        assertThat(ExposedNames.streamOf(channel)).isEqualTo(stream);
+        assertThat(ExposedNames.channelOf(stream)).isEqualTo(channel);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a::b", ":a", "a=3a", "=61", "a=", "a=4", "ü", "=FF"})
     void shouldKnowNoChannelForAnotherSpelling(String stream) {
-        assertThat(BridgeNames.channelOf(stream)).isNull();
+        assertThat(ExposedNames.channelOf(stream)).isNull();
     }
 
     @Test
     void shouldHashANameThatIsTooLong() {
-        String stream = BridgeNames.streamOf("a".repeat(256));
+        String stream = ExposedNames.streamOf("a".repeat(256));
 
-        assertThat(stream).matches("c::[0-9A-F]{64}").isNotEqualTo(BridgeNames.streamOf("a".repeat(257)));
-        assertThat(BridgeNames.channelOf(stream)).isNull();
+        assertThat(stream).matches("c::[0-9A-F]{64}").isNotEqualTo(ExposedNames.streamOf("a".repeat(257)));
+        assertThat(ExposedNames.channelOf(stream)).isNull();
     }
 
     @Test
@@ -48,9 +48,9 @@ class BridgeNamesTest {
 
         durables.forEach((consumer, durable) -> {
             assertThat(durable.consumerName()).isEqualTo(consumer);
-            assertThat(BridgeNames.durableOf(consumer)).isEqualTo(durable);
+            assertThat(ExposedNames.durableOf(consumer)).isEqualTo(durable);
         });
-        assertThat(List.of("plain", "x:a:b", "q:a:b:c", "a:")).allMatch(name -> BridgeNames.durableOf(name) == null);
+        assertThat(List.of("plain", "x:a:b", "q:a:b:c", "a:")).allMatch(name -> ExposedNames.durableOf(name) == null);
     }
 
     @Test

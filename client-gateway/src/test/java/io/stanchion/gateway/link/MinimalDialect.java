@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 /** The smallest handshake in the spelling of leaf links: INFO, TLS if the acceptor has it, CONNECT, INFO. Then it binds the global account. */
 final class MinimalDialect implements LinkDialect {
     final Link link;
-    final CompletableFuture<LinkBinding> bound = new CompletableFuture<>();
+    final CompletableFuture<LinkAccountBinding> bound = new CompletableFuture<>();
     final CompletableFuture<CloseReason> closed = new CompletableFuture<>();
 
     private final LinkContext context;
@@ -75,7 +75,7 @@ final class MinimalDialect implements LinkDialect {
     private void establish(LinkJson other) {
         link.acceptPeerLimits(other);
         if (link.establish(Link.TRUSTED_OWNER, LinkIdentity.UNKNOWN)) {
-            LinkBinding binding = link.bind(
+            LinkAccountBinding binding = link.bind(
                     context.accounts().global(),
                     hop,
                     hop == Hop.LEAF ? "spoke-" + link.id() : "",

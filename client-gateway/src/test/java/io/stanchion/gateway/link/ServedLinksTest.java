@@ -109,7 +109,7 @@ class ServedLinksTest {
         node.hop = kind;
         RawPeer wire = node.logIn(listener, "{}");
         MinimalDialect dialect = node.nextAccepted();
-        LinkBinding binding = result(dialect.bound);
+        LinkAccountBinding binding = result(dialect.bound);
         ServedLink link = serving.open(dialect.link, kind, name, "far");
         LinkAsSender sender = link.attach(binding.accountLink(), login, Permissions.ALL);
         binding.setSender(sender);

@@ -12,7 +12,7 @@ import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.RequestClient;
 import io.stanchion.gateway.core.Sender;
-import io.stanchion.gateway.core.StreamingGuard;
+import io.stanchion.gateway.core.StreamingAccessRules;
 import io.stanchion.gateway.core.StubSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
@@ -118,7 +118,7 @@ public final class ServiceFixture {
         }
 
         @Override
-        public void guardWith(StreamingGuard guard) {
+        public void guardWith(StreamingAccessRules guard) {
             router.guardWith(guard);
         }
 

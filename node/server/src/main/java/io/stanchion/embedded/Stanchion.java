@@ -32,10 +32,10 @@ public final class Stanchion implements AutoCloseable {
 
     private static final Set<String> WILDCARD_HOSTS = Set.of("", "0.0.0.0", "::");
 
-    private final EmbeddedHost host;
+    private final EmbeddedNodeRunner host;
     private final @Nullable TempDirectory tempDirectory;
 
-    Stanchion(EmbeddedHost host, @Nullable TempDirectory tempDirectory) {
+    Stanchion(EmbeddedNodeRunner host, @Nullable TempDirectory tempDirectory) {
         this.host = host;
         this.tempDirectory = tempDirectory;
     }

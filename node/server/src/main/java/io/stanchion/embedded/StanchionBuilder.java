@@ -168,8 +168,8 @@ public final class StanchionBuilder {
                 .toList();
         try {
             Path name = Objects.requireNonNullElse(file, TEXT_NAME);
-            EmbeddedHost host =
-                    new EmbeddedHost(new EmbeddedConfig(defaults, name, content, overrides, memory), listener);
+            EmbeddedNodeRunner host =
+                    new EmbeddedNodeRunner(new EmbeddedConfig(defaults, name, content, overrides, memory), listener);
             host.start();
             return new Stanchion(host, temp);
         } catch (RuntimeException e) {

@@ -133,9 +133,9 @@ class StanchionIT {
 
     @Test
     void shouldKeepItsPortsWhenItRestarts() throws Exception {
-        EmbeddedHost host = startHost();
+        EmbeddedNodeRunner host = startHost();
         try {
-            EmbeddedHost.Ports before = host.ports();
+            EmbeddedNodeRunner.Ports before = host.ports();
 
             host.onRestart("repair");
 
@@ -149,7 +149,7 @@ class StanchionIT {
 
     @Test
     void shouldCloseItselfAfterAFault() throws Exception {
-        EmbeddedHost host = startHost();
+        EmbeddedNodeRunner host = startHost();
         try {
             host.onFault("the log cannot be written", new IOException("disk failure"));
 
@@ -183,9 +183,9 @@ class StanchionIT {
         }
     }
 
-    private EmbeddedHost startHost() throws IOException, InterruptedException {
+    private EmbeddedNodeRunner startHost() throws IOException, InterruptedException {
         List<String> flags = List.of("-a=127.0.0.1", "-p=-1", "-m=-1", "-dir=" + directory);
-        EmbeddedHost host = new EmbeddedHost(
+        EmbeddedNodeRunner host = new EmbeddedNodeRunner(
                 new EmbeddedConfig(List.of(), Path.of("config"), "", flags, MemoryPlan.ofWholeHeap()), listener);
         host.start();
         host.awaitReady(TIMEOUT);

@@ -13,7 +13,7 @@ import io.stanchion.raftsm.model.Subscription;
  */
 record Ack(String ackInbox, SequenceRanges done) implements Command {
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         Subscription subscription = state.subscriptionByAckInbox(ackInbox);
         if (subscription != null && done.ranges() > 0) { // otherwise it was closed while the ack was in flight
             subscription.consumer().settle(subscription, done, context.timeNanos());

@@ -20,7 +20,7 @@ record AppendChunk(long upload, int offset, ByteString data) implements Command 
     }
 
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         ChunkedData target = offset == 0
                 ? state.largeMessages().beginUpload(upload, state.newDataId(), context.timeNanos())
                 : state.largeMessages().upload(upload);

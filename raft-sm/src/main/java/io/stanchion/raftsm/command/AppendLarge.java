@@ -38,13 +38,13 @@ record AppendLarge(UploadProto upload, Message message) implements Command {
     }
 
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         CommandResult outcome = store(context, state);
         state.largeMessages().endUpload(upload.getNumber());
         return outcome;
     }
 
-    private CommandResult store(ApplyContext context, MachineState state) {
+    private CommandResult store(EntryMetadata context, MachineState state) {
         ChunkedData data = state.largeMessages().upload(upload.getNumber());
         if (data == null || data.bytes() != upload.getBytes()) {
             return CommandResult.refused(

@@ -36,7 +36,7 @@ public record AssignLinks(String name, String nodeId, long incarnation, long rep
     }
 
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         if (state.linkAssignments().epochOf(name) != replaces) {
             return CommandResult.refused(Refusal.Code.LINK_REASSIGNED);
         }

@@ -7,7 +7,7 @@ import io.stanchion.raftsm.model.MachineState;
  */
 record AwaitImport() implements Command {
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         state.awaitImport();
         return CommandResult.NOTHING;
     }

@@ -30,7 +30,7 @@ public final class BatchApplier {
 
     /** @param afterCommand lets the caller measure the time of each command */
     public static Result apply(long term, long index, Batch batch, MachineState state, Runnable afterCommand) {
-        ApplyContext context = new ApplyContext(term, index, state.advanceClock(term, batch.getTimeNanos()));
+        EntryMetadata context = new EntryMetadata(term, index, state.advanceClock(term, batch.getTimeNanos()));
         ProducerState gateway = state.producerState(batch.getGateway());
         long incarnation = batch.getIncarnation();
         if (gateway.isSuperseded(incarnation)) {
@@ -52,7 +52,7 @@ public final class BatchApplier {
         return new Result(reply.build().toByteString(), List.of());
     }
 
-    private static Result applyCommands(ApplyContext context, Batch batch, MachineState state, Runnable afterCommand) {
+    private static Result applyCommands(EntryMetadata context, Batch batch, MachineState state, Runnable afterCommand) {
         BatchReply.Builder replies = BatchReply.newBuilder();
         List<Effect> effects = new ArrayList<>();
         for (CommandProto proto : batch.getCommandsList()) {
@@ -70,13 +70,13 @@ public final class BatchApplier {
     }
 
     private static CommandResult applyUnlessStale(
-            CommandProto proto, Command command, Batch batch, ApplyContext context, MachineState state) {
+            CommandProto proto, Command command, Batch batch, EntryMetadata context, MachineState state) {
         if (!state.linkAssignments().admits(proto.getLinkEpoch())) {
             return CommandResult.refused(Refusal.Code.LINK_REASSIGNED);
         }
         return StaleRequestFilter.isForReplacedSession(proto, batch.getLate(), state)
                 ? StaleRequestFilter.refuse()
-                : SessionOwners.apply(proto, command, context, state);
+                : SessionOwnershipCheck.apply(proto, command, context, state);
     }
 
     /** Returns why the batch must not enter the log, in one sentence; empty if the batch is valid. */

@@ -36,7 +36,7 @@ final class BatchValidator {
         }
         return switch (command.getCommandCase()) {
             case APPEND -> validate(command.getAppend());
-            case STREAM -> StreamCodec.check(command.getStream());
+            case STREAM -> StreamCommandCodec.check(command.getStream());
             case CHUNK -> AppendChunk.check(command.getChunk());
             case ACK -> SequenceRanges.checkPairs(command.getAck().getRangesList());
             case OPEN_SESSION ->

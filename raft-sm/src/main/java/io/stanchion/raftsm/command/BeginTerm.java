@@ -9,7 +9,7 @@ import io.stanchion.raftsm.model.MachineState;
  */
 record BeginTerm(long term) implements Command {
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         if (!context.isOfTerm(term)) {
             return CommandResult.NOTHING;
         }

@@ -67,7 +67,7 @@ record ChannelAppend(String channel, List<Publisher> publishers, ByteString reco
     }
 
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         Channel target = state.settings().serves(channel) ? state.channel(channel) : null;
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         AppendReply.Builder refused = AppendReply.newBuilder();

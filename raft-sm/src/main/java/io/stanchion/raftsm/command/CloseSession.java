@@ -10,7 +10,7 @@ import io.stanchion.raftsm.model.MachineState;
 /** A client has disconnected: its session and all its subscriptions are closed. */
 record CloseSession(String clientId) implements Command {
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         ClientSession session = state.session(clientId);
         if (session == null) {
             return CommandResult.refused(Refusal.Code.UNKNOWN_CLIENT);

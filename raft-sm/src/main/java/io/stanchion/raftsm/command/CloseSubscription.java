@@ -22,7 +22,7 @@ record CloseSubscription(String clientId, String channel, String inbox, EndReaso
     private static final int REPLY_NAME_LENGTH_MAX = 128;
 
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         Channel known = state.channel(channel);
         if (known == null) {
             return CommandResult.refused(Refusal.Code.UNKNOWN_CHANNEL);

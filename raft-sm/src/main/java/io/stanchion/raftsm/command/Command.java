@@ -51,7 +51,7 @@ public sealed interface Command
      * Applies the command. Deterministic: the result depends only on the arguments and the command. A refusal is a
      * reply, not an exception.
      */
-    CommandResult apply(ApplyContext context, MachineState state);
+    CommandResult apply(EntryMetadata context, MachineState state);
 
     /** Whether the command can change state that the replica digests cover. */
     default boolean mayChange() {

@@ -80,7 +80,7 @@ final class CommandCodec {
             case END_IMPORT -> new EndImport();
             case IMPORT_MESSAGES -> withUpload(proto, ImportMessages.from(proto.getImportMessages()));
             case IMPORT_DURABLE -> ImportDurable.from(proto.getImportDurable());
-            case STREAM -> StreamCodec.decode(proto);
+            case STREAM -> StreamCommandCodec.decode(proto);
             case PUT_CONSUMER -> new PutConsumer(proto.getPutConsumer());
             case DELETE_CONSUMER -> new DeleteConsumer(proto.getDeleteConsumer());
             case COMMAND_NOT_SET ->

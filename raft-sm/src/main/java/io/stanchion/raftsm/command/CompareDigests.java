@@ -28,7 +28,7 @@ public record CompareDigests(int version, List<String> members, boolean begin) i
     }
 
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         state.comparison().takeDigest(context.index(), version, members, begin);
         return CommandResult.NOTHING;
     }

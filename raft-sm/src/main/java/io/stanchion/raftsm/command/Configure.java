@@ -12,7 +12,7 @@ import io.stanchion.raftsm.model.limits.ReplicatedSettings;
  */
 record Configure(ReplicatedSettings settings, long term) implements Command {
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         if (!context.isOfTerm(term)) {
             return CommandResult.NOTHING;
         }

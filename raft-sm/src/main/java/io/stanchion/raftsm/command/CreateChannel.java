@@ -10,7 +10,7 @@ import io.stanchion.raftsm.model.MachineState;
 /** An administrator creates an empty channel. Has no effect if the channel exists. */
 record CreateChannel(String channel) implements Command {
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         BudgetOwner creator = BudgetOwner.adminOf(channel);
         Refusal refusal = state.channelRefusal(channel, creator);
         if (refusal != null) {

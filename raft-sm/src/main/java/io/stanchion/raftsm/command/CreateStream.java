@@ -7,7 +7,7 @@ import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.budget.MemoryCost;
-import io.stanchion.raftsm.model.ChannelConfigs;
+import io.stanchion.raftsm.model.StreamConfigMapper;
 import io.stanchion.raftsm.model.ChannelStream;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
@@ -20,7 +20,7 @@ import java.util.Objects;
 /** Creates a stream. Creating it again with the same configuration succeeds, and changes nothing. */
 record CreateStream(String account, StreamConfig config, BudgetOwner creator) implements Command {
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         Stream known = state.streams().get(account, config.getName());
         if (known != null) {
@@ -50,9 +50,9 @@ record CreateStream(String account, StreamConfig config, BudgetOwner creator) im
     }
 
     /** A program of JetStream may start before the first client of NATS Streaming has used the channel. */
-    private CommandResult createChannel(String name, ApplyContext context, MachineState state) {
+    private CommandResult createChannel(String name, EntryMetadata context, MachineState state) {
         ChannelLimits limits = state.limitsOf(name);
-        ApiError error = ChannelConfigs.check(ChannelConfigs.withLimits(config, limits), config, limits);
+        ApiError error = StreamConfigMapper.check(StreamConfigMapper.withLimits(config, limits), config, limits);
         BudgetOwner owner = BudgetOwner.of(name, creator.user(), creator.source());
         Refusal refusal = state.channelRefusal(name, owner);
         refusal = refusal != null ? refusal : state.budget().refusal(owner, MemoryCost.ofStream(config));

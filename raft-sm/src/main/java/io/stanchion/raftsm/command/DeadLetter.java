@@ -52,7 +52,7 @@ record DeadLetter(long term, List<Letter> letters) implements Command {
     }
 
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         if (context.term() != term) {
             return CommandResult.NOTHING;
         }
@@ -62,7 +62,7 @@ record DeadLetter(long term, List<Letter> letters) implements Command {
         return CommandResult.of(ReplyProto.newBuilder().setDeadLetters(replies).build(), out);
     }
 
-    private static DeadLetterReply apply(Letter letter, ApplyContext context, MachineState state, EffectCollector out) {
+    private static DeadLetterReply apply(Letter letter, EntryMetadata context, MachineState state, EffectCollector out) {
         DeadLetterReply.Builder reply = DeadLetterReply.newBuilder();
         Consumer consumer = state.consumer(letter.consumer);
         LargeRecord large = LargeRecord.tryParseRun(letter.record);

@@ -21,7 +21,7 @@ import java.util.List;
  */
 record DeleteChannel(String channel, long channelId, boolean force) implements Command {
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         Channel known = state.channel(channel, channelId);
         if (known == null) {
             return CommandResult.refused(Refusal.Code.UNKNOWN_CHANNEL);

@@ -13,7 +13,7 @@ import io.stanchion.raftsm.model.Stream;
 /** Deletes a JetStream consumer, at the request of a client or because the leader has found it inactive. */
 record DeleteConsumer(DeleteConsumerProto proto) implements Command {
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         Stream stream = state.streams().get(proto.getAccount(), proto.getStream());
         if (stream == null) {
             return PutConsumer.refused(JetStreamError.STREAM_NOT_FOUND.toProto());

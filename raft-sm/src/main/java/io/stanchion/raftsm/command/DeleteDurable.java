@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 record DeleteDurable(String channel, ConsumerName name, long consumerId, boolean force) implements Command {
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         Channel known = state.channel(channel);
         Consumer consumer = known == null ? null : find(known, name, consumerId);
         if (consumer == null) {

@@ -10,7 +10,7 @@ import io.stanchion.raftsm.model.Stream;
 /** Removes one message from a stream, which leaves a hole. */
 record DeleteMessage(String account, String name, long sequence) implements Command {
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         Stream stream = state.streams().get(account, name);
         if (stream == null) {
             return StreamReplies.NOT_FOUND;

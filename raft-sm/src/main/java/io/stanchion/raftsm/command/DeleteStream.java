@@ -13,7 +13,7 @@ import io.stanchion.raftsm.model.Stream;
 /** Deletes a stream with its messages and consumers. */
 record DeleteStream(String account, String name) implements Command {
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         Stream stream = state.streams().get(account, name);
         if (stream == null) {
             return StreamReplies.NOT_FOUND;

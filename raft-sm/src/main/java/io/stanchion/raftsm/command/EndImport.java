@@ -8,7 +8,7 @@ import io.stanchion.raftsm.model.MachineState;
  */
 record EndImport() implements Command {
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         state.endImport(out);
         return CommandResult.of(out);

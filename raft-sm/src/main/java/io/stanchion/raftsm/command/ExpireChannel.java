@@ -13,7 +13,7 @@ import io.stanchion.raftsm.model.MachineState;
  */
 record ExpireChannel(String channel, long channelId) implements Command {
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         Channel idle = state.channel(channel);
         if (idle == null || idle.id() != channelId) {
             return CommandResult.NOTHING;

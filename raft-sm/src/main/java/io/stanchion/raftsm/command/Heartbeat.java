@@ -7,7 +7,7 @@ import io.stanchion.raftsm.model.MachineState;
 /** A session has missed a heartbeat, or has answered again. After too many missed heartbeats in a row it is closed. */
 record Heartbeat(String clientId, long session, boolean answered) implements Command {
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         ClientSession registered = state.session(clientId);
         if (registered == null || registered.number() != session) {
             return CommandResult.NOTHING; // closed or replaced meanwhile

@@ -47,7 +47,7 @@ record ImportDurable(
     }
 
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         Channel target = state.channel(channel);
         if (target == null) {
             return CommandResult.refused(Refusal.Code.UNKNOWN_CHANNEL);

@@ -52,7 +52,7 @@ record ImportMessages(
     }
 
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         BudgetOwner creator = BudgetOwner.adminOf(channel);
         Refusal refusal = state.refusalToStore(channel, creator);
         if (refusal != null) {

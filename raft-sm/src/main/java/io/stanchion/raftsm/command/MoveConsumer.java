@@ -14,7 +14,7 @@ import io.stanchion.raftsm.model.StreamContent;
 /** An administrator moves a JetStream consumer to another position, as {@link MoveDurable} does for NATS Streaming. */
 record MoveConsumer(String account, String name, MoveConsumerProto move) implements Command {
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         Stream stream = state.streams().get(account, name);
         if (stream == null) {
             return StreamReplies.NOT_FOUND;

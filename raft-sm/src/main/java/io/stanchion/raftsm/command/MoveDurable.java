@@ -38,7 +38,7 @@ record MoveDurable(String channel, ConsumerName name, long consumerId, int posit
     }
 
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         Channel known = state.channel(channel);
         if (known == null) {
             return CommandResult.refused(Refusal.Code.UNKNOWN_CHANNEL);

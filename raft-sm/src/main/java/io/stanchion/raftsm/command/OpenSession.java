@@ -30,7 +30,7 @@ record OpenSession(SessionRecord session, long replaces) implements Command {
     static final int SESSIONS_PER_SOURCE_MAX = SESSIONS_MAX / 2;
 
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         if (state.importPhase() == ImportPhase.AWAITED) {
             return CommandResult.refused(
                     Refusal.Code.IMPORT_AWAITED); // through a node that opened its port before the wait began

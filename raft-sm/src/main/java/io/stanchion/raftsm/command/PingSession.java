@@ -14,7 +14,7 @@ import io.stanchion.raftsm.model.MachineState;
  */
 record PingSession(ByteString connId, Login login) implements Command {
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         ClientSession session = state.session(connId, login);
         if (session == null) {
             return CommandResult.refused(Refusal.Code.SESSION_REPLACED);

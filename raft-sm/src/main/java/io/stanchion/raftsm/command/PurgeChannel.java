@@ -18,7 +18,7 @@ import io.stanchion.raftsm.model.ProtocolBridge;
  */
 record PurgeChannel(String channel, long last, long ageNanos, long channelId) implements Command {
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         Channel known = state.channel(channel, channelId);
         if (known == null) {
             return CommandResult.refused(Refusal.Code.UNKNOWN_CHANNEL);

@@ -9,7 +9,7 @@ import io.stanchion.raftsm.model.Stream;
 /** Removes messages from a stream. One entry removes a limited number; the reply says whether the proposer must ask again. */
 record PurgeStream(String account, String name, PurgeProto request) implements Command {
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         Stream stream = state.streams().get(account, name);
         if (stream == null
                 || (request.hasResume()

@@ -31,7 +31,7 @@ record PutConsumer(PutConsumerProto proto) implements Command {
     }
 
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         Stream stream = state.streams().get(proto.getAccount(), proto.getStream());
         if (stream == null) {
             return refused(JetStreamError.STREAM_NOT_FOUND.toProto());

@@ -30,7 +30,7 @@ public record RaiseFeatureLevel(int level, String version) implements Command {
     }
 
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         state.raiseFeatureLevel(level, version);
         return CommandResult.NOTHING;
     }

@@ -17,7 +17,7 @@ public record ReportDigest(long round, String nodeId, Digest digest) implements 
     }
 
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         state.comparison().report(round, nodeId, digest);
         return CommandResult.NOTHING;
     }

@@ -90,7 +90,7 @@ record ReportProgress(long term, List<ConsumerProgress> consumers) implements Co
     }
 
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         if (context.term() != term) {
             // A former leader that has not noticed its end yet must not confirm the acks of JetStream clients.
             return consumers.stream().anyMatch(ConsumerProgress::hasJetStream)

@@ -36,7 +36,7 @@ public record SetChannelLimits(String channel, long channelId, OwnLimitsProto li
     }
 
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         Channel known = state.channel(channel, channelId);
         if (known == null) {
             return CommandResult.refused(Refusal.Code.UNKNOWN_CHANNEL);

@@ -32,7 +32,7 @@ public record SetPatternLimits(String pattern, OwnLimitsProto limits, boolean re
     }
 
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         long messagesBefore = state.totals().messages();
         QualifiedPattern limited = QualifiedPattern.of(pattern);

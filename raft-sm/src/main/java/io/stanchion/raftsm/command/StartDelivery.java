@@ -12,7 +12,7 @@ import io.stanchion.raftsm.model.Subscription;
  */
 record StartDelivery(long subscription, String ackInbox) implements Command {
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         Subscription answered = state.subscription(subscription);
         if (answered == null || (!ackInbox.isEmpty() && !ackInbox.equals(answered.ackInbox()))) {
             return CommandResult.NOTHING; // closed or resumed meanwhile

@@ -36,7 +36,7 @@ record StreamAppend(
     }
 
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         Stream stream = state.streams().get(account, name);
         if (stream == null || stream.config().hasMirror()) { // the gateway has known an earlier stream of this name
             return StreamReplies.NOT_FOUND;

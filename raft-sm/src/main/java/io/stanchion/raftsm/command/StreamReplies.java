@@ -6,7 +6,7 @@ import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.proto.stream.StreamReply;
-import io.stanchion.raftsm.model.ChannelConfigs;
+import io.stanchion.raftsm.model.StreamConfigMapper;
 import io.stanchion.raftsm.model.ChannelStream;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.Stream;
@@ -34,7 +34,7 @@ final class StreamReplies {
         StreamReply.Builder reply =
                 StreamReply.newBuilder().setCreatedNanos(info.getCreatedNanos()).setState(info.getState());
         return stream instanceof ChannelStream
-                ? reply.setLimits(ChannelConfigs.withLimits(
+                ? reply.setLimits(StreamConfigMapper.withLimits(
                         StreamConfig.getDefaultInstance(), stream.channel().limits()))
                 : reply;
     }

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.command;
 
 import io.stanchion.proto.Refusals;
-import io.stanchion.proto.SubscribeCheck;
+import io.stanchion.proto.SubscribeValidator;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.command.SubscribeReply;
@@ -40,7 +40,7 @@ record Subscribe(
         String replaces)
         implements Command {
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         ClientSession session = state.session(clientId);
         Refusal.Code fault = fault(state.settings().ackWaitMillis());
         if (fault != Refusal.Code.NONE) {
@@ -84,7 +84,7 @@ record Subscribe(
     }
 
     private Refusal.Code fault(boolean ackWaitMillis) {
-        Refusal.Code fault = SubscribeCheck.firstError(
+        Refusal.Code fault = SubscribeValidator.firstError(
                 clientId, options.ackWaitSecs(), ackWaitMillis, options.maxInFlight(), start.position());
         return fault == Refusal.Code.NONE && channel.isEmpty() ? Refusal.Code.INVALID_CHANNEL : fault;
     }
@@ -120,7 +120,7 @@ record Subscribe(
         return CommandResult.refused(reply.build());
     }
 
-    private CommandResult subscribe(ApplyContext context, ClientSession session, MachineState state) {
+    private CommandResult subscribe(EntryMetadata context, ClientSession session, MachineState state) {
         Subscriptions subscriptions = state.subscriptions();
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         BudgetOwner owner = session.ownerIn(channel);

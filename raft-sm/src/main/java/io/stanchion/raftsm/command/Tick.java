@@ -6,7 +6,7 @@ import io.stanchion.raftsm.model.MachineState;
 /** Deletes expired messages on a quiet cluster, where no other entry moves the log's clock. */
 record Tick() implements Command {
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         state.enforceLimits(out);
         return CommandResult.of(out);

@@ -13,7 +13,7 @@ import io.stanchion.raftsm.model.Stream;
 /** Replaces the configuration of a stream. The new limits also apply to the stored messages. */
 record UpdateStream(String account, StreamConfig config) implements Command {
     @Override
-    public CommandResult apply(ApplyContext context, MachineState state) {
+    public CommandResult apply(EntryMetadata context, MachineState state) {
         Stream stream = state.streams().get(account, config.getName());
         if (stream == null) {
             return StreamReplies.NOT_FOUND;

@@ -35,7 +35,7 @@ final class Dispatcher {
     private final long id;
     private final ChannelRange channel;
     final DeliveryAttempts attempts;
-    final RangeLimits rangeLimits;
+    final PendingRangeLimiter rangeLimits;
     final ExhaustedMessages exhausted;
     final UnreportedChanges changes = new UnreportedChanges();
     final SubscriberPrefetch prefetch;
@@ -85,7 +85,7 @@ final class Dispatcher {
         String queue = state.queueGroup();
         this.attempts = new DeliveryAttempts(term, sink, () -> limit.deliveriesMax(channel.name, durable, queue));
         this.exhausted = new ExhaustedMessages(this, durable, queue);
-        this.rangeLimits = new RangeLimits(charge);
+        this.rangeLimits = new PendingRangeLimiter(charge);
         this.prefetch = new SubscriberPrefetch(this, sink);
         this.group = state.isQueueGroup() ? new GroupPrefetch(this, sink, logNanos) : null;
         this.lastSent = state.lastSent();
@@ -286,7 +286,7 @@ final class Dispatcher {
     /** Sends the pending messages that were never sent to this member, such as those of a member that has left. */
     void deliverUnsent(Member member) {
         if (member.isStarted() && member.demand == null) {
-            OverdueMessages.redeliverMatching(member, range -> range.term() == 0);
+            AckTimeoutRedelivery.redeliverMatching(member, range -> range.term() == 0);
         }
     }
 

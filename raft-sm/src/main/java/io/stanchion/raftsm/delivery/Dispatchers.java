@@ -49,7 +49,7 @@ public final class Dispatchers {
 
     private final DirtyConsumers dirtyConsumers;
     private final PrefetchReports prefetchReports;
-    private final DispatchTurns turns;
+    private final FairDispatchQueue turns;
     private final List<EarlyAck> earlyAcks = new ArrayList<>();
     /** What the early acks have settled, by consumer, until the first report. A pull member is restored after them. */
     private final Map<Long, List<SequenceRanges>> settledEarly = new HashMap<>();
@@ -73,10 +73,10 @@ public final class Dispatchers {
         this.limit = limit;
         this.dirtyConsumers = new DirtyConsumers(term);
         this.prefetchReports = new PrefetchReports(members, consumers, dirtyConsumers, this::deliverNew);
-        this.turns = new DispatchTurns(this, sink, members, ackInboxes);
+        this.turns = new FairDispatchQueue(this, sink, members, ackInboxes);
     }
 
-    public DispatchTurns turns() {
+    public FairDispatchQueue turns() {
         return turns;
     }
 
@@ -127,8 +127,8 @@ public final class Dispatchers {
 
     private void takeOver(Dispatcher consumer, Member member, long deliveredUntilNanos) {
         if (member.isStarted() && !member.pending.isEmpty()) {
-            OverdueMessages.redeliverAfterFailover(member, deliveredUntilNanos);
-            OverdueMessages.redeliverOrDefer(member, logNanos.getAsLong(), sink);
+            AckTimeoutRedelivery.redeliverAfterFailover(member, deliveredUntilNanos);
+            AckTimeoutRedelivery.redeliverOrDefer(member, logNanos.getAsLong(), sink);
             dirtyConsumers.add(consumer);
         }
         armTimer(consumer, member);
@@ -356,7 +356,7 @@ public final class Dispatchers {
         if (member.isStarted() && (!member.pending.isEmpty() || member.hasPrefetched())) {
             Dispatcher consumer = member.consumer;
             consumer.dropTrimmed();
-            OverdueMessages.redeliver(member, logNanos.getAsLong(), sink);
+            AckTimeoutRedelivery.redeliver(member, logNanos.getAsLong(), sink);
             dirtyConsumers.add(consumer);
             deliverNew(consumer);
         }
@@ -374,7 +374,7 @@ public final class Dispatchers {
             Dispatcher consumer = member.consumer;
             consumer.dropTrimmed();
             consumer.abandonPrefetch(member);
-            OverdueMessages.redeliverInFlight(member, presentUntilNanos);
+            AckTimeoutRedelivery.redeliverInFlight(member, presentUntilNanos);
             dirtyConsumers.add(consumer);
             deliverNew(consumer);
             armTimer(consumer, member);

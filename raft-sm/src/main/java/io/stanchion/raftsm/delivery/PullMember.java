@@ -105,7 +105,7 @@ public final class PullMember {
         return member.index;
     }
 
-    public RangeLimits rangeLimits() {
+    public PendingRangeLimiter rangeLimits() {
         return consumer.rangeLimits;
     }
 

@@ -12,7 +12,7 @@ import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.effect.Effect.LimitsReached;
 import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
-import io.stanchion.raftsm.model.row.ChangeLog;
+import io.stanchion.raftsm.model.row.DirtyRows;
 import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.ChannelMessages;
 import io.stanchion.raftsm.model.row.ChannelRuns;
@@ -72,7 +72,7 @@ public final class Channel extends StoredRow {
     private int online;
 
     public Channel(
-            ChangeLog changeLog,
+            DirtyRows changeLog,
             RunIndex stored,
             StoreTotals storeTotals,
             long id,

@@ -53,7 +53,7 @@ public final class ChannelStream extends Stream {
     /** With the limits of the channel. */
     @Override
     public StreamConfig config() {
-        return ChannelConfigs.withLimits(super.config(), channel().limits());
+        return StreamConfigMapper.withLimits(super.config(), channel().limits());
     }
 
     @Override

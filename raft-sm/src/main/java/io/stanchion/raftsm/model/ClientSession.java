@@ -8,7 +8,7 @@ import io.stanchion.raftsm.budget.BudgetCharge;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.effect.Effect.SessionOpened;
-import io.stanchion.raftsm.model.row.ChangeLog;
+import io.stanchion.raftsm.model.row.DirtyRows;
 import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.StoredRow;
 import java.util.Collection;
@@ -38,7 +38,7 @@ public final class ClientSession extends StoredRow {
 
     private volatile Login login;
 
-    ClientSession(ChangeLog changeLog, SessionRecord stored) {
+    ClientSession(DirtyRows changeLog, SessionRecord stored) {
         super(changeLog);
         number = stored.getNumber();
         clientId = stored.getClientId();

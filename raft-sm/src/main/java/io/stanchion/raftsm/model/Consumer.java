@@ -19,7 +19,7 @@ import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.RangeCodec;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.UnreportedChanges;
-import io.stanchion.raftsm.model.row.ChangeLog;
+import io.stanchion.raftsm.model.row.DirtyRows;
 import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.RowKeys;
 import io.stanchion.raftsm.model.row.StoredRow;
@@ -76,7 +76,7 @@ public final class Consumer extends StoredRow {
     private @Nullable JetStreamMember jetStream;
 
     Consumer(
-            ChangeLog changeLog,
+            DirtyRows changeLog,
             long id,
             Channel channel,
             ConsumerName name,

@@ -2,7 +2,7 @@ package io.stanchion.raftsm.model;
 
 import io.stanchion.raftsm.model.ReplicaEvent.DigestReported;
 import io.stanchion.raftsm.model.ReplicaEvent.DigestTaken;
-import io.stanchion.raftsm.model.row.ChangeLog;
+import io.stanchion.raftsm.model.row.DirtyRows;
 import io.stanchion.raftsm.model.row.Digest;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +12,7 @@ import java.util.List;
  * its digest in another entry. The nodes draw the conclusions. Owned by the apply thread.
  */
 public final class DigestComparison {
-    private final ChangeLog changeLog;
+    private final DirtyRows changeLog;
     private final MachineHeader header;
     private final Channels channels;
     private final Streams streams;
@@ -20,7 +20,7 @@ public final class DigestComparison {
     private long lastRound;
     private long changes;
 
-    DigestComparison(ChangeLog changeLog, MachineHeader header, Channels channels, Streams streams) {
+    DigestComparison(DirtyRows changeLog, MachineHeader header, Channels channels, Streams streams) {
         this.changeLog = changeLog;
         this.header = header;
         this.channels = channels;

@@ -13,7 +13,7 @@ import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.effect.Effect;
-import io.stanchion.raftsm.model.row.ChangeLog;
+import io.stanchion.raftsm.model.row.DirtyRows;
 import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.RowKeys;
 import io.stanchion.raftsm.model.row.StoredRow;
@@ -37,7 +37,7 @@ public final class JetStreamMember extends StoredRow {
     private SubjectFilter filter;
     private SequenceRanges exhausted;
 
-    JetStreamMember(ChangeLog changeLog, long id, Consumer consumer, Stream stream, JetStreamMemberRecord stored) {
+    JetStreamMember(DirtyRows changeLog, long id, Consumer consumer, Stream stream, JetStreamMemberRecord stored) {
         super(changeLog);
         this.id = id;
         this.consumer = consumer;

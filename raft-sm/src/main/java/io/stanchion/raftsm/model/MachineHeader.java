@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.record.MachineRecord;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
-import io.stanchion.raftsm.model.row.ChangeLog;
+import io.stanchion.raftsm.model.row.DirtyRows;
 import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.StoredRow;
 import io.stanchion.raftsm.model.version.FeatureLevel;
@@ -50,7 +50,7 @@ final class MachineHeader extends StoredRow {
     /** The first version that knows this level; empty for the first level. */
     private String featureVersion = "";
 
-    MachineHeader(ChangeLog changeLog) {
+    MachineHeader(DirtyRows changeLog) {
         super(changeLog);
     }
 

@@ -18,7 +18,7 @@ import io.stanchion.raftsm.model.limits.ChannelLimits;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.QualifiedPattern;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
-import io.stanchion.raftsm.model.row.ChangeLog;
+import io.stanchion.raftsm.model.row.DirtyRows;
 import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.Digest;
 import io.stanchion.raftsm.model.row.Fingerprint;
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * like one that never stopped.
  */
 public final class MachineState {
-    private final ChangeLog changeLog;
+    private final DirtyRows changeLog;
     private final RunIndex runs;
     private final MachineHeader header;
     private final Channels channels = new Channels();
@@ -56,7 +56,7 @@ public final class MachineState {
 
     MachineState(RunIndex runs, IndexStore index) {
         this.runs = runs;
-        changeLog = new ChangeLog(index);
+        changeLog = new DirtyRows(index);
         header = new MachineHeader(changeLog);
         inactivityTimers = new InactivityTimers(header);
         subscriptions = new Subscriptions(changeLog, header, inactivityTimers);
@@ -502,7 +502,7 @@ public final class MachineState {
         return header;
     }
 
-    public ChangeLog changeLog() {
+    public DirtyRows changeLog() {
         return changeLog;
     }
 

@@ -7,7 +7,7 @@ import io.stanchion.raftsm.budget.PendingCharge;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.RangeCodec;
-import io.stanchion.raftsm.model.row.ChangeLog;
+import io.stanchion.raftsm.model.row.DirtyRows;
 import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.RowKeys;
 import io.stanchion.raftsm.model.row.StoredRow;
@@ -27,7 +27,7 @@ final class PendingRows implements PendingMessages.Listener {
     /** A block has the ranges that begin within this many sequences. Part of the format of the rows. */
     private static final int BLOCK_SEQUENCES = 1_024;
 
-    private final ChangeLog changeLog;
+    private final DirtyRows changeLog;
     private final StoredRow member;
     private final Supplier<ByteString> memberKey;
     private final Consumer consumer;
@@ -39,7 +39,7 @@ final class PendingRows implements PendingMessages.Listener {
 
     private boolean isRestoring;
 
-    PendingRows(ChangeLog changeLog, StoredRow member, Supplier<ByteString> memberKey, Consumer consumer) {
+    PendingRows(DirtyRows changeLog, StoredRow member, Supplier<ByteString> memberKey, Consumer consumer) {
         this.changeLog = changeLog;
         this.member = member;
         this.memberKey = memberKey;

@@ -2,7 +2,7 @@ package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.record.GatewayRecord;
-import io.stanchion.raftsm.model.row.ChangeLog;
+import io.stanchion.raftsm.model.row.DirtyRows;
 import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.StoredRow;
 import java.util.ArrayDeque;
@@ -22,12 +22,12 @@ public final class ProducerState extends StoredRow {
     private long incarnation;
     private long lastNumber;
 
-    public ProducerState(ChangeLog changeLog, String gateway) {
+    public ProducerState(DirtyRows changeLog, String gateway) {
         super(changeLog);
         this.gateway = gateway;
     }
 
-    public ProducerState(ChangeLog changeLog, String gateway, GatewayRecord stored) {
+    public ProducerState(DirtyRows changeLog, String gateway, GatewayRecord stored) {
         this(changeLog, gateway);
         incarnation = stored.getIncarnation();
         lastNumber = stored.getLastNumber();

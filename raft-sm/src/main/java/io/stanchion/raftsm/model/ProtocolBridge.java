@@ -145,7 +145,7 @@ public final class ProtocolBridge {
         QualifiedName name = QualifiedName.of(channel.name());
         String account = exposure().accountOf(name);
         StreamConfig config =
-                ChannelConfigs.initial(name.name(), state.settings().jetStream().settings());
+                StreamConfigMapper.initial(name.name(), state.settings().jetStream().settings());
         if (state.streams().get(account, config.getName()) == null) {
             state.streams().expose(account, channel, config, out);
             channel.consumers().forEach(consumer -> SharedDurables.share(state, consumer, out));
@@ -174,9 +174,9 @@ public final class ProtocolBridge {
             return null;
         }
         StreamConfig initial =
-                ChannelConfigs.initial(channel, state.settings().jetStream().settings());
+                StreamConfigMapper.initial(channel, state.settings().jetStream().settings());
         return initial.getName().equals(wanted.getName())
-                        && ChannelConfigs.check(initial, wanted, ChannelLimits.NONE) == null
+                        && StreamConfigMapper.check(initial, wanted, ChannelLimits.NONE) == null
                 ? exposure().qualify(account, channel).toString()
                 : null;
     }
@@ -188,7 +188,7 @@ public final class ProtocolBridge {
      */
     public @Nullable ApiError check(String account, @Nullable Stream stream, StreamConfig wanted) {
         if (stream instanceof ChannelStream) {
-            return ChannelConfigs.check(
+            return StreamConfigMapper.check(
                     stream.config(), wanted, state.limitsOf(stream.channel().name()));
         }
         SubjectFilter subjects = SubjectFilter.of(wanted.getSubjectsList());
@@ -225,20 +225,20 @@ public final class ProtocolBridge {
             return present.equals(wanted);
         }
         ChannelLimits limits = stream.channel().limits();
-        return present.equals(ChannelConfigs.withLimits(
-                ChannelConfigs.stored(wanted, present.getChannel()),
-                limits.with(ChannelConfigs.changedLimits(wanted, limits))));
+        return present.equals(StreamConfigMapper.withLimits(
+                StreamConfigMapper.stored(wanted, present.getChannel()),
+                limits.with(StreamConfigMapper.changedLimits(wanted, limits))));
     }
 
     /** Gives the stream of a channel a configuration that has passed {@link #check}. */
     public void update(ChannelStream stream, StreamConfig wanted, EffectCollector out) {
         Channel channel = stream.channel();
         state.streams()
-                .update(stream, ChannelConfigs.stored(wanted, stream.config().getChannel()), out);
+                .update(stream, StreamConfigMapper.stored(wanted, stream.config().getChannel()), out);
         state.limit(
                 channel,
                 channel.ownLimits().toBuilder()
-                        .mergeFrom(ChannelConfigs.changedLimits(wanted, channel.limits()))
+                        .mergeFrom(StreamConfigMapper.changedLimits(wanted, channel.limits()))
                         .build(),
                 out);
         if (channel.hasOwnAgeLimit()) {

@@ -1,6 +1,6 @@
 package io.stanchion.raftsm.model;
 
-import io.stanchion.proto.BridgeNames;
+import io.stanchion.proto.ExposedNames;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.SubjectFilter;
@@ -36,7 +36,7 @@ public final class SharedDurables {
             return;
         }
         ConsumerName own = consumer.name();
-        String name = new BridgeNames.Durable(
+        String name = new ExposedNames.Durable(
                         QualifiedName.of(own.clientId()).name(), own.durableName(), own.queueGroup())
                 .consumerName();
         JetStreamMember known = consumer.jetStreamMember();
@@ -79,7 +79,7 @@ public final class SharedDurables {
 
     /** The durable that a consumer of this name is, or would be; null if it is an ordinary consumer. */
     public static @Nullable ConsumerName durableOf(Stream stream, String consumer) {
-        BridgeNames.Durable durable = stream instanceof ChannelStream ? BridgeNames.durableOf(consumer) : null;
+        ExposedNames.Durable durable = stream instanceof ChannelStream ? ExposedNames.durableOf(consumer) : null;
         if (durable == null) {
             return null;
         }

@@ -16,7 +16,7 @@ import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 import io.stanchion.raftsm.model.ReplicaEvent.CopiesDue;
 import io.stanchion.raftsm.model.ReplicaEvent.StreamChanged;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
-import io.stanchion.raftsm.model.row.ChangeLog;
+import io.stanchion.raftsm.model.row.DirtyRows;
 import io.stanchion.raftsm.model.row.Index;
 import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.model.row.StoreTotals;
@@ -48,14 +48,14 @@ public final class Streams {
     /** Further accounts wait for the next tick, which follows at once. */
     private static final int TICK_ACCOUNTS_MAX = 16;
 
-    private final ChangeLog changeLog;
+    private final DirtyRows changeLog;
     private final RunIndex runs;
     private final LongSupplier ids;
     private final IntSupplier featureLevel;
     private final TreeMap<Long, Stream> byId = new TreeMap<>();
     private final TreeMap<Name, Stream> byName = new TreeMap<>();
     private final StorageQuota quota = new StorageQuota();
-    private final CopyGraph copies = new CopyGraph(this);
+    private final StreamSourceGraph copies = new StreamSourceGraph(this);
     private final StoreTotals totals = new StoreTotals();
     private List<ReplicaEvent> events = List.of();
 
@@ -74,7 +74,7 @@ public final class Streams {
     }
 
     /** @param ids gives IDs that no channel has had */
-    public Streams(ChangeLog changeLog, RunIndex runs, LongSupplier ids, IntSupplier featureLevel) {
+    public Streams(DirtyRows changeLog, RunIndex runs, LongSupplier ids, IntSupplier featureLevel) {
         this.changeLog = changeLog;
         this.runs = runs;
         this.ids = ids;
@@ -401,7 +401,7 @@ public final class Streams {
         return changeLog.index();
     }
 
-    CopyGraph copies() {
+    StreamSourceGraph copies() {
         return copies;
     }
 

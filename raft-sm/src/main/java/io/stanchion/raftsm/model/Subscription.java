@@ -10,7 +10,7 @@ import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.delivery.state.MemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
-import io.stanchion.raftsm.model.row.ChangeLog;
+import io.stanchion.raftsm.model.row.DirtyRows;
 import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.RowKeys;
 import io.stanchion.raftsm.model.row.StoredRow;
@@ -40,7 +40,7 @@ public final class Subscription extends StoredRow {
     private boolean started;
     private boolean heartbeatFailed;
 
-    Subscription(ChangeLog changeLog, long id, Consumer consumer) {
+    Subscription(DirtyRows changeLog, long id, Consumer consumer) {
         super(changeLog);
         this.id = id;
         this.consumer = consumer;

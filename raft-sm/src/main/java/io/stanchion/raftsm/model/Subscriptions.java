@@ -5,7 +5,7 @@ import io.stanchion.raftsm.delivery.state.DeliveryReservation;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.effect.Effect.ConsumerMoved;
-import io.stanchion.raftsm.model.row.ChangeLog;
+import io.stanchion.raftsm.model.row.DirtyRows;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The consumers of all channels, and the subscriptions that are their members. Owned by the apply thread. */
 public final class Subscriptions {
-    private final ChangeLog changeLog;
+    private final DirtyRows changeLog;
     private final MachineHeader header;
     private final InactivityTimers inactivityTimers;
     private final TreeMap<Long, Subscription> byId = new TreeMap<>();
     private final TreeMap<Long, Consumer> consumers = new TreeMap<>();
     private final TreeMap<String, Subscription> byAckInbox = new TreeMap<>();
 
-    Subscriptions(ChangeLog changeLog, MachineHeader header, InactivityTimers inactivityTimers) {
+    Subscriptions(DirtyRows changeLog, MachineHeader header, InactivityTimers inactivityTimers) {
         this.changeLog = changeLog;
         this.header = header;
         this.inactivityTimers = inactivityTimers;

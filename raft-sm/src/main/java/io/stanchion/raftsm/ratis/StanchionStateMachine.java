@@ -61,7 +61,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
     private final CheckpointInstaller installer;
     private final LogClock clock;
     private final EntryCipher cipher;
-    private final PurgedSegments purged = new PurgedSegments();
+    private final PurgedSegmentReclaimer purged = new PurgedSegmentReclaimer();
     private final ThreadOwner applyThread = new ThreadOwner();
 
     /** Null until Ratis initializes this, and while a checkpoint is swapped in. Replaced by the apply thread only. */

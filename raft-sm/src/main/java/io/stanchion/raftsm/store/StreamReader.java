@@ -76,17 +76,17 @@ public final class StreamReader {
     }
 
     /** The streams of all accounts. */
-    public List<StreamEntry> all() {
+    public List<StreamDescriptor> all() {
         return locked(
                 () -> state.streams().all().stream().map(StreamReader::entryOf).toList());
     }
 
-    public @Nullable StreamEntry find(String account, String name) {
+    public @Nullable StreamDescriptor find(String account, String name) {
         return query(() -> state.streams().get(account, name), StreamReader::entryOf);
     }
 
-    private static StreamEntry entryOf(Stream stream) {
-        return new StreamEntry(stream.account(), stream.channel().id(), stream.config());
+    private static StreamDescriptor entryOf(Stream stream) {
+        return new StreamDescriptor(stream.account(), stream.channel().id(), stream.config());
     }
 
     public AccountUsage usage(String account) {

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Sends the leader's log to one follower. Ratis' own appender has a thread that sleeps and is woken for each entry;
  * this one runs on the event loop that also writes to the follower, so sending an entry takes one thread handoff.
  *
- * <p>{@link FollowerProgress} decides whether entries may be sent, and {@link CommitNotices} when the commit index is. This class reads the
+ * <p>{@link FollowerProgress} decides whether entries may be sent, and {@link CommitIndexPacer} when the commit index is. This class reads the
  * log, sends, and passes the replies to Ratis. Owned by that event loop, except where a comment says "any thread".
  */
 final class NettyLogAppender extends CorrectedLogAppender {
@@ -47,7 +47,7 @@ final class NettyLogAppender extends CorrectedLogAppender {
     private final AtomicBoolean woken = new AtomicBoolean();
 
     private final FollowerProgress progress = new FollowerProgress(System.nanoTime());
-    private final CommitNotices notices = new CommitNotices(System.nanoTime());
+    private final CommitIndexPacer notices = new CommitIndexPacer(System.nanoTime());
 
     /** Whether another thread is reading {@link #oldEntries}. No entries are sent meanwhile, whatever the state of the follower. */
     private boolean isReading;

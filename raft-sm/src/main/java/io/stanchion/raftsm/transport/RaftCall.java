@@ -94,7 +94,7 @@ final class RaftCall<Q extends MessageLite, A extends MessageLite> {
 
     /**
      * The first call on a connection for the log. The answering server moves the connection to the event loop for the log, see {@link
-     * LogConnections}.
+     * LogConnectionMigrator}.
      */
     static final RaftCall<RaftRpcRequestProto, RaftRpcReplyProto> OPEN_LOG_CONNECTION = new RaftCall<>(
             7,

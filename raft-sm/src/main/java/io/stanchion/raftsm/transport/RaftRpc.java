@@ -358,7 +358,7 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
             connection
                     .pipeline()
                     .addLast(
-                            new LogConnections(entries.next(), IDLE_SECONDS_MAX),
+                            new LogConnectionMigrator(entries.next(), IDLE_SECONDS_MAX),
                             new IncomingCalls(raftRequestHandler));
         }
     }

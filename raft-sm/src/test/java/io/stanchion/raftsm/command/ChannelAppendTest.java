@@ -82,7 +82,7 @@ final class ChannelAppendTest {
                 .setClientId(clientId)
                 .setConnId(connId)
                 .build();
-        new OpenSession(session, 0).apply(new ApplyContext(1, 1, now), state);
+        new OpenSession(session, 0).apply(new EntryMetadata(1, 1, now), state);
     }
 
     private Refusal.Code publish(ByteString connId, String clientId, long connectedNanos) {
@@ -92,7 +92,7 @@ final class ChannelAppendTest {
                         connId, clientId, 1, false, Login.ANONYMOUS, connectedNanos, instance, 0)),
                 RECORD);
         AppendReply reply =
-                append.apply(new ApplyContext(1, 2, now), state).reply().getAppend();
+                append.apply(new EntryMetadata(1, 2, now), state).reply().getAppend();
         return reply.getRefusedCount() == 0
                 ? Refusal.Code.NONE
                 : reply.getRefused(0).getRefusal().getCode();

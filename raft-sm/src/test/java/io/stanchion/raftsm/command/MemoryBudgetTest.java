@@ -45,7 +45,7 @@ final class MemoryBudgetTest {
     /** Returns the error. */
     private String apply(Command command) {
         return StanErrors.of(
-                command.apply(new ApplyContext(1, 1, 0), state).reply().getRefusal());
+                command.apply(new EntryMetadata(1, 1, 0), state).reply().getRefusal());
     }
 
     private String connect(String clientId, String user, long source) {
@@ -102,7 +102,7 @@ final class MemoryBudgetTest {
 
         Command close = new CloseSubscription("a", "orders", "ack.1", EndReason.UNSUBSCRIBE);
 
-        assertThat(close.apply(new ApplyContext(1, 1, 0), state).reply().getSerializedSize())
+        assertThat(close.apply(new EntryMetadata(1, 1, 0), state).reply().getSerializedSize())
                 .isBetween(300, 500);
     }
 
@@ -211,7 +211,7 @@ final class MemoryBudgetTest {
                 channel,
                 List.of(new ChannelAppend.Publisher(ByteString.EMPTY, clientId, 1)),
                 ByteString.copyFrom(new byte[1]));
-        return append.apply(new ApplyContext(1, 1, 0), state).reply().getAppend().getRefusedList().stream()
+        return append.apply(new EntryMetadata(1, 1, 0), state).reply().getAppend().getRefusedList().stream()
                 .map(refused -> StanErrors.of(refused.getRefusal()))
                 .findFirst()
                 .orElse(OK);

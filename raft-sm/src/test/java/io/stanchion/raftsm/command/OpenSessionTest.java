@@ -29,7 +29,7 @@ final class OpenSessionTest {
                 .setSource(source)
                 .build();
         return new OpenSession(session, 0)
-                .apply(new ApplyContext(1, 1, 0), state)
+                .apply(new EntryMetadata(1, 1, 0), state)
                 .reply()
                 .getRefusal();
     }
@@ -46,7 +46,7 @@ final class OpenSessionTest {
         assertThat(open(UNKNOWN).getCode()).isEqualTo(Refusal.Code.NONE);
 
         for (int i = 0; i < 3; i++) {
-            new CloseSession("client-" + i).apply(new ApplyContext(1, 2, 0), state);
+            new CloseSession("client-" + i).apply(new EntryMetadata(1, 2, 0), state);
         }
         assertThat(open(GREEDY).getCode()).isEqualTo(Refusal.Code.NONE);
     }
@@ -58,13 +58,13 @@ final class OpenSessionTest {
                     .setClientId(clientId)
                     .setConnId(CONN_ID)
                     .build();
-            new OpenSession(session, 0).apply(new ApplyContext(1, 1, 0), state);
+            new OpenSession(session, 0).apply(new EntryMetadata(1, 1, 0), state);
         }
         assertThat(state.session(CONN_ID, Login.ANONYMOUS)).isSameAs(state.session("zoe"));
-        new CloseSession("zoe").apply(new ApplyContext(1, 2, 0), state);
+        new CloseSession("zoe").apply(new EntryMetadata(1, 2, 0), state);
         assertThat(state.session(CONN_ID, Login.ANONYMOUS)).isSameAs(state.session("bob"));
-        new CloseSession("eve").apply(new ApplyContext(1, 3, 0), state);
-        new CloseSession("bob").apply(new ApplyContext(1, 4, 0), state);
+        new CloseSession("eve").apply(new EntryMetadata(1, 3, 0), state);
+        new CloseSession("bob").apply(new EntryMetadata(1, 4, 0), state);
         assertThat(state.session(CONN_ID, Login.ANONYMOUS)).isNull();
     }
 
@@ -75,7 +75,7 @@ final class OpenSessionTest {
                     .setClientId("client of " + connId)
                     .setConnId(ByteString.copyFromUtf8(connId))
                     .build();
-            new OpenSession(session, 0).apply(new ApplyContext(1, 1, 0), state);
+            new OpenSession(session, 0).apply(new EntryMetadata(1, 1, 0), state);
         }
         assertThat(state.session(ByteString.copyFromUtf8("BBBB"), Login.ANONYMOUS))
                 .isSameAs(state.session("client of BBBB"));

@@ -44,7 +44,7 @@ final class Oracle {
     }
 
     CommandResult apply(Command command, long term, long index, long timeNanos) {
-        ApplyContext context = new ApplyContext(term, index, state.advanceClock(term, timeNanos));
+        EntryMetadata context = new EntryMetadata(term, index, state.advanceClock(term, timeNanos));
         CommandResult outcome = command.apply(context, state);
         count(command, outcome.reply());
         checkFence(command, outcome.reply());

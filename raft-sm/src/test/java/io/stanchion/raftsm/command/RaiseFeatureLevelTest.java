@@ -22,7 +22,7 @@ final class RaiseFeatureLevelTest {
     @Test
     void shouldStopAtALevelThatThisVersionDoesNotKnow() {
         MachineState state = store.restore();
-        ApplyContext context = new ApplyContext(1, 1, 0);
+        EntryMetadata context = new EntryMetadata(1, 1, 0);
         new RaiseFeatureLevel(FeatureLevel.known(), "0.1.0").apply(context, state);
         assertThat(state.featureLevel()).isEqualTo(FeatureLevel.known());
 

@@ -30,7 +30,7 @@ final class ReportProgressTest {
     private long index;
 
     private void apply(Command command) {
-        command.apply(new ApplyContext(TERM, ++index, state.advanceClock(TERM, index)), state);
+        command.apply(new EntryMetadata(TERM, ++index, state.advanceClock(TERM, index)), state);
     }
 
     @BeforeEach
@@ -80,7 +80,7 @@ final class ReportProgressTest {
         apply(new ReportProgress(TERM, List.of(prefetched.build())));
 
         CommandResult moved = new MoveDurable("orders", new ConsumerName("", "d", "g"), 1, 0, 0, 0)
-                .apply(new ApplyContext(TERM, ++index, state.advanceClock(TERM, index)), state);
+                .apply(new EntryMetadata(TERM, ++index, state.advanceClock(TERM, index)), state);
         assertThat(moved.reply().getMove().getFormerSequence()).isEqualTo(2);
     }
 
@@ -231,7 +231,7 @@ final class ReportProgressTest {
     void shouldTellTheLeaderOfTheLastAcksBeforeTheSubscriberLeaves() {
         SequenceRanges done = SequenceRanges.of(1, 2);
         CommandResult outcome =
-                new Ack("ack.2", done).apply(new ApplyContext(TERM, ++index, state.advanceClock(TERM, index)), state);
+                new Ack("ack.2", done).apply(new EntryMetadata(TERM, ++index, state.advanceClock(TERM, index)), state);
 
         assertThat(outcome.effects()).containsExactly(new Effect.Acknowledged("ack.2", done));
     }

@@ -359,7 +359,7 @@ final class ScatteredAcksTest {
     }
 
     private void apply(Command command) {
-        ApplyContext context = new ApplyContext(term, ++index, state.advanceClock(term, now));
+        EntryMetadata context = new EntryMetadata(term, ++index, state.advanceClock(term, now));
         for (Effect effect : command.apply(context, state).effects()) {
             if (effect instanceof Effect.TermBegun begun) {
                 leader.begin(begun.deliveredUntilNanos(), begun.consumers());

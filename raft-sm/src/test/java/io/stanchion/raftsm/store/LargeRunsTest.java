@@ -241,7 +241,7 @@ class LargeRunsTest {
                     .containsAll(blobFiles(directory.resolve("db")).stream()
                             .map(File::getName)
                             .toList());
-            DatabaseCopy.readAll(checkpoint.directory(), encryption);
+            OfflineDatabaseReader.readAll(checkpoint.directory(), encryption);
         }
         store.reclaimSpace();
         assertThat(blobBytes()).isLessThan(26L * MESSAGE_BYTES);
@@ -333,7 +333,7 @@ class LargeRunsTest {
         store.close(store.machine());
         damage.to(blobFiles(directory.resolve("db")).get(0).toPath());
 
-        assertThatThrownBy(() -> DatabaseCopy.readAll(directory.resolve("db"), encryption))
+        assertThatThrownBy(() -> OfflineDatabaseReader.readAll(directory.resolve("db"), encryption))
                 .isInstanceOf(IOException.class);
         assertThatThrownBy(() -> {
                     open();

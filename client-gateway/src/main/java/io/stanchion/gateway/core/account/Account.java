@@ -1,10 +1,10 @@
 package io.stanchion.gateway.core.account;
 
-import io.stanchion.gateway.core.ImportProbation;
+import io.stanchion.gateway.core.SlowImporterLimit;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Hop;
 import io.stanchion.gateway.core.router.LinkPeer;
@@ -35,10 +35,10 @@ public final class Account {
 
     private final String name;
     private final Router router;
-    private final ClientMemory evictableMemory;
+    private final ClientMemoryQuota evictableMemory;
     private final AtomicInteger clients = new AtomicInteger();
     private final Set<AccountLink> links = ConcurrentHashMap.newKeySet();
-    private final ImportProbation importProbation = new ImportProbation(System::nanoTime);
+    private final SlowImporterLimit importProbation = new SlowImporterLimit(System::nanoTime);
 
     /** Guarded by the lock of {@link Accounts}. */
     private final Map<Import, ImportedService> services = new HashMap<>();
@@ -50,7 +50,7 @@ public final class Account {
     private volatile List<ImportedStream> streams = List.of();
 
     /** @param onPeerBytes called with the change in the memory that the subscriptions of other nodes use on this node */
-    Account(String name, LongConsumer onPeerBytes, ClientMemory evictableMemory) {
+    Account(String name, LongConsumer onPeerBytes, ClientMemoryQuota evictableMemory) {
         this.name = name;
         this.evictableMemory = evictableMemory;
         this.router = new Router(onPeerBytes, newCharge(), System::nanoTime);
@@ -64,8 +64,8 @@ public final class Account {
         return router;
     }
 
-    /** For each {@link io.stanchion.gateway.core.memory.ChargedMap}. All accounts share it. */
-    public ClientMemory evictableMemory() {
+    /** For each {@link io.stanchion.gateway.core.memory.MemoryBoundedMap}. All accounts share it. */
+    public ClientMemoryQuota evictableMemory() {
         return evictableMemory;
     }
 
@@ -73,7 +73,7 @@ public final class Account {
         return rules.imports();
     }
 
-    public ImportProbation importProbation() {
+    public SlowImporterLimit importProbation() {
         return importProbation;
     }
 
@@ -217,7 +217,7 @@ public final class Account {
 
     /** The reply subjects that are kept for the imports and links of an account together count as one user. */
     private MemoryCharge newCharge() {
-        return new MemoryCharge(evictableMemory, ClientMemory.Owner.of(name, "", 0));
+        return new MemoryCharge(evictableMemory, ClientMemoryQuota.Owner.of(name, "", 0));
     }
 
     /** Called with the lock of {@link Accounts}. */

@@ -9,7 +9,7 @@ import io.stanchion.gateway.core.router.InterestFilter;
 import io.stanchion.gateway.core.router.LinkInterestListener;
 import io.stanchion.gateway.core.router.LinkPeer;
 import io.stanchion.gateway.core.router.RouterLink;
-import io.stanchion.gateway.core.router.ServiceMode;
+import io.stanchion.gateway.core.router.LinkServingMode;
 import io.stanchion.gateway.core.router.SubjectMatch;
 import io.stanchion.proto.Login;
 import java.util.List;
@@ -107,12 +107,12 @@ public final class AccountLink implements AutoCloseable {
         link.changeFilter(filter);
     }
 
-    public ServiceMode serviceMode() {
+    public LinkServingMode serviceMode() {
         return link.serviceMode();
     }
 
     /** Announces the difference before it returns. */
-    public void setServiceMode(ServiceMode mode) {
+    public void setServiceMode(LinkServingMode mode) {
         link.setServiceMode(mode);
     }
 

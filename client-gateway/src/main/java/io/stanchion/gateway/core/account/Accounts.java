@@ -2,7 +2,7 @@ package io.stanchion.gateway.core.account;
 
 import io.stanchion.gateway.core.Registration;
 import io.stanchion.gateway.core.Term;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.memory.MemoryPlan;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,7 +32,7 @@ public final class Accounts {
     private final Map<Integer, Term> terms = new HashMap<>();
 
     private final AtomicLong peerInterestBytes = new AtomicLong();
-    private final ClientMemory evictableMemory;
+    private final ClientMemoryQuota evictableMemory;
     private final MemoryPlan memoryPlan;
     private final Account global;
     private final Account system;
@@ -45,7 +45,7 @@ public final class Accounts {
     /** @param system the name of the system account */
     public Accounts(String system, MemoryPlan memoryPlan) {
         this.memoryPlan = memoryPlan;
-        this.evictableMemory = ClientMemory.forEvictableEntries(memoryPlan);
+        this.evictableMemory = ClientMemoryQuota.forEvictableEntries(memoryPlan);
         this.global = named(Account.GLOBAL);
         this.system = named(system);
     }
@@ -123,7 +123,7 @@ public final class Accounts {
         }
     }
 
-    /** The {@link io.stanchion.gateway.core.router.SubscriptionCost} of all subscriptions of other nodes and of their leaf nodes, in all accounts. */
+    /** The {@link io.stanchion.gateway.core.router.SubscriptionHeapCost} of all subscriptions of other nodes and of their leaf nodes, in all accounts. */
     public long peerInterestBytes() {
         return peerInterestBytes.get();
     }

@@ -1,6 +1,6 @@
 package io.stanchion.gateway.core.account;
 
-import io.stanchion.gateway.core.ImportingSender;
+import io.stanchion.gateway.core.CrossAccountSender;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
@@ -29,7 +29,7 @@ final class ImportedService implements Subscriber, AutoCloseable {
     private final Router exporter;
     private final SubjectMapping there;
     private final Import.Responses rules;
-    private final ReplyPaths replies;
+    private final ImportReplyRouter replies;
     private final Interest requests;
 
     /**
@@ -38,7 +38,7 @@ final class ImportedService implements Subscriber, AutoCloseable {
      *
      * @param path the path by which the request arrived
      */
-    record Requester(Sender client, ImportPath path, String importer) implements ImportingSender {
+    record Requester(Sender client, ImportPath path, String importer) implements CrossAccountSender {
         /** In a chain of imports, the first account remains the importer. */
         static Requester of(Sender sender, ImportPath path, String importer) {
             return sender instanceof Requester before
@@ -92,7 +92,7 @@ final class ImportedService implements Subscriber, AutoCloseable {
         this.exporter = exporter;
         this.there = definition.mapping().reversed();
         this.rules = definition.responses();
-        this.replies = new ReplyPaths(exporter, importer, rules, newCharge, nanoTime);
+        this.replies = new ImportReplyRouter(exporter, importer, rules, newCharge, nanoTime);
         this.requests = importer.subscribe(definition.mapping().target(), null, SubscriptionScope.IMPORT, this);
     }
 

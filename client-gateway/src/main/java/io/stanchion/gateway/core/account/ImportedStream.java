@@ -9,7 +9,7 @@ import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.flow.Backpressure;
-import io.stanchion.gateway.core.flow.ExportGuard;
+import io.stanchion.gateway.core.flow.ExportFanOutLimiter;
 import io.stanchion.gateway.core.memory.ShrinkingMap;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
@@ -145,7 +145,7 @@ final class ImportedStream {
             if (isDisconnected()) {
                 return false;
             }
-            ExportGuard.onExported(message, receiver, 1);
+            ExportFanOutLimiter.onExported(message, receiver, 1);
             return exports(message) && Backpressure.tryExport(() -> subscriber.deliver(imported(message)));
         }
 
@@ -154,7 +154,7 @@ final class ImportedStream {
             if (isDisconnected()) {
                 return;
             }
-            ExportGuard.onExported(page, receiver, 1);
+            ExportFanOutLimiter.onExported(page, receiver, 1);
             if (page.recipient() == null || !page.recipient().isPrivate()) {
                 Backpressure.export(() -> subscriber.deliver(page.withSubject(localSubject(page.subject()))));
             }

@@ -4,7 +4,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Receiver;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.flow.Backpressure;
-import io.stanchion.gateway.core.flow.ExportGuard;
+import io.stanchion.gateway.core.flow.ExportFanOutLimiter;
 import io.stanchion.gateway.core.memory.ShrinkingMap;
 import io.stanchion.gateway.core.router.Hop;
 import io.stanchion.gateway.core.router.LinkPeer;
@@ -71,7 +71,7 @@ final class ImportedStreamLink implements LinkPeer {
 
     @Override
     public void send(Message message, List<Subject> queueGroups, String spokeCluster) {
-        ExportGuard.onExported(message, peer.receiver(), Math.max(1, queueGroups.size()));
+        ExportFanOutLimiter.onExported(message, peer.receiver(), Math.max(1, queueGroups.size()));
         Backpressure.export(() -> peer.send(stream.imported(message), queueGroups, ""));
     }
 

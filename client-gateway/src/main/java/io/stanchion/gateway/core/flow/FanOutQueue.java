@@ -43,7 +43,7 @@ public final class FanOutQueue {
 
     private final Consumer<Message> publish;
     private final LongSupplier nanoTime;
-    private final ExportGuard exports = new ExportGuard();
+    private final ExportFanOutLimiter exports = new ExportFanOutLimiter();
     private final Map<Subject, Integer> queuedBySubject = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicBoolean isDropLogged = new AtomicBoolean();

@@ -29,7 +29,7 @@ public final class TimeShare {
     /** The backlogs that jobs of this account have found full. */
     private final Set<Backlog> filled = new HashSet<>();
 
-    private final ExportGuard exports = new ExportGuard();
+    private final ExportFanOutLimiter exports = new ExportFanOutLimiter();
 
     private long leftNanos = TURN_NANOS;
     private boolean isScheduled;
@@ -48,7 +48,7 @@ public final class TimeShare {
         return leftNanos;
     }
 
-    ExportGuard exports() {
+    ExportFanOutLimiter exports() {
         return exports;
     }
 

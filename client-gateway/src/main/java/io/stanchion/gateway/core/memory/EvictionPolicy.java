@@ -19,7 +19,7 @@ public final class EvictionPolicy<T> {
     private final Holder<T> all = new Holder<>(null);
 
     /** An item, and the bytes that it held when it was sampled. */
-    public record Held<T>(ClientMemory.Owner owner, T item, long bytes) {}
+    public record Held<T>(ClientMemoryQuota.Owner owner, T item, long bytes) {}
 
     /** A node of the tree: the root, an account, a user, or an item. Its bytes must not change while it is in the queue of its parent. */
     private static final class Holder<T> {
@@ -52,7 +52,7 @@ public final class EvictionPolicy<T> {
     }
 
     public EvictionPolicy(List<Held<T>> sample) {
-        Map<ClientMemory.Owner, Holder<T>> users = new HashMap<>();
+        Map<ClientMemoryQuota.Owner, Holder<T>> users = new HashMap<>();
         for (Held<T> held : sample) {
             users.computeIfAbsent(held.owner, owner -> new Holder<>(null)).add(new Holder<>(held));
         }

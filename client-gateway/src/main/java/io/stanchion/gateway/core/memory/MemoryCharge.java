@@ -1,12 +1,12 @@
 package io.stanchion.gateway.core.memory;
 
-/** The bytes that one holder has reserved in a {@link ClientMemory}. Not thread-safe. */
+/** The bytes that one holder has reserved in a {@link ClientMemoryQuota}. Not thread-safe. */
 public final class MemoryCharge {
-    private final ClientMemory memory;
-    private final ClientMemory.Owner owner;
+    private final ClientMemoryQuota memory;
+    private final ClientMemoryQuota.Owner owner;
     private long bytes;
 
-    public MemoryCharge(ClientMemory memory, ClientMemory.Owner owner) {
+    public MemoryCharge(ClientMemoryQuota memory, ClientMemoryQuota.Owner owner) {
         this.memory = memory;
         this.owner = owner;
     }

@@ -1,6 +1,6 @@
 package io.stanchion.gateway.core.memory;
 
-import io.stanchion.gateway.core.memory.ClientMemory.Owner;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -49,7 +49,7 @@ public final class ForwardingTable {
     }
 
     /**
-     * Whether a message may go to a subscription of this node. For a service, the {@link ServiceMode} of the link must allow it, too.
+     * Whether a message may go to a subscription of this node. For a service, the {@link LinkServingMode} of the link must allow it, too.
      * Servers behind a route or a gateway connection apply the imports of an account themselves, so a second import here would duplicate
      * the request.
      */
@@ -65,7 +65,7 @@ public final class ForwardingTable {
      * The mode in which a link starts. A leaf node or another cluster sends each request to only one node, so that node serves it. A hub
      * or a server behind a route sends it to every node that asks for it, so the nodes must first agree on one.
      */
-    static ServiceMode initialServiceMode(Hop link) {
-        return link == LEAF || link == SUPER_CLUSTER ? ServiceMode.SERVED : ServiceMode.OFF;
+    static LinkServingMode initialServiceMode(Hop link) {
+        return link == LEAF || link == SUPER_CLUSTER ? LinkServingMode.SERVED : LinkServingMode.OFF;
     }
 }

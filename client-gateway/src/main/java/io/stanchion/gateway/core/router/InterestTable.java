@@ -27,7 +27,7 @@ final class InterestTable {
 
     private final List<LinkInterestView> views = new ArrayList<>();
 
-    /** The {@link SubscriptionCost} of the interest of each peer. */
+    /** The {@link SubscriptionHeapCost} of the interest of each peer. */
     private final Map<Peer, Long> peerBytes = new HashMap<>();
 
     private volatile InterestTrie trie = InterestTrie.EMPTY;
@@ -61,7 +61,7 @@ final class InterestTable {
             boolean wasKnown = trie.at(pattern).find(changed) != null;
             change(pattern, changed.queueGroup(), interests -> interests.withRemote(changed));
             if (wasKnown != changed.count() > 0) {
-                long bytes = SubscriptionCost.remote(pattern, changed.queueGroup(), changed.login());
+                long bytes = SubscriptionHeapCost.remote(pattern, changed.queueGroup(), changed.login());
                 charge(changed.peer(), wasKnown ? -bytes : bytes);
             }
         });
@@ -78,7 +78,7 @@ final class InterestTable {
             }
             if (changed.next() instanceof Peer peer && wasKnown != changed.weight() > 0) {
                 long bytes =
-                        SubscriptionCost.link(pattern, group, changed.origin().spokeCluster(), changed.login());
+                        SubscriptionHeapCost.link(pattern, group, changed.origin().spokeCluster(), changed.login());
                 charge(peer, wasKnown ? -bytes : bytes);
             }
         });

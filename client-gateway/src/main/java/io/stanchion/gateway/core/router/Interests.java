@@ -14,7 +14,7 @@ final class Interests {
     static final Comparator<Subject> GROUP_ORDER = (a, b) -> Arrays.compare(a.array(), b.array());
 
     static final Peer[] NO_PEERS = {};
-    static final GroupInterest[] NO_GROUPS = {};
+    static final QueueGroupInterest[] NO_GROUPS = {};
     private static final RemoteInterest[] NO_REMOTE = {};
 
     /** One member of a group gets the message. The others cost time only if they refuse it, and far less than a delivery. */
@@ -24,7 +24,7 @@ final class Interests {
 
     private final LocalInterestList plain;
     private final Peer[] peers;
-    private final GroupInterest[] groups;
+    private final QueueGroupInterest[] groups;
     private final RemoteInterest[] remote;
     private final LinkInterests links;
 
@@ -32,13 +32,13 @@ final class Interests {
     private final int serviceGroups;
 
     /** The merged subscribers of several patterns. Routing does not need the users of other nodes. */
-    Interests(LocalInterestList plain, Peer[] peers, GroupInterest[] groups, LinkInterests links) {
+    Interests(LocalInterestList plain, Peer[] peers, QueueGroupInterest[] groups, LinkInterests links) {
         this(plain, peers, groups, countServices(groups), NO_REMOTE, links);
     }
 
-    private static int countServices(GroupInterest... groups) {
+    private static int countServices(QueueGroupInterest... groups) {
         int count = 0;
-        for (GroupInterest group : groups) {
+        for (QueueGroupInterest group : groups) {
             count += group.members().hasService() ? 1 : 0;
         }
         return count;
@@ -47,7 +47,7 @@ final class Interests {
     private Interests(
             LocalInterestList plain,
             Peer[] peers,
-            GroupInterest[] groups,
+            QueueGroupInterest[] groups,
             int serviceGroups,
             RemoteInterest[] remote,
             LinkInterests links) {
@@ -70,7 +70,7 @@ final class Interests {
     }
 
     /** Queue groups in {@link #GROUP_ORDER}, each name once. */
-    GroupInterest[] groups() {
+    QueueGroupInterest[] groups() {
         return groups;
     }
 
@@ -118,14 +118,14 @@ final class Interests {
      *
      * @param inMesh the weight of the clients of other nodes
      */
-    record Members(LocalInterestList local, int inMesh, LinkWeights linked) {
-        static final Members NONE = new Members(LocalInterestList.EMPTY, 0, LinkWeights.NONE);
+    record Members(LocalInterestList local, int inMesh, LinkQueueWeights linked) {
+        static final Members NONE = new Members(LocalInterestList.EMPTY, 0, LinkQueueWeights.NONE);
     }
 
     /** @param name null for the plain subscribers */
     Members members(@Nullable Subject name) {
         return name == null
-                ? new Members(plain, peers.length, LinkWeights.of(links.plain()))
+                ? new Members(plain, peers.length, LinkQueueWeights.of(links.plain()))
                 : members(group(name), links.members(name));
     }
 
@@ -136,20 +136,20 @@ final class Interests {
         }
         Map<Subject, Members> all = new LinkedHashMap<>();
         links.forEachGroup((name, linked) -> all.put(name, members(null, linked)));
-        for (GroupInterest group : groups) {
+        for (QueueGroupInterest group : groups) {
             all.put(group.name(), members(group, links.members(group.name())));
         }
         return all;
     }
 
-    private static Members members(@Nullable GroupInterest group, List<LinkInterest> linked) {
+    private static Members members(@Nullable QueueGroupInterest group, List<LinkInterest> linked) {
         return group == null
-                ? new Members(LocalInterestList.EMPTY, 0, LinkWeights.of(linked))
-                : new Members(group.members(), group.peerMembers(), LinkWeights.of(linked));
+                ? new Members(LocalInterestList.EMPTY, 0, LinkQueueWeights.of(linked))
+                : new Members(group.members(), group.peerMembers(), LinkQueueWeights.of(linked));
     }
 
     @Nullable
-    GroupInterest group(Subject name) {
+    QueueGroupInterest group(Subject name) {
         int index = indexOfGroup(name);
         return index < 0 ? null : groups[index];
     }
@@ -197,8 +197,8 @@ final class Interests {
         if (name == null) {
             return new Interests(plain.with(local), peers, groups, serviceGroups, remote, links);
         }
-        GroupInterest group = group(name);
-        return withGroup(group == null ? GroupInterest.of(name, local) : group.withMember(local));
+        QueueGroupInterest group = group(name);
+        return withGroup(group == null ? QueueGroupInterest.of(name, local) : group.withMember(local));
     }
 
     Interests withoutLocal(LocalInterest local) {
@@ -206,7 +206,7 @@ final class Interests {
         if (name == null) {
             return orNone(new Interests(plain.without(local), peers, groups, serviceGroups, remote, links));
         }
-        GroupInterest group = group(name);
+        QueueGroupInterest group = group(name);
         return group == null ? this : withGroup(group.withoutMember(local));
     }
 
@@ -232,8 +232,8 @@ final class Interests {
 
     private Interests withPeer(Peer peer, @Nullable Subject name, int count) {
         if (name != null) {
-            GroupInterest group = group(name);
-            return withGroup((group == null ? GroupInterest.empty(name) : group).withPeer(peer, count));
+            QueueGroupInterest group = group(name);
+            return withGroup((group == null ? QueueGroupInterest.empty(name) : group).withPeer(peer, count));
         }
         boolean known = Arrays.asList(peers).contains(peer);
         if (known == count > 0) {
@@ -251,22 +251,22 @@ final class Interests {
         if (others.length == remote.length && otherLinks.equals(links)) {
             return this;
         }
-        GroupInterest[] otherGroups = Arrays.stream(groups)
+        QueueGroupInterest[] otherGroups = Arrays.stream(groups)
                 .map(group -> group.withPeer(peer, 0))
                 .filter(group -> !group.isEmpty())
-                .toArray(GroupInterest[]::new);
+                .toArray(QueueGroupInterest[]::new);
         return orNone(new Interests(
                 plain, CopyOnWriteArrays.without(peers, peer), otherGroups, serviceGroups, others, otherLinks));
     }
 
     /** Replaces the group with that name; an empty group is removed. */
-    private Interests withGroup(GroupInterest changed) {
+    private Interests withGroup(QueueGroupInterest changed) {
         int index = indexOfGroup(changed.name());
         if (index < 0 ? changed.isEmpty() : groups[index] == changed) {
             return this;
         }
-        GroupInterest[] others = index < 0 ? groups : CopyOnWriteArrays.withoutAt(groups, index);
-        GroupInterest[] all =
+        QueueGroupInterest[] others = index < 0 ? groups : CopyOnWriteArrays.withoutAt(groups, index);
+        QueueGroupInterest[] all =
                 changed.isEmpty() ? others : CopyOnWriteArrays.withAt(others, index < 0 ? -index - 1 : index, changed);
         int services = serviceGroups + countServices(changed) - (index < 0 ? 0 : countServices(groups[index]));
         return orNone(new Interests(plain, peers, all, services, remote, links));

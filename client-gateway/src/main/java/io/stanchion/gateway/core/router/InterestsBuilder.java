@@ -64,7 +64,7 @@ final class InterestsBuilder {
         List<LocalInterestList> plain = new ArrayList<>(all.size());
         List<LinkInterests> links = new ArrayList<>();
         List<Peer> peers = new ArrayList<>();
-        Map<Subject, List<GroupInterest>> groups = new TreeMap<>(Interests.GROUP_ORDER);
+        Map<Subject, List<QueueGroupInterest>> groups = new TreeMap<>(Interests.GROUP_ORDER);
         for (Interests interests : all) {
             plain.add(interests.plain());
             if (!interests.links().isEmpty()) {
@@ -75,12 +75,12 @@ final class InterestsBuilder {
                     peers.add(peer);
                 }
             }
-            for (GroupInterest group : interests.groups()) {
+            for (QueueGroupInterest group : interests.groups()) {
                 groups.computeIfAbsent(group.name(), name -> new ArrayList<>(1)).add(group);
             }
         }
-        List<GroupInterest> merged = new ArrayList<>(groups.size());
-        groups.forEach((name, parts) -> merged.add(GroupInterest.merge(parts)));
+        List<QueueGroupInterest> merged = new ArrayList<>(groups.size());
+        groups.forEach((name, parts) -> merged.add(QueueGroupInterest.merge(parts)));
         return new Interests(
                 LocalInterestList.concat(plain),
                 peers.toArray(Interests.NO_PEERS),

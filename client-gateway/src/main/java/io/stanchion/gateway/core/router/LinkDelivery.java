@@ -119,13 +119,13 @@ final class LinkDelivery {
     }
 
     private void serveAllGroups() {
-        for (GroupInterest group : interests.groups()) {
+        for (QueueGroupInterest group : interests.groups()) {
             serve(group);
         }
         if (interests.links().hasGroups()) {
             interests.links().forEachGroup((name, members) -> {
                 if (interests.group(name) == null) {
-                    serve(GroupInterest.empty(name));
+                    serve(QueueGroupInterest.empty(name));
                 }
             });
         }
@@ -134,12 +134,12 @@ final class LinkDelivery {
     /** A name that a link repeats counts once. */
     private void serveGroups(List<Subject> names) {
         for (Subject name : names.size() == 1 ? names : new LinkedHashSet<>(names)) {
-            GroupInterest group = interests.group(name);
-            serve(group == null ? GroupInterest.empty(name) : group);
+            QueueGroupInterest group = interests.group(name);
+            serve(group == null ? QueueGroupInterest.empty(name) : group);
         }
     }
 
-    private void serve(GroupInterest group) {
+    private void serve(QueueGroupInterest group) {
         List<LinkInterest> linked = interests.links().members(group.name());
         if (serveInOwnCluster(group, linked)) {
             isTaken = true;
@@ -152,8 +152,8 @@ final class LinkDelivery {
         }
     }
 
-    /** Each member has the same chance, whether it is on this node, on another node or behind a route. See {@link GroupInterest}. */
-    private boolean serveInOwnCluster(GroupInterest group, List<LinkInterest> linked) {
+    /** Each member has the same chance, whether it is on this node, on another node or behind a route. See {@link QueueGroupInterest}. */
+    private boolean serveInOwnCluster(QueueGroupInterest group, List<LinkInterest> linked) {
         LocalInterestList members = group.members();
         long inMesh = reachesMesh ? group.peerMembers() : 0;
         long remote = inMesh + draw(linked, LinkInterest.Rank.OWN_CLUSTER);

@@ -23,19 +23,19 @@ final class LinkInterestView {
 
     /** @param isBySpoke whether each spoke cluster has a sum of its own */
     LinkInterestView(
-            Origin link, boolean isBySpoke, LinkInterestListener listener, InterestFilter filter, ServiceMode mode) {
+            Origin link, boolean isBySpoke, LinkInterestListener listener, InterestFilter filter, LinkServingMode mode) {
         this.link = link;
         this.isBySpoke = isBySpoke;
         this.listener = listener;
         this.filter = filter;
-        this.hasServices = mode != ServiceMode.OFF;
+        this.hasServices = mode != LinkServingMode.OFF;
     }
 
     InterestFilter filter() {
         return filter;
     }
 
-    LinkInterestView with(InterestFilter changedFilter, ServiceMode mode) {
+    LinkInterestView with(InterestFilter changedFilter, LinkServingMode mode) {
         return new LinkInterestView(link, isBySpoke, listener, changedFilter, mode);
     }
 
@@ -68,7 +68,7 @@ final class LinkInterestView {
 
     /** Only a leaf node needs interest to send a routed reply; other servers read the prefix. */
     private boolean isAnnounced(Subject pattern, @Nullable Subject group) {
-        if (ReplyPrefix.isReserved(pattern) && (link.kind() != Hop.LEAF || pattern.equals(Router.CLIENTS))) {
+        if (RoutedReplyPrefix.isReserved(pattern) && (link.kind() != Hop.LEAF || pattern.equals(Router.CLIENTS))) {
             return false;
         }
         return filter.allows(pattern, group);
@@ -85,7 +85,7 @@ final class LinkInterestView {
     }
 
     private int weight(Subject pattern, Members members, @Nullable Subject group, String spoke) {
-        LinkWeights linked = members.linked();
+        LinkQueueWeights linked = members.linked();
         long sum = isBySpoke ? linked.reachableFrom(link, spoke) : linked.reachableFrom(link);
         if (LoopMarker.isMarker(pattern)) { // never that of a client, and to a spoke only as its own echo
             sum = link.kind() == Hop.LEAF && !linked.contains(link) ? 0 : sum;

@@ -15,14 +15,14 @@ final class LinkInterests {
     static final LinkInterests NONE = new LinkInterests(List.of(), null);
 
     private final List<LinkInterest> plain;
-    private final @Nullable GroupTree groups;
+    private final @Nullable QueueGroupTree groups;
 
-    private LinkInterests(List<LinkInterest> plain, @Nullable GroupTree groups) {
+    private LinkInterests(List<LinkInterest> plain, @Nullable QueueGroupTree groups) {
         this.plain = plain;
         this.groups = groups;
     }
 
-    private static LinkInterests of(List<LinkInterest> plain, @Nullable GroupTree groups) {
+    private static LinkInterests of(List<LinkInterest> plain, @Nullable QueueGroupTree groups) {
         return plain.isEmpty() && groups == null ? NONE : new LinkInterests(plain, groups);
     }
 
@@ -42,17 +42,17 @@ final class LinkInterests {
 
     /** The number of entries. The count may stop above the limit. */
     int count(int limit) {
-        return plain.size() + GroupTree.countMembers(groups, limit);
+        return plain.size() + QueueGroupTree.countMembers(groups, limit);
     }
 
     /** @param queueGroup null for the plain interest */
     List<LinkInterest> members(@Nullable Subject queueGroup) {
-        return queueGroup == null ? plain : GroupTree.get(groups, queueGroup);
+        return queueGroup == null ? plain : QueueGroupTree.get(groups, queueGroup);
     }
 
     /** Calls the visitor with the name and the members of each queue group. */
     void forEachGroup(BiConsumer<Subject, List<LinkInterest>> visitor) {
-        GroupTree.forEach(groups, visitor);
+        QueueGroupTree.forEach(groups, visitor);
     }
 
     /** The members of all queue groups. */
@@ -87,7 +87,7 @@ final class LinkInterests {
         }
         return name == null
                 ? of(List.copyOf(members), groups)
-                : of(plain, GroupTree.with(groups, name, List.copyOf(members)));
+                : of(plain, QueueGroupTree.with(groups, name, List.copyOf(members)));
     }
 
     /** The index after the last entry with this next hop; the end of the list if there is none. */
@@ -137,9 +137,9 @@ final class LinkInterests {
         }
         List<LinkInterest> plain = new ArrayList<>();
         byHop.values().forEach(plain::addAll);
-        GroupTree groups = null;
+        QueueGroupTree groups = null;
         for (Map.Entry<Subject, List<LinkInterest>> group : byGroup.entrySet()) {
-            groups = GroupTree.with(groups, group.getKey(), group.getValue());
+            groups = QueueGroupTree.with(groups, group.getKey(), group.getValue());
         }
         return of(plain, groups);
     }

@@ -2,7 +2,7 @@ package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.memory.ChargedMap;
+import io.stanchion.gateway.core.memory.MemoryBoundedMap;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replies of one account that travel by their {@link ReplyPrefix} instead of by interest. Thread-safe.
+ * The replies of one account that travel by their {@link RoutedReplyPrefix} instead of by interest. Thread-safe.
  *
  * <p>The requester's node adds the prefix while the subscription of the reply is new. The responder's node hides the prefix from its
  * subscribers, remembers it, and adds it to their answers. A routed reply goes to one next hop only, because the permissions of other
@@ -27,8 +27,8 @@ final class RoutedReplies {
     private final LongSupplier nanoTime;
 
     /** By the reply without the prefix; ordered by expiry. Guarded by this. */
-    private final ChargedMap<Remembered> remembered =
-            new ChargedMap<>(REMEMBERED_MAX, entry -> ENTRY_BYTES + entry.routed.heapBytes());
+    private final MemoryBoundedMap<Remembered> remembered =
+            new MemoryBoundedMap<>(REMEMBERED_MAX, entry -> ENTRY_BYTES + entry.routed.heapBytes());
 
     /** Guarded by this. */
     private long latestNanos;
@@ -48,16 +48,16 @@ final class RoutedReplies {
 
     void accept(Subject prefix) {
         ownPrefix = prefix;
-        table.announceToMesh(ReplyPrefix.patternOfServer(prefix), null, () -> 1);
+        table.announceToMesh(RoutedReplyPrefix.patternOfServer(prefix), null, () -> 1);
     }
 
     /** The request as another cluster gets it. */
     Message forOtherCluster(Message request) {
         Subject prefix = ownPrefix;
         Subject reply = request.reply();
-        return prefix == null || reply == null || ReplyPrefix.isIn(reply) || !hasNewSubscription(reply)
+        return prefix == null || reply == null || RoutedReplyPrefix.isIn(reply) || !hasNewSubscription(reply)
                 ? request
-                : request.withSubjects(request.subject(), ReplyPrefix.add(prefix, reply));
+                : request.withSubjects(request.subject(), RoutedReplyPrefix.add(prefix, reply));
     }
 
     private boolean hasNewSubscription(Subject reply) {
@@ -83,7 +83,7 @@ final class RoutedReplies {
      * user, and must not divert the messages of other users.
      */
     Message forSubscribers(Message request, Subject routed, Origin origin) {
-        Subject reply = ReplyPrefix.strip(routed);
+        Subject reply = RoutedReplyPrefix.strip(routed);
         if (!origin.isFromLeaf()) {
             remember(reply, routed);
         }
@@ -142,13 +142,13 @@ final class RoutedReplies {
             return null;
         }
         return isForThisCluster(subject) || origin.hop() == Hop.LEAF
-                ? routed.withSubjects(ReplyPrefix.strip(subject), routed.reply())
+                ? routed.withSubjects(RoutedReplyPrefix.strip(subject), routed.reply())
                 : null;
     }
 
     private boolean isForThisCluster(Subject routed) {
         Subject prefix = ownPrefix;
-        return prefix != null && ReplyPrefix.isSameCluster(prefix, routed);
+        return prefix != null && RoutedReplyPrefix.isSameCluster(prefix, routed);
     }
 
     private boolean tryForward(Message routed, Origin origin) {
@@ -160,7 +160,7 @@ final class RoutedReplies {
     }
 
     private @Nullable NextHop server(Message routed, Origin origin) {
-        Interests interests = table.trie().at(ReplyPrefix.patternOfServer(routed.subject()));
+        Interests interests = table.trie().at(RoutedReplyPrefix.patternOfServer(routed.subject()));
         return interests.peers().length > 0 && ForwardingTable.allows(origin, Origin.MESH)
                 ? interests.peers()[0]
                 : link(interests, routed, origin);
@@ -168,8 +168,8 @@ final class RoutedReplies {
 
     private @Nullable NextHop cluster(Message routed, Origin origin) {
         InterestTrie trie = table.trie();
-        NextHop named = link(trie.at(ReplyPrefix.patternOfCluster(routed.subject())), routed, origin);
-        return named == null ? link(trie.at(ReplyPrefix.ANY), routed, origin) : named;
+        NextHop named = link(trie.at(RoutedReplyPrefix.patternOfCluster(routed.subject())), routed, origin);
+        return named == null ? link(trie.at(RoutedReplyPrefix.ANY), routed, origin) : named;
     }
 
     private static @Nullable NextHop link(Interests interests, Message routed, Origin origin) {

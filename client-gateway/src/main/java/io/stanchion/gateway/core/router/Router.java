@@ -5,13 +5,13 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Sender;
-import io.stanchion.gateway.core.StreamingGuard;
+import io.stanchion.gateway.core.StreamingAccessRules;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.flow.FanOutQueue;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.Login;
@@ -57,14 +57,14 @@ public final class Router implements MessageBus {
     /** By Raft group. */
     private final ConcurrentMap<Integer, Long> latestTerms = new ConcurrentHashMap<>();
 
-    private volatile StreamingGuard streaming = StreamingGuard.NONE;
+    private volatile StreamingAccessRules streaming = StreamingAccessRules.NONE;
     private volatile boolean sharesRequests;
 
     public Router() {
         this(
                 bytes -> {},
                 new MemoryCharge(
-                        ClientMemory.forEvictableEntries(MemoryPlan.ofWholeHeap()), ClientMemory.Owner.of("", "", 0)),
+                        ClientMemoryQuota.forEvictableEntries(MemoryPlan.ofWholeHeap()), ClientMemoryQuota.Owner.of("", "", 0)),
                 System::nanoTime);
     }
 
@@ -184,7 +184,7 @@ public final class Router implements MessageBus {
         }
         return (interests.links().isEmpty() && !sharesRequests)
                 ? deliverInCluster(message, interests)
-                : deliver(message, interests, null, Origin.LOCAL, ServiceMode.SERVED);
+                : deliver(message, interests, null, Origin.LOCAL, LinkServingMode.SERVED);
     }
 
     /**
@@ -195,19 +195,19 @@ public final class Router implements MessageBus {
      */
     public void deliverFromPeer(Message message, List<Subject> queueGroups, Origin origin) {
         if (isInTime(message.term())) {
-            receive(message, trie().match(message.subject()), queueGroups, origin, ServiceMode.OFF);
+            receive(message, trie().match(message.subject()), queueGroups, origin, LinkServingMode.OFF);
         }
     }
 
     /** Delivers a message of a peer or a link. */
-    void receive(Message message, Interests interests, List<Subject> queueGroups, Origin origin, ServiceMode services) {
-        if (!ReplyPrefix.isIn(message.subject())) {
+    void receive(Message message, Interests interests, List<Subject> queueGroups, Origin origin, LinkServingMode services) {
+        if (!RoutedReplyPrefix.isIn(message.subject())) {
             deliver(message, interests, queueGroups, origin, services);
             return;
         }
         Message reply = replies.receive(message, origin);
-        if (reply != null && !ReplyPrefix.isReserved(reply.subject())) {
-            deliver(reply, trie().match(reply.subject()), null, origin.republished(), ServiceMode.OFF);
+        if (reply != null && !RoutedReplyPrefix.isReserved(reply.subject())) {
+            deliver(reply, trie().match(reply.subject()), null, origin.republished(), LinkServingMode.OFF);
         }
     }
 
@@ -217,9 +217,9 @@ public final class Router implements MessageBus {
             Interests interests,
             @Nullable List<Subject> queueGroups,
             Origin origin,
-            ServiceMode services) {
+            LinkServingMode services) {
         LinkDelivery delivery = new LinkDelivery(message, origin, interests);
-        if (services == ServiceMode.SERVED) {
+        if (services == LinkServingMode.SERVED) {
             delivery.includeServices();
         }
         if (interests.hasService() && message.sender() != null && !sharesRequests) {
@@ -228,7 +228,7 @@ public final class Router implements MessageBus {
             delivery.keepOnNode(); // another partition would apply the rights of the link
         }
         Subject reply = message.reply();
-        if (reply != null && ReplyPrefix.isIn(reply) && interests.hasClients()) {
+        if (reply != null && RoutedReplyPrefix.isIn(reply) && interests.hasClients()) {
             delivery.showSubscribers(replies.forSubscribers(message, reply, origin));
         }
         return delivery.run(queueGroups);
@@ -248,7 +248,7 @@ public final class Router implements MessageBus {
      * Makes this node a server of a super-cluster: its requests to other clusters carry this prefix while their reply subject is new, and
      * answers with the prefix are published here.
      *
-     * @param prefix see {@link ReplyPrefix#of}
+     * @param prefix see {@link RoutedReplyPrefix#of}
      */
     public void acceptRoutedReplies(Subject prefix) {
         replies.accept(prefix);
@@ -297,13 +297,13 @@ public final class Router implements MessageBus {
         return !trie().at(pattern).links().isEmpty();
     }
 
-    public StreamingGuard streaming() {
+    public StreamingAccessRules streaming() {
         return streaming;
     }
 
     /** {@inheritDoc} The guard remains after the service has stopped, because other nodes still send their traffic here. */
     @Override
-    public void guardWith(StreamingGuard guard) {
+    public void guardWith(StreamingAccessRules guard) {
         streaming = guard;
     }
 
@@ -317,7 +317,7 @@ public final class Router implements MessageBus {
      */
     @Override
     public @Nullable Object destination(Subject subject, @Nullable Recipient recipient) {
-        return Destinations.find(trie(), subject, recipient);
+        return InboxResolver.find(trie(), subject, recipient);
     }
 
     /** Whether more than one node has a subscriber to exactly this subject. Each link counts as a node. */
@@ -331,7 +331,7 @@ public final class Router implements MessageBus {
 
     /** Like {@link #isOnSeveralNodes(Subject)}, but ignores the subscribers that would not receive a message for this recipient. */
     public boolean isOnSeveralNodes(Subject subject, @Nullable Recipient recipient) {
-        return isOnSeveralNodes(subject) && Destinations.countNodes(trie().exactly(subject), recipient) > 1;
+        return isOnSeveralNodes(subject) && InboxResolver.countNodes(trie().exactly(subject), recipient) > 1;
     }
 
     /**
@@ -369,7 +369,7 @@ public final class Router implements MessageBus {
         if (destination instanceof Subject name) {
             for (Interests found :
                     Objects.requireNonNullElse(trie().tryMatchByPattern(subject), List.<Interests>of())) {
-                GroupInterest group = found.group(name);
+                QueueGroupInterest group = found.group(name);
                 if (group != null && !group.isWritable()) {
                     return false;
                 }
@@ -436,7 +436,7 @@ public final class Router implements MessageBus {
 
     /** How many clients of the account the other nodes have announced. */
     public int remoteClients() {
-        GroupInterest clients = trie().exactly(CLIENTS).group(CLIENTS_GROUP);
+        QueueGroupInterest clients = trie().exactly(CLIENTS).group(CLIENTS_GROUP);
         return clients == null ? 0 : clients.destinations();
     }
 
@@ -469,7 +469,7 @@ public final class Router implements MessageBus {
             }
         }
         PeerFanOut copies = null; // most messages need none
-        for (GroupInterest group : interests.groups()) {
+        for (QueueGroupInterest group : interests.groups()) {
             LocalInterestList members = group.members();
             int position =
                     group.destinations() == 1 ? 0 : ThreadLocalRandom.current().nextInt(group.destinations());

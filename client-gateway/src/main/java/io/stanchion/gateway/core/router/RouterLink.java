@@ -33,7 +33,7 @@ public final class RouterLink implements AutoCloseable {
     private long interestBytes;
     private @Nullable LinkInterestView view;
 
-    private volatile ServiceMode serviceMode;
+    private volatile LinkServingMode serviceMode;
     private volatile boolean isClosed;
 
     /**
@@ -78,7 +78,7 @@ public final class RouterLink implements AutoCloseable {
         int before = known == null ? 0 : known;
         if (after != before) {
             interestBytes += (Integer.signum(after) - Integer.signum(before))
-                    * SubscriptionCost.link(pattern, queueGroup, key.spokeCluster, login);
+                    * SubscriptionHeapCost.link(pattern, queueGroup, key.spokeCluster, login);
             set(key, after);
         }
         return after - before;
@@ -98,7 +98,7 @@ public final class RouterLink implements AutoCloseable {
         return weights.size();
     }
 
-    /** The {@link SubscriptionCost} of the announcements of the other server. */
+    /** The {@link SubscriptionHeapCost} of the announcements of the other server. */
     public synchronized long interestBytes() {
         return interestBytes;
     }
@@ -145,13 +145,13 @@ public final class RouterLink implements AutoCloseable {
         }
     }
 
-    public ServiceMode serviceMode() {
+    public LinkServingMode serviceMode() {
         return serviceMode;
     }
 
     /** Announces the difference before it returns. */
-    public synchronized void setServiceMode(ServiceMode mode) {
-        boolean changesAnnouncements = (mode == ServiceMode.OFF) != (serviceMode == ServiceMode.OFF);
+    public synchronized void setServiceMode(LinkServingMode mode) {
+        boolean changesAnnouncements = (mode == LinkServingMode.OFF) != (serviceMode == LinkServingMode.OFF);
         serviceMode = mode;
         if (view != null && changesAnnouncements) {
             show(view.with(view.filter(), mode));
@@ -224,7 +224,7 @@ public final class RouterLink implements AutoCloseable {
          * partition would take it as a request of the link, with the link's rights.
          */
         private boolean wouldActAsRequest(Message message) {
-            return message.recipient() != null && router.streaming().isRequest(ReplyPrefix.strip(message.subject()));
+            return message.recipient() != null && router.streaming().isRequest(RoutedReplyPrefix.strip(message.subject()));
         }
 
         /** Other servers know no recipients, so they would pass the message to any subscriber. */

@@ -4,7 +4,7 @@ import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountRules;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.router.Hop;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkContext;
@@ -54,7 +54,7 @@ final class AcceptedLeaf implements LinkDialect {
             SpokeHello hello,
             Account account,
             AcceptedLeafRules rules,
-            LeafTraffic traffic,
+            LeafForwarder traffic,
             SpokeInterest interest,
             ServedLink served) {}
 
@@ -128,7 +128,7 @@ final class AcceptedLeaf implements LinkDialect {
 
     private void establish(SpokeHello hello) {
         User user = login.user();
-        ClientMemory.Owner owner = ClientMemory.Owner.of(user.account(), user.name(), link.id());
+        ClientMemoryQuota.Owner owner = ClientMemoryQuota.Owner.of(user.account(), user.name(), link.id());
         LinkIdentity identity =
                 new LinkIdentity(hello.serverId(), hello.name(), hello.cluster(), user.account(), user.name(), false);
         if (!link.establish(owner, identity) || !link.tryCharge(hello.heapBytes() + login.heapBytes())) {
@@ -142,8 +142,8 @@ final class AcceptedLeaf implements LinkDialect {
                 .put("connect_info", true)
                 .putRules("import", rules.advertised().imports())
                 .putRules("export", rules.advertised().exports()));
-        LeafTraffic traffic =
-                new LeafTraffic(context, link, account, hello.cluster(), rules, port.loopDetector(account.name()));
+        LeafForwarder traffic =
+                new LeafForwarder(context, link, account, hello.cluster(), rules, port.loopDetector(account.name()));
         traffic.binding().beforeEachSend(rules::onSending);
         SpokeInterest interest = new SpokeInterest(link, rules, traffic.binding()::onInterest);
         ServedLink served = context.serving().open(link, Hop.LEAF, hello.cluster(), hello.name());
@@ -221,7 +221,7 @@ final class AcceptedLeaf implements LinkDialect {
     }
 
     private void failAsViolation(String operation, Subject subject) {
-        String error = "Permissions Violation for " + operation + " to " + LeafTraffic.quoted(subject);
+        String error = "Permissions Violation for " + operation + " to " + LeafForwarder.quoted(subject);
         link.fail(
                 error + " - User " + NatsWriter.quoted(login.user().name())
                         + "; the leaf node ignores the permissions that it was told",

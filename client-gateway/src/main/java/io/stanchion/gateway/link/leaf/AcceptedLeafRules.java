@@ -7,9 +7,9 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.router.LoopMarker;
-import io.stanchion.gateway.core.router.ReplyPrefix;
+import io.stanchion.gateway.core.router.RoutedReplyPrefix;
 import io.stanchion.gateway.core.router.SubjectMatch;
 import io.stanchion.proto.Login;
 import java.util.ArrayList;
@@ -54,13 +54,13 @@ final class AcceptedLeafRules implements LeafRules {
         this.login = authorizer.login();
         this.permissions = permissions;
         this.isRestricted = !permissions.areAll();
-        this.receivable = LeafSubjects.withoutGroups(permissions.subscribe());
+        this.receivable = LeafSubjectPermissions.withoutGroups(permissions.subscribe());
         this.deniedBySpoke = deniedBySpoke;
         this.streamingRequests = streamingRequestsOf(account, permissions);
         this.loop = loop;
         this.advertised = new AdvertisedPermissions(
-                isRestricted ? LeafSubjects.widened(permissions.publish(), addedExports()) : SubjectRules.ALL,
-                LeafSubjects.widened(
+                isRestricted ? LeafSubjectPermissions.widened(permissions.publish(), addedExports()) : SubjectRules.ALL,
+                LeafSubjectPermissions.widened(
                         permissions.subscribe(),
                         permissions.channels() == null ? List.of() : List.of(INBOXES, PUBLISH_ACKS)));
     }
@@ -73,7 +73,7 @@ final class AcceptedLeafRules implements LeafRules {
     }
 
     /** See {@link ClientAuthorizer#chargeTo}. */
-    void chargeTo(ClientMemory.@Nullable Owner owner) {
+    void chargeTo(ClientMemoryQuota.@Nullable Owner owner) {
         authorizer.chargeTo(owner);
     }
 
@@ -106,7 +106,7 @@ final class AcceptedLeafRules implements LeafRules {
     /** What a restricted spoke is told in place of single inboxes, whose names it must not learn. */
     List<Subject> inboxWildcards() {
         return Stream.of(INBOXES, PUBLISH_ACKS)
-                .filter(inboxes -> isRestricted && LeafSubjects.permitsInterest(advertised.exports(), inboxes, null))
+                .filter(inboxes -> isRestricted && LeafSubjectPermissions.permitsInterest(advertised.exports(), inboxes, null))
                 .toList();
     }
 
@@ -129,8 +129,8 @@ final class AcceptedLeafRules implements LeafRules {
         if (group == null && (INBOXES.covers(pattern) || PUBLISH_ACKS.covers(pattern))) {
             return false;
         }
-        boolean isAnnounced = LeafSubjects.permitsInterest(permissions.publish(), pattern, null)
-                || LeafSubjects.anyOverlaps(streamingRequests, pattern);
+        boolean isAnnounced = LeafSubjectPermissions.permitsInterest(permissions.publish(), pattern, null)
+                || LeafSubjectPermissions.anyOverlaps(streamingRequests, pattern);
         if (isAnnounced && !hasAnnouncedWiderPattern && advertised.exceedsExports(pattern)) {
             hasAnnouncedWiderPattern = true;
         }
@@ -142,25 +142,25 @@ final class AcceptedLeafRules implements LeafRules {
         return hasAnnouncedWiderPattern;
     }
 
-    /** See {@link LeafSubjects#permittedParts}. A routed reply never goes to a spoke, so interest in one does not count. */
+    /** See {@link LeafSubjectPermissions#permittedParts}. A routed reply never goes to a spoke, so interest in one does not count. */
     List<Subject> permittedParts(Subject pattern, @Nullable Subject group) {
         if (LoopMarker.isMarker(pattern)) {
             return List.of(pattern);
         }
-        if (ReplyPrefix.isReserved(pattern) || LeafSubjects.anyCovers(deniedBySpoke, pattern)) {
+        if (RoutedReplyPrefix.isReserved(pattern) || LeafSubjectPermissions.anyCovers(deniedBySpoke, pattern)) {
             return List.of();
         }
         boolean isStreamingInbox =
                 authorizer.isForStreamingOnly(pattern, group) && authorizer.maySubscribe(pattern, group);
         return isStreamingInbox
                 ? List.of(pattern)
-                : LeafSubjects.permittedParts(permissions.subscribe(), pattern, group);
+                : LeafSubjectPermissions.permittedParts(permissions.subscribe(), pattern, group);
     }
 
     @Override
     public boolean sends(Message message) {
-        Subject subject = ReplyPrefix.strip(message.subject());
-        if (LeafSubjects.anyCovers(deniedBySpoke, subject)
+        Subject subject = RoutedReplyPrefix.strip(message.subject());
+        if (LeafSubjectPermissions.anyCovers(deniedBySpoke, subject)
                 || !authorizer.privacy().allows(message, subject)) {
             return false;
         }
@@ -177,7 +177,7 @@ final class AcceptedLeafRules implements LeafRules {
         if (reply != null && (isStreaming(message) || permissions.responsesMax() != 0)) {
             Message request = new Message(
                     message.subject(),
-                    ReplyPrefix.strip(reply),
+                    RoutedReplyPrefix.strip(reply),
                     0,
                     Unpooled.EMPTY_BUFFER,
                     null,

@@ -4,7 +4,7 @@ import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.router.Hop;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkContext;
@@ -49,7 +49,7 @@ final class DialledLeaf implements LinkDialect {
     /** Null until the link is established. */
     private @Nullable Established established;
 
-    private record Established(DialledLeafRules rules, LeafTraffic traffic, ServedLink served) {}
+    private record Established(DialledLeafRules rules, LeafForwarder traffic, ServedLink served) {}
 
     /** What the link waits for. */
     private enum State {
@@ -134,7 +134,7 @@ final class DialledLeaf implements LinkDialect {
         String name = info.text("server_name");
         LinkIdentity identity =
                 new LinkIdentity(info.text("server_id"), name, info.text("cluster"), remote.account(), "", true);
-        if (!link.establish(ClientMemory.Owner.of(remote.account(), "", link.id()), identity)
+        if (!link.establish(ClientMemoryQuota.Owner.of(remote.account(), "", link.id()), identity)
                 || !link.tryCharge(PERMISSIONS_FACTOR * info.heapBytes())) {
             return;
         }
@@ -144,7 +144,7 @@ final class DialledLeaf implements LinkDialect {
         discover(info);
         Account account = context.accounts().named(remote.account());
         DialledLeafRules rules = new DialledLeafRules(account, remote, hubImports, hubExports);
-        LeafTraffic traffic = new LeafTraffic(context, link, account, "", rules, loops);
+        LeafForwarder traffic = new LeafForwarder(context, link, account, "", rules, loops);
         // Not named by its URLs, which may differ between our nodes.
         // Under two names, two nodes would store each publish.
         ServedLink served = context.serving().open(link, Hop.HUB, remote.account(), identity.serverName());
@@ -176,7 +176,7 @@ final class DialledLeaf implements LinkDialect {
 
     @Override
     public void onInterest(InterestLine line) {
-        LeafTraffic present = Objects.requireNonNull(established).traffic;
+        LeafForwarder present = Objects.requireNonNull(established).traffic;
         if (present.isLoop(line)) {
             hub.dialler().delayNext(LoopDetector.DELAY_MILLIS);
             present.failAsLoop();

@@ -6,7 +6,7 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.router.ReplyPrefix;
+import io.stanchion.gateway.core.router.RoutedReplyPrefix;
 import io.stanchion.gateway.core.router.SubjectMatch;
 import io.stanchion.proto.Login;
 import java.util.List;
@@ -28,12 +28,12 @@ final class DialledLeafRules implements LeafRules {
      */
     DialledLeafRules(Account account, LeafRemote remote, SubjectRules hubImports, SubjectRules hubExports) {
         this.permissions = new Permissions(
-                LeafSubjects.narrowed(SubjectRules.ALL, remote.denyImports()),
-                LeafSubjects.narrowed(SubjectRules.ALL, remote.denyExports()),
+                LeafSubjectPermissions.narrowed(SubjectRules.ALL, remote.denyImports()),
+                LeafSubjectPermissions.narrowed(SubjectRules.ALL, remote.denyExports()),
                 0,
                 0);
-        this.imports = LeafSubjects.narrowed(withoutGroupAllowances(hubImports), remote.denyImports());
-        this.exports = LeafSubjects.narrowed(hubExports, remote.denyExports());
+        this.imports = LeafSubjectPermissions.narrowed(withoutGroupAllowances(hubImports), remote.denyImports());
+        this.exports = LeafSubjectPermissions.narrowed(hubExports, remote.denyExports());
         this.privacy = new StreamingTrafficFilter(Login.ANONYMOUS, Permissions.ALL, account.router());
     }
 
@@ -58,17 +58,17 @@ final class DialledLeafRules implements LeafRules {
 
     @Override
     public boolean announces(Subject pattern, @Nullable Subject group) {
-        return LeafSubjects.permitsInterest(imports, pattern, group);
+        return LeafSubjectPermissions.permitsInterest(imports, pattern, group);
     }
 
     /** Whether interest of the hub counts. The hub does not know {@code deny_exports}, so it also announces other interest. */
     boolean takesInterest(Subject pattern) {
-        return LeafSubjects.isProtocolInterest(pattern) || LeafSubjects.permitsInterest(exports, pattern, null);
+        return LeafSubjectPermissions.isProtocolInterest(pattern) || LeafSubjectPermissions.permitsInterest(exports, pattern, null);
     }
 
     @Override
     public boolean sends(Message message) {
-        Subject subject = ReplyPrefix.strip(message.subject());
+        Subject subject = RoutedReplyPrefix.strip(message.subject());
         return exports.permits(subject) && privacy.allows(message, subject);
     }
 

@@ -1,6 +1,6 @@
 package io.stanchion.gateway.link.leaf;
 
-import io.stanchion.gateway.connection.ConnectionCost;
+import io.stanchion.gateway.connection.ConnectionHeapCost;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.account.AccountRules;
 import io.stanchion.gateway.link.Link;
@@ -200,7 +200,7 @@ final class SpokeLogin {
 
     /** The heap that a JWT and its permissions take; users of the configuration are shared. */
     long heapBytes() {
-        return principal == null ? 0 : ConnectionCost.ofJwt(jwtLength, user().permissions());
+        return principal == null ? 0 : ConnectionHeapCost.ofJwt(jwtLength, user().permissions());
     }
 
     void onClosed() {

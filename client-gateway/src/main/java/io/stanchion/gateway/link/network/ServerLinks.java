@@ -6,7 +6,7 @@ import io.stanchion.gateway.link.leaf.LeafNodes;
 import io.stanchion.gateway.link.route.RouteConfig;
 import io.stanchion.gateway.link.route.Routes;
 import io.stanchion.gateway.link.status.LinkCertificates;
-import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.link.supercluster.SuperCluster;
 import io.stanchion.gateway.link.supercluster.SuperClusterConfig;
 import java.io.IOException;
@@ -110,7 +110,7 @@ public final class ServerLinks implements AutoCloseable {
     }
 
     /** Any thread. */
-    public NetworkStatus status() {
+    public ServerLinksStatus status() {
         return context.links()
                 .status(services.stream()
                         .map(LinkService::status)

@@ -5,9 +5,9 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.router.Hop;
 import io.stanchion.gateway.core.router.InterestFilter;
-import io.stanchion.gateway.core.router.ReplyPrefix;
+import io.stanchion.gateway.core.router.RoutedReplyPrefix;
 import io.stanchion.gateway.link.Link;
-import io.stanchion.gateway.link.LinkBinding;
+import io.stanchion.gateway.link.LinkAccountBinding;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.ServedLink;
 import io.stanchion.gateway.link.SystemImports;
@@ -31,7 +31,7 @@ final class RouteAccounts {
     private final Subject systemAccount;
 
     /** Guarded by the lock under which the accounts call their listeners. */
-    private final Map<Account, LinkBinding> bindings = new HashMap<>();
+    private final Map<Account, LinkAccountBinding> bindings = new HashMap<>();
 
     private volatile RoutePermissions permissions;
     private Registration listener;
@@ -60,7 +60,7 @@ final class RouteAccounts {
         boolean isSystem = account.equals(context.accounts().system());
         InterestFilter filter =
                 (pattern, queue) -> present.announces(pattern, queue) && (isSystem || !SystemImports.contains(pattern));
-        LinkBinding binding = bindings.get(account);
+        LinkAccountBinding binding = bindings.get(account);
         if (binding == null) {
             binding = newBinding(account, filter);
             bindings.put(account, binding);
@@ -70,8 +70,8 @@ final class RouteAccounts {
         binding.setSender(served.attach(binding.accountLink(), Login.ANONYMOUS, present.ofPeer()));
     }
 
-    private LinkBinding newBinding(Account account, InterestFilter filter) {
-        LinkBinding binding =
+    private LinkAccountBinding newBinding(Account account, InterestFilter filter) {
+        LinkAccountBinding binding =
                 link.bind(account, Hop.ROUTE, "", Login.ANONYMOUS, message -> permissions.sends(message.subject()));
         if (peer.hasMessageOrigins()) {
             binding.sendSpokeClusters();
@@ -83,7 +83,7 @@ final class RouteAccounts {
         }
         if (!peer.gatewayUrl().isEmpty()) { // an answer from another cluster names the server of the requester
             binding.accountLink()
-                    .onInterest(ReplyPrefix.patternOfServer(context.clusterName(), peer.serverId()), null, 1);
+                    .onInterest(RoutedReplyPrefix.patternOfServer(context.clusterName(), peer.serverId()), null, 1);
         }
         return binding;
     }
@@ -94,14 +94,14 @@ final class RouteAccounts {
         if (isAdded && !permissions.acceptsInterest(line.pattern(), line.queue())) {
             return;
         }
-        LinkBinding binding = isAdded ? bindingOrNew(account) : link.binding(account);
+        LinkAccountBinding binding = isAdded ? bindingOrNew(account) : link.binding(account);
         if (binding != null) {
             binding.onInterest(peer.hasInterestOrigins() ? line : withoutOrigin(line));
         }
     }
 
-    private @Nullable LinkBinding bindingOrNew(Subject account) {
-        LinkBinding known = link.binding(account);
+    private @Nullable LinkAccountBinding bindingOrNew(Subject account) {
+        LinkAccountBinding known = link.binding(account);
         return known == null && context.learnedAccounts().tryAdd(account) ? link.binding(account) : known;
     }
 
@@ -112,7 +112,7 @@ final class RouteAccounts {
     void onMessage(MessageFrame frame) {
         Subject account = Objects.requireNonNull(frame.account());
         Subject subject = frame.subject();
-        LinkBinding binding = link.binding(account);
+        LinkAccountBinding binding = link.binding(account);
         if (binding != null
                 && permissions.receives(subject)
                 && (!SystemImports.contains(subject) || account.equals(systemAccount))) {

@@ -3,7 +3,7 @@ package io.stanchion.gateway.link.route;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
-import io.stanchion.gateway.core.router.ReplyPrefix;
+import io.stanchion.gateway.core.router.RoutedReplyPrefix;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +43,7 @@ record RoutePermissions(SubjectRules imports, SubjectRules exports, SubjectRules
         if (allow == null && rules.deny().isEmpty()) {
             return true;
         }
-        Subject plain = ReplyPrefix.strip(subject);
+        Subject plain = RoutedReplyPrefix.strip(subject);
         return !rules.denies(plain, null) && (allow == null || matchesAny(allow, plain));
     }
 

@@ -7,7 +7,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.router.Hop;
 import io.stanchion.gateway.link.Link;
-import io.stanchion.gateway.link.LinkBinding;
+import io.stanchion.gateway.link.LinkAccountBinding;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkDialect;
 import io.stanchion.gateway.link.NodeMetadata;
@@ -86,7 +86,7 @@ abstract sealed class ClusterLink implements LinkDialect permits InboundLink, Ou
      *
      * @param binder called on any thread, before the account can be used
      */
-    final void establish(LinkJson info, String user, Function<Account, LinkBinding> binder) {
+    final void establish(LinkJson info, String user, Function<Account, LinkAccountBinding> binder) {
         ClusterInfo described = ClusterInfo.read(info);
         LinkIdentity identity = new LinkIdentity(
                 info.text("server_id"),
@@ -103,13 +103,13 @@ abstract sealed class ClusterLink implements LinkDialect permits InboundLink, Ou
         ServedLink opened = context.serving().open(link, Hop.SUPER_CLUSTER, described.name(), identity.serverName());
         served = opened;
         accountListener = context.accounts().listen(account -> {
-            LinkBinding binding = binder.apply(account);
+            LinkAccountBinding binding = binder.apply(account);
             binding.setSender(opened.attach(binding.accountLink(), Login.ANONYMOUS, Permissions.ALL));
         });
     }
 
     /** A JetStream in the other cluster would carry out the requests for ours a second time. The system account has none here. */
-    final LinkBinding bind(Account account) {
+    final LinkAccountBinding bind(Account account) {
         boolean sendsAll = !hasJetStream || account.equals(context.accounts().system());
         return link.bind(
                 account,

@@ -4,7 +4,7 @@ import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.link.Link;
-import io.stanchion.gateway.link.LinkBinding;
+import io.stanchion.gateway.link.LinkAccountBinding;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.SystemImports;
 import io.stanchion.gateway.link.status.LinkIdentity;
@@ -85,9 +85,9 @@ final class InboundLink extends ClusterLink {
         }
     }
 
-    private LinkBinding announce(Account account) {
+    private LinkAccountBinding announce(Account account) {
         String name = local.config().name();
-        LinkBinding binding = bind(account);
+        LinkAccountBinding binding = bind(account);
         link.sendInfo(ClusterInfo.accountStart(name, account.name()));
         binding.announce((pattern, queue) -> isTaken(account, pattern));
         link.sendInfo(ClusterInfo.accountComplete(name, account.name()));
@@ -136,7 +136,7 @@ final class InboundLink extends ClusterLink {
     /** Without a binding the account does not exist here, so it has no subscribers. */
     @Override
     public void onMessage(MessageFrame frame) {
-        LinkBinding binding = link.binding(Objects.requireNonNull(frame.account()));
+        LinkAccountBinding binding = link.binding(Objects.requireNonNull(frame.account()));
         if (binding != null && isTaken(binding.accountLink().account(), frame.subject())) {
             binding.deliver(frame);
         }

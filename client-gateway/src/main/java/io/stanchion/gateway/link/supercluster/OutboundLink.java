@@ -3,9 +3,9 @@ package io.stanchion.gateway.link.supercluster;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.router.ReplyPrefix;
+import io.stanchion.gateway.core.router.RoutedReplyPrefix;
 import io.stanchion.gateway.link.Link;
-import io.stanchion.gateway.link.LinkBinding;
+import io.stanchion.gateway.link.LinkAccountBinding;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.link.status.LinkIdentity;
@@ -97,16 +97,16 @@ final class OutboundLink extends ClusterLink {
     }
 
     /** A cluster does not announce the prefix of its replies, but takes all of them. */
-    private LinkBinding forward(Account account) {
-        LinkBinding binding = bind(account);
-        binding.accountLink().onInterest(ReplyPrefix.patternOfCluster(cluster), null, 1);
+    private LinkAccountBinding forward(Account account) {
+        LinkAccountBinding binding = bind(account);
+        binding.accountLink().onInterest(RoutedReplyPrefix.patternOfCluster(cluster), null, 1);
         return binding;
     }
 
     @Override
     public void onInterest(InterestLine line) {
         Subject account = Objects.requireNonNull(line.account());
-        LinkBinding binding = link.binding(account);
+        LinkAccountBinding binding = link.binding(account);
         if (binding == null && line.weight() > 0 && context.learnedAccounts().tryAdd(account)) {
             binding = link.binding(account);
         }

@@ -2,7 +2,7 @@ package io.stanchion.gateway.link.supercluster;
 
 import io.stanchion.gateway.core.Registration;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.router.ReplyPrefix;
+import io.stanchion.gateway.core.router.RoutedReplyPrefix;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkListener;
 import io.stanchion.gateway.link.LinkService;
@@ -47,7 +47,7 @@ public final class SuperCluster implements LinkService {
     public synchronized void open() throws IOException {
         SuperClusterConfig config = local.config().config();
         List<String> addresses = listener.urls(config.advertise());
-        Subject prefix = ReplyPrefix.of(config.name(), context.serverId());
+        Subject prefix = RoutedReplyPrefix.of(config.name(), context.serverId());
         NodeMetadata facts = context.facts();
         registrations.add(context.accounts().listen(account -> account.router().acceptRoutedReplies(prefix)));
         registrations.add(facts.listen(NodeMetadata.Topic.GATEWAY_URL, remotes::onOwnAddressesChanged));

@@ -7,7 +7,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.link.wire.LinkSink.Violation;
 import io.stanchion.gateway.wire.IncrementalParser;
-import io.stanchion.gateway.wire.LargePayloads;
+import io.stanchion.gateway.wire.LargePayloadCollector;
 import io.stanchion.gateway.wire.NatsWriter;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -37,7 +37,7 @@ public final class LinkParser extends IncrementalParser<LinkSink> {
 
     private final LinkProtocol protocol;
     private final int lineMaxBytes;
-    private final LargePayloads largePayloads;
+    private final LargePayloadCollector largePayloads;
     private final LinkLine line = new LinkLine();
     private final MessageFrame frame = new MessageFrame();
 
@@ -55,7 +55,7 @@ public final class LinkParser extends IncrementalParser<LinkSink> {
 
     /** @param lineMaxBytes includes the verb and the line end */
     public LinkParser(
-            ByteBufAllocator allocator, LinkProtocol protocol, int lineMaxBytes, LargePayloads largePayloads) {
+            ByteBufAllocator allocator, LinkProtocol protocol, int lineMaxBytes, LargePayloadCollector largePayloads) {
         super(allocator);
         this.protocol = protocol;
         this.lineMaxBytes = lineMaxBytes;

@@ -25,8 +25,8 @@ record UserPermissions(
         Subjects publish,
         Subjects subscribe,
         @Nullable Responses responses,
-        SourceAddresses sources,
-        ConnectTimes times,
+        AllowedNetworks sources,
+        AllowedConnectTimes times,
         long subscriptionsMax,
         long payloadMaxBytes,
         boolean isBearer,
@@ -82,8 +82,8 @@ record UserPermissions(
                 Subjects.read(fields.object("pub")),
                 Subjects.read(fields.object("sub")),
                 fields.has("resp") ? Responses.read(fields.object("resp")) : null,
-                SourceAddresses.read(fields),
-                ConnectTimes.read(fields),
+                AllowedNetworks.read(fields),
+                AllowedConnectTimes.read(fields),
                 fields.number("subs", missingMax),
                 fields.number("payload", missingMax),
                 fields.flag("bearer_token"),
@@ -94,8 +94,8 @@ record UserPermissions(
     /** Whether the JWT sets nothing, as is required for the user of a scoped signing key. */
     boolean isEmpty() {
         return haveNoSubjects()
-                && sources.equals(SourceAddresses.ALL)
-                && times.equals(ConnectTimes.ALWAYS)
+                && sources.equals(AllowedNetworks.ALL)
+                && times.equals(AllowedConnectTimes.ALWAYS)
                 && subscriptionsMax == 0
                 && payloadMaxBytes == 0
                 && !isBearer

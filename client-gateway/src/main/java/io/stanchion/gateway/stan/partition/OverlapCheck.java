@@ -54,7 +54,7 @@ public final class OverlapCheck {
     /** Checks channels that are served already. */
     public CompletableFuture<Optional<PartitionOverlap>> announce(PartitionPatterns channels) {
         CheckReplies replies = new CheckReplies();
-        ChannelsMessage.requests(serverId, channels, true, bus.payloadMaxBytes())
+        OverlapCheckMessage.requests(serverId, channels, true, bus.payloadMaxBytes())
                 .forEach(replies::request);
         timers.schedule(ROUNDS * ROUND_MILLIS, () -> replies.end(null));
         return replies.result;
@@ -74,7 +74,7 @@ public final class OverlapCheck {
             var unused = result.thenRun(interest::close);
         }
 
-        void request(ChannelsMessage request) {
+        void request(OverlapCheckMessage request) {
             send(subjects.partitions(), listInbox, request.toByteArray());
         }
 
@@ -91,7 +91,7 @@ public final class OverlapCheck {
 
         private boolean onReply(Message message) {
             if (message.subject().equals(listInbox)) {
-                ChannelsMessage reply = ChannelsMessage.parse(message);
+                OverlapCheckMessage reply = OverlapCheckMessage.parse(message);
                 if (reply != null && !reply.data().isEmpty()) {
                     end(new PartitionOverlap(reply.data().toStringUtf8(), reply.serverId()));
                 }
@@ -147,7 +147,7 @@ public final class OverlapCheck {
         }
 
         private void ask() {
-            ChannelsMessage.requests(serverId, channels, false, bus.payloadMaxBytes())
+            OverlapCheckMessage.requests(serverId, channels, false, bus.payloadMaxBytes())
                     .forEach(replies::request);
             if (rounds++ == 0) {
                 replies.publishNothing(probed.replaceAll("[*>]", Nuid.next()));

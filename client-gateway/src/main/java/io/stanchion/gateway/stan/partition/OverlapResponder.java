@@ -55,7 +55,7 @@ public final class OverlapResponder {
     }
 
     private boolean onRequest(Message message) {
-        ChannelsMessage request = ChannelsMessage.parse(message);
+        OverlapCheckMessage request = OverlapCheckMessage.parse(message);
         Subject reply = message.reply();
         if (request == null || reply == null || request.serverId().equals(serverId)) {
             return true;
@@ -70,7 +70,7 @@ public final class OverlapResponder {
         return true;
     }
 
-    private void answer(ChannelsMessage request, Subject reply) {
+    private void answer(OverlapCheckMessage request, Subject reply) {
         List<Subject> patterns = request.patterns();
         if (request.isServed() && own.isFollowed(request.serverId())) {
             own.onServed(PartitionPatterns.of(patterns.stream()));
@@ -80,7 +80,7 @@ public final class OverlapResponder {
                 .map(pattern -> ByteString.copyFromUtf8(pattern.toString()))
                 .findFirst()
                 .orElse(ByteString.EMPTY);
-        byte[] answer = new ChannelsMessage(serverId, overlapping, false).toByteArray();
+        byte[] answer = new OverlapCheckMessage(serverId, overlapping, false).toByteArray();
         bus.publish(new Message(reply, null, 0, Unpooled.wrappedBuffer(answer)));
     }
 }

@@ -55,7 +55,7 @@ public final class Partition {
     public StanService newService(StanSubjects subjects, StanContext context, StanCounters counters) {
         SessionLookup lookup = new SessionLookup(subjects, context.bus(), context.requests(), sessions, isPersistent);
         HeldRequests held = new HeldRequests(context.timers());
-        SessionGate gate = new SessionGate(context, sessions, lookup, held);
+        SessionAwaitingLog gate = new SessionAwaitingLog(context, sessions, lookup, held);
         return new StanService(subjects, context.with(gate), counters, new Owner(subjects, context, lookup, held));
     }
 

@@ -10,7 +10,7 @@ import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.AccountRules.Limits;
 import io.stanchion.gateway.core.router.Origin;
 import io.stanchion.gateway.core.router.Peer;
-import io.stanchion.gateway.core.router.SubscriptionCost;
+import io.stanchion.gateway.core.router.SubscriptionHeapCost;
 import io.stanchion.proto.Login;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -97,9 +97,9 @@ class AccountTest {
         Interest plain = here.router().subscribe(pattern, null, SubscriptionScope.CLUSTER, message -> true);
         here.router().subscribe(pattern, group, SubscriptionScope.CLUSTER, message -> true);
         Interest member = here.router().subscribe(pattern, group, SubscriptionScope.CLUSTER, message -> true);
-        long ofGroup = SubscriptionCost.remote(pattern, group, Login.ANONYMOUS);
+        long ofGroup = SubscriptionHeapCost.remote(pattern, group, Login.ANONYMOUS);
         assertThat(accountsOfB.peerInterestBytes())
-                .isEqualTo(SubscriptionCost.remote(pattern, null, Login.ANONYMOUS) + ofGroup);
+                .isEqualTo(SubscriptionHeapCost.remote(pattern, null, Login.ANONYMOUS) + ofGroup);
 
         plain.close();
         member.close();

@@ -16,7 +16,7 @@ import io.stanchion.gateway.core.account.Import.Responses;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.TaskQueue;
 import io.stanchion.gateway.core.flow.TimeShare;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.core.router.SendWindows;
@@ -200,6 +200,6 @@ class ImportedServiceTest {
 
     private static MemoryCharge newCharge() {
         return new MemoryCharge(
-                ClientMemory.forEvictableEntries(MemoryPlan.ofWholeHeap()), ClientMemory.Owner.of("SHOP", "", 0));
+                ClientMemoryQuota.forEvictableEntries(MemoryPlan.ofWholeHeap()), ClientMemoryQuota.Owner.of("SHOP", "", 0));
     }
 }

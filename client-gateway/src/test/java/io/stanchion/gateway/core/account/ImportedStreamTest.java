@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.stanchion.gateway.core.ImportProbation;
+import io.stanchion.gateway.core.SlowImporterLimit;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
@@ -66,7 +66,7 @@ class ImportedStreamTest {
 
     /** Each delivery takes 10 microseconds of a manual clock. */
     private static final class Client implements Subscriber, Receiver {
-        final ImportProbation probation = new ImportProbation(() -> 0);
+        final SlowImporterLimit probation = new SlowImporterLimit(() -> 0);
         long nanos;
         boolean isDisconnected;
 
@@ -82,7 +82,7 @@ class ImportedStreamTest {
         }
 
         @Override
-        public ImportProbation probation() {
+        public SlowImporterLimit probation() {
             return probation;
         }
 

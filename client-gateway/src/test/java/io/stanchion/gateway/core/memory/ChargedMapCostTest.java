@@ -1,6 +1,6 @@
 package io.stanchion.gateway.core.memory;
 
-import static io.stanchion.gateway.core.memory.ChargedMapTest.key;
+import static io.stanchion.gateway.core.memory.MemoryBoundedMapTest.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.testkit.InSuite;
@@ -11,15 +11,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @InSuite(Suite.RESOURCES)
 class ChargedMapCostTest {
-    private final ClientMemory memory = new ClientMemory(64 << 20, () -> 0);
+    private final ClientMemoryQuota memory = new ClientMemoryQuota(64 << 20, () -> 0);
 
     @ParameterizedTest
     @ValueSource(ints = {8, 33, 500})
     void shouldChargeAtLeastTheMeasuredHeapAlsoWhenMostEntriesAreGone(int length) {
         int count = 40_000;
         long empty = UsedHeap.bytes();
-        ChargedMap<Boolean> map = new ChargedMap<>(Integer.MAX_VALUE, value -> 0);
-        map.reset(new MemoryCharge(memory, ClientMemory.Owner.of("SHOP", "ann", 0)));
+        MemoryBoundedMap<Boolean> map = new MemoryBoundedMap<>(Integer.MAX_VALUE, value -> 0);
+        map.reset(new MemoryCharge(memory, ClientMemoryQuota.Owner.of("SHOP", "ann", 0)));
         for (int i = 0; i < count; i++) {
             map.put(key(i, length), true);
         }

@@ -20,6 +20,6 @@ class EvictionPolicyTest {
     }
 
     private static Held<String> held(String account, String user, long bytes) {
-        return new Held<>(ClientMemory.Owner.of(account, user, 0), user + " " + bytes, bytes);
+        return new Held<>(ClientMemoryQuota.Owner.of(account, user, 0), user + " " + bytes, bytes);
     }
 }

@@ -15,7 +15,7 @@ class LargeMessageMemoryTest {
     private final List<String> granted = new ArrayList<>();
 
     private Reservation reserve(String account, String user, int bytes) {
-        return memory.reserve(ClientMemory.Owner.of(account, user, 0), bytes, reservation -> granted.add(user));
+        return memory.reserve(ClientMemoryQuota.Owner.of(account, user, 0), bytes, reservation -> granted.add(user));
     }
 
     @Test

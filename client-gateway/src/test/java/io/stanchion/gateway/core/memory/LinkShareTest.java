@@ -2,7 +2,7 @@ package io.stanchion.gateway.core.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.gateway.core.memory.ClientMemory.Owner;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import org.junit.jupiter.api.Test;
@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 class LinkShareTest {
     private static final long HEAP_BYTES = MemoryPlan.ofWholeHeap().totalBytes();
 
-    private final ClientMemory links = ClientMemory.forLinks(MemoryPlan.ofWholeHeap());
+    private final ClientMemoryQuota links = ClientMemoryQuota.forLinks(MemoryPlan.ofWholeHeap());
 
     @Test
     void shouldKeepClientsAndLinksTogetherWithinTheMemoryForSubscriptions() {
-        ClientMemory clients = ClientMemory.forConnectionsAndSubscriptions(MemoryPlan.ofWholeHeap(), () -> 0);
+        ClientMemoryQuota clients = ClientMemoryQuota.forConnectionsAndSubscriptions(MemoryPlan.ofWholeHeap(), () -> 0);
         clients.setAside(links);
         clients.setAside(links);
 

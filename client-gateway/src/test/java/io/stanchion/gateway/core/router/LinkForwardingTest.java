@@ -267,14 +267,14 @@ class LinkForwardingTest {
         link.publish("service");
         assertThat(link.announced).isEmpty();
 
-        link.link.setServiceMode(ServiceMode.ANNOUNCED);
+        link.link.setServiceMode(LinkServingMode.ANNOUNCED);
         link.publish("service");
         assertThat(link.announced).containsOnlyKeys("service");
         assertThat(received).isEmpty();
 
-        link.link.setServiceMode(ServiceMode.SERVED);
+        link.link.setServiceMode(LinkServingMode.SERVED);
         link.publish("service");
-        link.link.setServiceMode(ServiceMode.OFF);
+        link.link.setServiceMode(LinkServingMode.OFF);
         link.publish("service");
         assertThat(received).containsExactly("service");
         assertThat(link.announced).isEmpty();
@@ -285,7 +285,7 @@ class LinkForwardingTest {
     void shouldOfferImportedServicesOnLeafLinksOnly(Hop kind, int expected) {
         subscribe("imported", null, SubscriptionScope.IMPORT);
         RecordingLink link = link(kind).announcing();
-        link.link.setServiceMode(ServiceMode.SERVED);
+        link.link.setServiceMode(LinkServingMode.SERVED);
 
         link.publish("imported");
 

@@ -8,7 +8,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.Login;
@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class RoutedRepliesTest {
-    private static final Subject OWN = ReplyPrefix.of("S", "a");
-    private static final Subject FAR = ReplyPrefix.of("G", "n");
+    private static final Subject OWN = RoutedReplyPrefix.of("S", "a");
+    private static final Subject FAR = RoutedReplyPrefix.of("G", "n");
 
     private final Account account = new Accounts().global();
     private final Router router = account.router();
@@ -39,21 +39,21 @@ class RoutedRepliesTest {
 
     @Test
     void shouldHashNamesAsNatsServerDoes() {
-        assertThat(ReplyPrefix.of("G", "S")).hasToString("_GR_.p0AUd5.HctA3H.");
-        assertThat(ReplyPrefix.strip(Subject.of("_GR_.p0AUd5.HctA3H.a.b"))).hasToString("a.b");
+        assertThat(RoutedReplyPrefix.of("G", "S")).hasToString("_GR_.p0AUd5.HctA3H.");
+        assertThat(RoutedReplyPrefix.strip(Subject.of("_GR_.p0AUd5.HctA3H.a.b"))).hasToString("a.b");
         assertThat(Stream.of("_GR_.p0AUd5.HctA3H.", "_GR_.clients", "_GR_.p0AUd5HctA3H.a.b.c"))
-                .noneMatch(subject -> ReplyPrefix.isIn(Subject.of(subject)));
+                .noneMatch(subject -> RoutedReplyPrefix.isIn(Subject.of(subject)));
     }
 
     @Test
     void shouldUsePrefixesForTwoSeconds() {
-        ClientMemory memory = ClientMemory.forEvictableEntries(MemoryPlan.ofWholeHeap());
-        MemoryCharge charge = new MemoryCharge(memory, ClientMemory.Owner.of("", "", 0));
+        ClientMemoryQuota memory = ClientMemoryQuota.forEvictableEntries(MemoryPlan.ofWholeHeap());
+        MemoryCharge charge = new MemoryCharge(memory, ClientMemoryQuota.Owner.of("", "", 0));
         Router timed = new Router(bytes -> {}, charge, () -> nowNanos);
         timed.acceptRoutedReplies(OWN);
         RecordingLink far = new RecordingLink(account, Hop.SUPER_CLUSTER, "");
         RouterLink link = new RouterLink(timed, Hop.SUPER_CLUSTER, "", Login.ANONYMOUS, far);
-        Stream.of(ReplyPrefix.patternOfCluster("G"), Subject.of("far.*"))
+        Stream.of(RoutedReplyPrefix.patternOfCluster("G"), Subject.of("far.*"))
                 .forEach(pattern -> link.onInterest(pattern, null, "", 1));
         subscribe(timed, "near", SubscriptionScope.CLUSTER);
         for (int i = 0; i < 100; i++) {
@@ -76,7 +76,7 @@ class RoutedRepliesTest {
     @EnumSource(names = {"SUPER_CLUSTER", "HUB"})
     void shouldHideThePrefixAndAnswerWithoutInterest(Hop kind) {
         RecordingLink monitor = link(Hop.SUPER_CLUSTER, Subject.of(">"));
-        RecordingLink far = link(kind, kind == Hop.HUB ? ReplyPrefix.ANY : ReplyPrefix.patternOfCluster("G"));
+        RecordingLink far = link(kind, kind == Hop.HUB ? RoutedReplyPrefix.ANY : RoutedReplyPrefix.patternOfCluster("G"));
         subscribe(router, "service", SubscriptionScope.CLUSTER);
 
         far.request("service", FAR + "inbox");
@@ -89,8 +89,8 @@ class RoutedRepliesTest {
 
     @Test
     void shouldPassThePrefixThroughALeafAndToNoOtherLeaf() {
-        RecordingLink far = link(Hop.SUPER_CLUSTER, ReplyPrefix.patternOfCluster("G"));
-        RecordingLink spy = link(Hop.LEAF, ReplyPrefix.ANY).subscribe("_GR_.p0AUd5.>");
+        RecordingLink far = link(Hop.SUPER_CLUSTER, RoutedReplyPrefix.patternOfCluster("G"));
+        RecordingLink spy = link(Hop.LEAF, RoutedReplyPrefix.ANY).subscribe("_GR_.p0AUd5.>");
         RecordingLink leaf = link(Hop.LEAF, Subject.of("service")).announcing();
         RecordingLink route = link(Hop.ROUTE, Subject.of("other")).announcing();
 
@@ -106,7 +106,7 @@ class RoutedRepliesTest {
 
     @Test
     void shouldNotLetAPrefixDivertTheMessagesOfThisCluster() {
-        RecordingLink far = link(Hop.SUPER_CLUSTER, ReplyPrefix.patternOfCluster("G"));
+        RecordingLink far = link(Hop.SUPER_CLUSTER, RoutedReplyPrefix.patternOfCluster("G"));
         subscribe(router, "orders.*", SubscriptionScope.CLUSTER);
         subscribe(router, "payments", SubscriptionScope.CLUSTER);
         link(Hop.LEAF, Subject.of("other")).request("orders.0", FAR + "orders.1");
@@ -123,17 +123,17 @@ class RoutedRepliesTest {
     @Test
     void shouldPassAnAnswerToTheServerThatItNamesOrElsePublishIt() {
         router.acceptRoutedReplies(OWN);
-        RecordingLink member = link(Hop.ROUTE, ReplyPrefix.patternOfServer("S", "member"));
-        RecordingLink far = link(Hop.SUPER_CLUSTER, ReplyPrefix.patternOfCluster("G"));
+        RecordingLink member = link(Hop.ROUTE, RoutedReplyPrefix.patternOfServer("S", "member"));
+        RecordingLink far = link(Hop.SUPER_CLUSTER, RoutedReplyPrefix.patternOfCluster("G"));
         subscribe(router, "*", SubscriptionScope.CLUSTER);
         subscribe(router, "own", SubscriptionScope.SERVICE);
 
         far.publish(OWN + "own");
-        far.publish(ReplyPrefix.of("S", "member") + "routed");
-        far.publish(ReplyPrefix.of("S", "gone") + "unknown");
-        far.publish(ReplyPrefix.of("T", "a") + "foreign");
+        far.publish(RoutedReplyPrefix.of("S", "member") + "routed");
+        far.publish(RoutedReplyPrefix.of("S", "gone") + "unknown");
+        far.publish(RoutedReplyPrefix.of("T", "a") + "foreign");
 
         assertThat(received).containsExactly("own", "unknown");
-        assertThat(member.sent).containsExactly(ReplyPrefix.of("S", "member") + "routed");
+        assertThat(member.sent).containsExactly(RoutedReplyPrefix.of("S", "member") + "routed");
     }
 }

@@ -123,7 +123,7 @@ final class SimulatedNetwork {
         for (int i = 1 + random.nextInt(4); i > 0; i--) {
             Server added = new Server(cluster, random.nextInt(3) > 0);
             if (hub == null) {
-                added.router.acceptRoutedReplies(ReplyPrefix.of(cluster.name, added.name));
+                added.router.acceptRoutedReplies(RoutedReplyPrefix.of(cluster.name, added.name));
             }
             for (Server other : cluster.servers) {
                 if (added.isInMesh && other.isInMesh) {
@@ -160,7 +160,7 @@ final class SimulatedNetwork {
         accepted.other = dialled.link;
         accepted.announce();
         if (atDialler == Hop.SUPER_CLUSTER) {
-            dialled.link.onInterest(ReplyPrefix.patternOfCluster(acceptor.cluster.name), null, 1);
+            dialled.link.onInterest(RoutedReplyPrefix.patternOfCluster(acceptor.cluster.name), null, 1);
         } else {
             dialled.announce();
         }
@@ -181,7 +181,7 @@ final class SimulatedNetwork {
                     .global()
                     .attach(kind, kind == Hop.LEAF ? there.cluster.name : "", Login.ANONYMOUS, this);
             if (kind == Hop.ROUTE && here.cluster.hub == null) {
-                link.onInterest(ReplyPrefix.patternOfServer(there.cluster.name, there.name), null, 1);
+                link.onInterest(RoutedReplyPrefix.patternOfServer(there.cluster.name, there.name), null, 1);
             }
         }
 

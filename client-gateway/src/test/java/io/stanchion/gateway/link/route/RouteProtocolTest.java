@@ -12,7 +12,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.SubscriptionScope;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.link.RawPeer;
@@ -263,9 +263,9 @@ class RouteProtocolTest {
 
     @Test
     void shouldTakeRoutesAndTheirInterestWhenClientsHaveExhaustedTheirMemory() throws IOException {
-        ClientMemory ofClients = node.server.state().clientMemory();
+        ClientMemoryQuota ofClients = node.server.state().clientMemory();
         for (long bytes = 1L << 40, account = 0; bytes > 0; account++) {
-            bytes /= ofClients.tryTake(ClientMemory.Owner.of("A" + account, "user", 0), bytes, 0) ? 1 : 2;
+            bytes /= ofClients.tryTake(ClientMemoryQuota.Owner.of("A" + account, "user", 0), bytes, 0) ? 1 : 2;
         }
 
         RawPeer peer = join("R", "");
@@ -278,7 +278,7 @@ class RouteProtocolTest {
     @Test
     void shouldTakeMemoryFromClientsOnlyIfLinksAreConfigured() throws IOException {
         MemoryCharge client =
-                new MemoryCharge(node.server.state().clientMemory(), ClientMemory.Owner.of("A", "user", 0));
+                new MemoryCharge(node.server.state().clientMemory(), ClientMemoryQuota.Owner.of("A", "user", 0));
         long third = MemoryPlan.ofWholeHeap().bytes(MemoryPool.SUBSCRIPTIONS) / 3;
 
         resources.add(new ServerLinks(node.context, LinksConfig.OFF));

@@ -11,7 +11,7 @@ import static org.awaitility.Awaitility.await;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
-import io.stanchion.gateway.core.router.ReplyPrefix;
+import io.stanchion.gateway.core.router.RoutedReplyPrefix;
 import io.stanchion.gateway.link.NodeMetadata.Topic;
 import io.stanchion.gateway.link.Resources;
 import io.stanchion.gateway.security.Password;
@@ -108,10 +108,10 @@ class SuperClusterProtocolTest {
 
         Subscription inbox = client.subscribe("inbox");
         client.publish("there", "inbox", null);
-        String routed = ReplyPrefix.of("near", node.server.serverId()) + "inbox";
+        String routed = RoutedReplyPrefix.of("near", node.server.serverId()) + "inbox";
         assertThat(outbound.await("RMSG")).isEqualTo("RMSG A there " + routed + " 0");
 
-        String farInbox = ReplyPrefix.of("far", "Nfar") + "theirs";
+        String farInbox = RoutedReplyPrefix.of("far", "Nfar") + "theirs";
         inbound.say("RMSG A " + routed + " " + farInbox + " 0", "");
         Message response = inbox.nextMessage(TIMEOUT);
         assertThat(response.getSubject()).isEqualTo("inbox");

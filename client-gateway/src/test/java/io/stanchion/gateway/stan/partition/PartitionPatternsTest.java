@@ -45,10 +45,10 @@ class PartitionPatternsTest {
                 IntStream.range(0, 50).mapToObj(i -> "x".repeat(300) + i).toList());
         List<Subject> received = new ArrayList<>();
 
-        for (ChannelsMessage request : ChannelsMessage.requests("me", channels, true, 1_000)) {
+        for (OverlapCheckMessage request : OverlapCheckMessage.requests("me", channels, true, 1_000)) {
             byte[] sent = request.toByteArray();
             assertThat(sent.length).isLessThanOrEqualTo(1_000);
-            received.addAll(ChannelsMessage.parse(new Message(Subject.of("s"), null, 0, Unpooled.wrappedBuffer(sent)))
+            received.addAll(OverlapCheckMessage.parse(new Message(Subject.of("s"), null, 0, Unpooled.wrappedBuffer(sent)))
                     .patterns());
         }
 

@@ -45,7 +45,7 @@ public final class Main {
             throws IOException, InterruptedException {
         if (action instanceof ConfigLoader.Run run) {
             LogSetup.apply(run.config().log());
-            Preloader.loadLibraries();
+            LibraryPreloader.loadLibraries();
             NodeProcess.ConfigSource again = () -> {
                 ConfigLoader.Action next = new ConfigLoader(program).load(arguments);
                 return next instanceof ConfigLoader.Run loaded ? loaded.config() : run.config();

@@ -9,7 +9,7 @@ import io.stanchion.node.config.AccountServerConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.StreamingConfig;
 import io.stanchion.node.server.HeapRequirement;
-import io.stanchion.node.server.NodeDatabase;
+import io.stanchion.node.server.NodeSqlDatabase;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
 import java.io.IOException;
@@ -67,7 +67,7 @@ public final class PathValidator {
 
     private static void checkSql(NodeConfig config) throws IOException {
         if (config.sql().isOn()) {
-            var unused = NodeDatabase.sourceOf(config);
+            var unused = NodeSqlDatabase.sourceOf(config);
         }
     }
 

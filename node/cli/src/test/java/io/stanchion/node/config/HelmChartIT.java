@@ -10,7 +10,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.link.leaf.LeafConfig;
 import io.stanchion.gateway.link.network.LinksConfig;
 import io.stanchion.node.config.settings.ConfigLoader;
-import io.stanchion.node.server.NodeDatabase;
+import io.stanchion.node.server.NodeSqlDatabase;
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.Documents;
 import io.stanchion.testkit.ExternalProgram;
@@ -76,7 +76,7 @@ class HelmChartIT {
         assertThat(config.streaming().partitioning()).isEqualTo(values.contains(PARTITION));
         assertThat(config.store() == NodeConfig.Store.SQL).isEqualTo(values.contains(SQL));
         if (values.contains(SQL) || values.contains(MIRROR)) {
-            assertThat(NodeDatabase.sourceOf(config).toString()).contains("db:");
+            assertThat(NodeSqlDatabase.sourceOf(config).toString()).contains("db:");
         }
     }
 

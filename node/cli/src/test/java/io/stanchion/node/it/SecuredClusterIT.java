@@ -9,7 +9,7 @@ import io.grpc.Status;
 import io.nats.streaming.StreamingConnection;
 import io.stanchion.gateway.security.tls.CertificateAuthority;
 import io.stanchion.gateway.security.tls.CertificateAuthority.Names;
-import io.stanchion.gateway.security.tls.SharedSecret;
+import io.stanchion.gateway.security.tls.SharedSecretTls;
 import io.stanchion.gateway.security.tls.TlsIdentity;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
 import io.stanchion.node.peer.PeerTls;
@@ -43,7 +43,7 @@ class SecuredClusterIT {
         String secret = "secret: \"known to the nodes only\"";
         try (TestCluster cluster = TestCluster.start(3, List.of(), List.of(secret))) {
             assertServes(cluster);
-            assertKeepsOut(cluster, PeerTls.with(SharedSecret.identity("a guess, and a wrong one", "it-cluster")));
+            assertKeepsOut(cluster, PeerTls.with(SharedSecretTls.identity("a guess, and a wrong one", "it-cluster")));
         }
     }
 
@@ -52,7 +52,7 @@ class SecuredClusterIT {
     void shouldAnswerAMemberAtTheRaftPortWhileUnauthenticatedPeersHoldAllHandshakes() throws Exception {
         String secret = "known to the nodes only";
         try (TestCluster cluster = TestCluster.start(3, List.of(), List.of("secret: \"" + secret + "\""))) {
-            PeerTls member = PeerTls.with(SharedSecret.identity(secret, "it-cluster"));
+            PeerTls member = PeerTls.with(SharedSecretTls.identity(secret, "it-cluster"));
             UnauthenticatedRaftPeer.assertCannotKeepOut(cluster.awaitLeader().peerPort() + 1, member);
         }
     }

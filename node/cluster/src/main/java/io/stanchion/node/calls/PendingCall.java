@@ -1,7 +1,7 @@
 package io.stanchion.node.calls;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;
 import io.stanchion.proto.jetstream.QueryReply;
@@ -39,8 +39,8 @@ final class PendingCall {
         this.sinceNanos = sinceNanos;
     }
 
-    ClientMemory.Owner owner() {
-        return ClientMemory.Owner.of(request.getAccount(), request.getUser(), 0);
+    ClientMemoryQuota.Owner owner() {
+        return ClientMemoryQuota.Owner.of(request.getAccount(), request.getUser(), 0);
     }
 
     long bytes() {

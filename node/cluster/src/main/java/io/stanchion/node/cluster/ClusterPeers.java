@@ -11,7 +11,7 @@ import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.node.peer.LocalIdentity;
 import io.stanchion.node.peer.MeshConnection;
-import io.stanchion.node.peer.MeshFrames;
+import io.stanchion.node.peer.MeshFrameSender;
 import io.stanchion.node.peer.MeshSettings;
 import io.stanchion.node.peer.NodeStats;
 import io.stanchion.node.peer.PeerAddress;
@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * components, with no peers. Thread-safe, except where a method says otherwise.
  */
 public final class ClusterPeers
-        implements Membership.Peers, QuorumMonitor.Contacts, MeshFrames, CallTransport, AutoCloseable {
+        implements Membership.Peers, QuorumMonitor.Contacts, MeshFrameSender, CallTransport, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterPeers.class);
 
     private static final String LOOPBACK = "127.0.0.1";

@@ -2,7 +2,7 @@ package io.stanchion.node.cluster;
 
 import io.stanchion.gateway.connection.ReconnectCoordinator;
 import io.stanchion.gateway.core.Timers;
-import io.stanchion.node.peer.MeshFrames;
+import io.stanchion.node.peer.MeshFrameSender;
 import io.stanchion.proto.peer.Drain;
 import io.stanchion.proto.peer.MeshFrame;
 import java.time.Instant;
@@ -27,7 +27,7 @@ public final class DrainBarrier implements ReconnectCoordinator {
     /** A node that has exited does not answer, so a request checks at this interval whether the node is still connected. */
     static final long CHECK_MILLIS = 20;
 
-    private final MeshFrames peers;
+    private final MeshFrameSender peers;
     private final Predicate<String> isStopping;
     private final Supplier<CompletableFuture<Void>> drained;
     private final InstantSource clock;
@@ -44,7 +44,7 @@ public final class DrainBarrier implements ReconnectCoordinator {
      * @param firstNumber greater than any number that this node has used before, in an earlier process too
      */
     public DrainBarrier(
-            MeshFrames peers,
+            MeshFrameSender peers,
             Predicate<String> isStopping,
             Supplier<CompletableFuture<Void>> drained,
             InstantSource clock,

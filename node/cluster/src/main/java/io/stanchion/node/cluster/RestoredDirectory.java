@@ -10,7 +10,7 @@ import io.stanchion.node.storage.DirectoryLock;
 import io.stanchion.node.storage.PrivateDirectory;
 import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.cipher.Encryption;
-import io.stanchion.raftsm.store.DatabaseCopy;
+import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import io.stanchion.raftsm.store.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +37,7 @@ public final class RestoredDirectory {
     /** Supplies the database. */
     public interface Filler {
         /** Creates {@code root/db}, durably, and returns what it holds. */
-        DatabaseCopy.Content fill(Path root, Encryption encryption) throws IOException, InterruptedException;
+        OfflineDatabaseReader.Content fill(Path root, Encryption encryption) throws IOException, InterruptedException;
     }
 
     /** @param config of the node that will use the directory */
@@ -52,27 +52,27 @@ public final class RestoredDirectory {
      * @param lastTerm the node gets later terms than this one, and than that of the database
      * @throws IOException also if there is data in the directory, or if another process uses it
      */
-    public DatabaseCopy.Content create(long lastTerm, Filler filler) throws IOException, InterruptedException {
+    public OfflineDatabaseReader.Content create(long lastTerm, Filler filler) throws IOException, InterruptedException {
         PrivateDirectory.create(root);
         PrivateDirectory.restrict(root, IGNORED::contains);
         try (DirectoryLock lock = DirectoryLock.take(root)) {
             refuseExistingData();
             Path work = root.resolve(WORK);
             Directories.delete(work); // of an interrupted attempt
-            DatabaseCopy.Content content = build(work, lastTerm, filler);
+            OfflineDatabaseReader.Content content = build(work, lastTerm, filler);
             moveIn(work);
             return content;
         }
     }
 
-    private DatabaseCopy.Content build(Path work, long lastTerm, Filler filler)
+    private OfflineDatabaseReader.Content build(Path work, long lastTerm, Filler filler)
             throws IOException, InterruptedException {
         String clusterId = config.streaming().clusterId();
         String nodeId = config.cluster().nodeId();
         Encryption encryption = config.streaming().encryption().derive(clusterId);
         PeerTls tls = config.cluster().security().identity().map(PeerTls::with).orElse(PeerTls.OFF);
         try (DataDirectory data = DataDirectory.open(work, clusterId, nodeId, encryption, System.currentTimeMillis())) {
-            DatabaseCopy.Content content = filler.fill(work, encryption);
+            OfflineDatabaseReader.Content content = filler.fill(work, encryption);
             data.join(ConfiguredMembers.self(config).toString()); // assigns a new peer ID
             RestoredLog.begin(data, groupOfOne(), tls, encryption, content.position(), lastTerm);
             data.passComparison();

@@ -4,7 +4,7 @@ import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.node.peer.MeshFrames;
+import io.stanchion.node.peer.MeshFrameSender;
 import io.stanchion.proto.peer.AcksCommitted;
 import io.stanchion.proto.peer.AcksFrame;
 import io.stanchion.proto.peer.AcksRequest;
@@ -27,7 +27,7 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, AckSource
 
     private final String nodeId;
     private final Supplier<String> leaderId;
-    private final MeshFrames peers;
+    private final MeshFrameSender peers;
     private final Supplier<Leadership> leadership;
     private final LongConsumer onNewTerm;
     private final UncommittedAcks uncommitted;
@@ -45,7 +45,7 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, AckSource
     public AckForwarder(
             String nodeId,
             Supplier<String> leaderId,
-            MeshFrames peers,
+            MeshFrameSender peers,
             Supplier<Leadership> leadership,
             LongConsumer onNewTerm,
             Function<String, MessageBus> clients,

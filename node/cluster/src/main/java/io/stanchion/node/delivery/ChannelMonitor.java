@@ -26,7 +26,7 @@ final class ChannelMonitor {
     private final Clocks clocks;
 
     /** By channel ID, on the log's clock. */
-    private final Deadlines<Long> deadlines = new Deadlines<>();
+    private final DeadlineQueue<Long> deadlines = new DeadlineQueue<>();
 
     /** Names of the channels with a timer. */
     private final Map<Long, String> names = new HashMap<>();
@@ -94,7 +94,7 @@ final class ChannelMonitor {
         }
     }
 
-    /** On the log's clock, or {@link Deadlines#NONE}. */
+    /** On the log's clock, or {@link DeadlineQueue#NONE}. */
     long next() {
         return deadlines.earliest();
     }

@@ -43,7 +43,7 @@ final class ClientHeartbeats {
     private final long intervalNanos;
     private final TimeSlicedQueue<Session> turns;
     private final Map<String, Session> sessions = new HashMap<>();
-    private final Deadlines<Session> due = new Deadlines<>();
+    private final DeadlineQueue<Session> due = new DeadlineQueue<>();
 
     ClientHeartbeats(LeaderSettings settings, AccountBuses clients, Proposer proposer, Mailbox mailbox, Clocks clocks) {
         this.settings = settings;
@@ -108,7 +108,7 @@ final class ClientHeartbeats {
         return turns.runSlice();
     }
 
-    /** On the clock of {@link Clocks#monotonicNanos()}, or {@link Deadlines#NONE}. */
+    /** On the clock of {@link Clocks#monotonicNanos()}, or {@link DeadlineQueue#NONE}. */
     long next() {
         return due.earliest();
     }

@@ -61,7 +61,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
     private final Clocks clocks;
 
     private final Dispatchers dispatchers;
-    private final ProgressReports reports;
+    private final ProgressReporter reports;
     private final InboxMonitor inboxes;
     private final DeliveryRunner runner;
     private final GroupPrefetcher groupPrefetcher;
@@ -82,7 +82,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
     private long deliveredUntilNanos;
 
     /** When a dispatcher must check a subscription again, on the log's clock. */
-    private final Deadlines<Long> ackDeadlines = new Deadlines<>();
+    private final DeadlineQueue<Long> ackDeadlines = new DeadlineQueue<>();
 
     /** What an account causes besides sending: dispatching, acks, ack deadlines, and requests for JetStream consumers. */
     private final TimeSlicedQueue<Runnable> tasks;
@@ -116,13 +116,13 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
         dispatchers.limitMemory(settings.machine().getMaxMemoryBytes());
         DeadLetters deadLetters = new DeadLetters(term.number(), () -> rules, dispatchers, proposer, context);
         this.isPending = dispatchers::isPending;
-        this.reports = new ProgressReports(dispatchers, deadLetters, proposer, context.acks(), clocks);
-        RemoteBuffers buffers = new RemoteBuffers(term.number(), context.acks());
+        this.reports = new ProgressReporter(dispatchers, deadLetters, proposer, context.acks(), clocks);
+        RemotePrefetchBuffers buffers = new RemotePrefetchBuffers(term.number(), context.acks());
         this.inboxes = new InboxMonitor(
                 clocks,
                 tasks,
                 buffers,
-                subscription -> expiring.contains(subscription) || ackDeadlines.of(subscription) != Deadlines.NONE);
+                subscription -> expiring.contains(subscription) || ackDeadlines.of(subscription) != DeadlineQueue.NONE);
         DeliveryTrace trace = new DeliveryTrace(context.clientOf());
         this.runner = new DeliveryRunner(
                 term,
@@ -353,7 +353,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
                 : Optional.empty();
     }
 
-    ProgressReports reports() {
+    ProgressReporter reports() {
         return reports;
     }
 
@@ -362,14 +362,14 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
         return runner.isAnyBackpressured();
     }
 
-    /** Monotonic nanoseconds, or {@link Deadlines#NONE}. */
+    /** Monotonic nanoseconds, or {@link DeadlineQueue#NONE}. */
     long next() {
         return Math.min(inboxes.next(), reports.next());
     }
 
-    /** On the log's clock, or {@link Deadlines#NONE}. */
+    /** On the log's clock, or {@link DeadlineQueue#NONE}. */
     long nextAckDeadline() {
-        return Math.min(ackDeadlines.earliest(), jetStream == null ? Deadlines.NONE : jetStream.nextTimer());
+        return Math.min(ackDeadlines.earliest(), jetStream == null ? DeadlineQueue.NONE : jetStream.nextTimer());
     }
 
     void close() {

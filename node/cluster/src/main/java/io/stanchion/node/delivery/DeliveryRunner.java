@@ -5,7 +5,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
-import io.stanchion.gateway.core.memory.ClientMemory.Owner;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.gateway.stan.StanSubjects;

@@ -24,7 +24,7 @@ final class GroupPrefetcher {
     /** The answer is ignored if this many other buffers were closed before it arrives. */
     private static final int CLOSED_MAX = 1_000;
 
-    private final RemoteBuffers remote;
+    private final RemotePrefetchBuffers remote;
     private final DeliveryPage page;
     private final DeliveryRunner runner;
     private final StanCounters counters;
@@ -41,7 +41,7 @@ final class GroupPrefetcher {
     private record Held(long sequence, int bytes) {}
 
     GroupPrefetcher(
-            RemoteBuffers remote,
+            RemotePrefetchBuffers remote,
             DeliveryPage page,
             DeliveryRunner runner,
             StanCounters counters,
@@ -78,7 +78,7 @@ final class GroupPrefetcher {
         private final Queue<Held> held = new ArrayDeque<>();
 
         /** Null before the first message is added, and after the buffer is closed. */
-        private RemoteBuffers.@Nullable Buffer target;
+        private RemotePrefetchBuffers.@Nullable Buffer target;
 
         /** How many messages to read at a time, so that they fit into a frame. */
         private int pageMessages = 1;
@@ -93,11 +93,11 @@ final class GroupPrefetcher {
             if (!isEnabled) {
                 return first - 1;
             }
-            RemoteBuffers.Buffer to =
+            RemotePrefetchBuffers.Buffer to =
                     target != null ? target : remote.tryOpen(member, requireNonNull(member.prefetch()));
             if (to == null
                     || !to.mayGrow()
-                    || to.size() >= RemoteBuffers.FRAME_BYTES_MAX
+                    || to.size() >= RemotePrefetchBuffers.FRAME_BYTES_MAX
                     || !runner.maySendAtOnce(member.subscription())) {
                 return first - 1;
             }
@@ -107,7 +107,7 @@ final class GroupPrefetcher {
             }
             page.load(member, first, Math.min(inMemory, first + pageMessages - 1));
             boolean isUsable =
-                    page.count() > 0 && page.sequence(0) == first && page.bytes(1) <= RemoteBuffers.FRAME_BYTES_MAX;
+                    page.count() > 0 && page.sequence(0) == first && page.bytes(1) <= RemotePrefetchBuffers.FRAME_BYTES_MAX;
             // Another node may have been elected while the page was read.
             if (!isUsable || !runner.maySendAtOnce(member.subscription())) {
                 pageMessages = 1;
@@ -119,14 +119,14 @@ final class GroupPrefetcher {
         }
 
         /** Returns the last message of the page that was sent. */
-        private long send(RemoteBuffers.Buffer to) {
+        private long send(RemotePrefetchBuffers.Buffer to) {
             PrefetchFrame.Builder frame = to.newFrame();
-            int messages = RemoteBuffers.fill(frame, page);
+            int messages = RemotePrefetchBuffers.fill(frame, page);
             for (int i = 0; i < messages; i++) {
                 held.add(new Held(page.sequence(i), page.bytes(i + 1) - page.bytes(i)));
             }
-            pageMessages = Math.max(1, RemoteBuffers.FRAME_BYTES_MAX / (page.bytes(messages) / messages));
-            to.resize(to.size() + page.bytes(messages) + (long) messages * RemoteBuffers.MESSAGE_OVERHEAD_BYTES);
+            pageMessages = Math.max(1, RemotePrefetchBuffers.FRAME_BYTES_MAX / (page.bytes(messages) / messages));
+            to.resize(to.size() + page.bytes(messages) + (long) messages * RemotePrefetchBuffers.MESSAGE_OVERHEAD_BYTES);
             to.send(frame);
             return page.sequence(messages - 1);
         }
@@ -155,7 +155,7 @@ final class GroupPrefetcher {
             counters.onDelivered(messages, bytes);
             trace.sent(member, first, last, messages);
             if (target != null) {
-                target.resize(target.size() - bytes - (long) messages * RemoteBuffers.MESSAGE_OVERHEAD_BYTES);
+                target.resize(target.size() - bytes - (long) messages * RemotePrefetchBuffers.MESSAGE_OVERHEAD_BYTES);
             }
         }
 

@@ -23,7 +23,7 @@ final class InboxMonitor {
 
     private final Clocks clocks;
     private final LongPredicate isAwaited;
-    private final RemoteBuffers buffers;
+    private final RemotePrefetchBuffers buffers;
     private final TimeSlicedQueue<Runnable> turns;
     private final Map<Long, InboxState> inboxes = new HashMap<>();
     private long nextPoll;
@@ -74,7 +74,7 @@ final class InboxMonitor {
     }
 
     /** @param isAwaited whether anything is pending at a subscription; others are not watched any longer */
-    InboxMonitor(Clocks clocks, TimeSlicedQueue<Runnable> turns, RemoteBuffers buffers, LongPredicate isAwaited) {
+    InboxMonitor(Clocks clocks, TimeSlicedQueue<Runnable> turns, RemotePrefetchBuffers buffers, LongPredicate isAwaited) {
         this.buffers = buffers;
         this.turns = turns;
         this.clocks = clocks;
@@ -187,6 +187,6 @@ final class InboxMonitor {
 
     /** Monotonic nanoseconds. */
     long next() {
-        return inboxes.isEmpty() ? Deadlines.NONE : nextPoll;
+        return inboxes.isEmpty() ? DeadlineQueue.NONE : nextPoll;
     }
 }

@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.LargeRecord;
@@ -60,7 +60,7 @@ final class JetStreamDeliveries implements JetStreamSink {
     private final Outbox.PageBuffer buffer = new Outbox.PageBuffer();
 
     /** On the log's clock. */
-    private final Deadlines<Long> timers = new Deadlines<>();
+    private final DeadlineQueue<Long> timers = new DeadlineQueue<>();
 
     /** It may have steps of members that are gone. They do nothing. */
     private final TimeSlicedQueue<Step> steps;
@@ -160,7 +160,7 @@ final class JetStreamDeliveries implements JetStreamSink {
         }
     }
 
-    /** On the log's clock, or {@link Deadlines#NONE}. */
+    /** On the log's clock, or {@link DeadlineQueue#NONE}. */
     long nextTimer() {
         return timers.earliest();
     }
@@ -195,7 +195,7 @@ final class JetStreamDeliveries implements JetStreamSink {
             }
             Destination to = item.destination();
             if (item instanceof Outbox.Large waiting) {
-                ClientMemory.Owner owner = ClientMemory.Owner.of(
+                ClientMemoryQuota.Owner owner = ClientMemoryQuota.Owner.of(
                         to.account(), to.recipient().login().user(), outbox.id);
                 large.start(outbox.id, owner, waiting.message(), new LargeReceiver(outbox, waiting));
                 continue;

@@ -3,7 +3,7 @@ package io.stanchion.node.delivery;
 import io.netty.buffer.ByteBuf;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
-import io.stanchion.gateway.core.memory.ClientMemory.Owner;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.raftsm.store.MessageReader;

@@ -35,8 +35,8 @@ final class LeaderLease {
         return isValid;
     }
 
-    /** When an expired lease may be valid again; {@link Deadlines#NONE} if it is valid. */
+    /** When an expired lease may be valid again; {@link DeadlineQueue#NONE} if it is valid. */
     long next() {
-        return isValid ? Deadlines.NONE : nextPoll;
+        return isValid ? DeadlineQueue.NONE : nextPoll;
     }
 }

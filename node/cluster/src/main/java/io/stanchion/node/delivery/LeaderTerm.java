@@ -287,10 +287,10 @@ final class LeaderTerm implements Runnable {
         long byMonotonic = LongStream.of(
                         deliveries.next(), proposals.next(), heartbeats.next(), pauseDetector.next(), lease.next())
                 .min()
-                .orElse(Deadlines.NONE);
-        long monotonic = byMonotonic == Deadlines.NONE ? sleepNanosMax : byMonotonic - clocks.monotonicNanos();
+                .orElse(DeadlineQueue.NONE);
+        long monotonic = byMonotonic == DeadlineQueue.NONE ? sleepNanosMax : byMonotonic - clocks.monotonicNanos();
         long byLog = Math.min(deliveries.nextAckDeadline(), channels.next());
-        long log = byLog == Deadlines.NONE ? sleepNanosMax : byLog - clocks.logNanos();
+        long log = byLog == DeadlineQueue.NONE ? sleepNanosMax : byLog - clocks.logNanos();
         return Math.max(0, Math.min(monotonic, log));
     }
 

@@ -28,7 +28,7 @@ final class PauseDetector {
     private long awakeMillis;
     private long standstills;
     private long answered;
-    private long retryNanos = Deadlines.NONE;
+    private long retryNanos = DeadlineQueue.NONE;
 
     /** @param pauseNanos a longer gap between two calls counts as a pause; must be shorter than an election timeout */
     PauseDetector(long pauseNanos, Proposer proposer, Clocks clocks) {
@@ -55,7 +55,7 @@ final class PauseDetector {
         return answered == standstills;
     }
 
-    /** When to repeat an unanswered probe; {@link Deadlines#NONE} if no probe is in flight. */
+    /** When to repeat an unanswered probe; {@link DeadlineQueue#NONE} if no probe is in flight. */
     long next() {
         return retryNanos;
     }
@@ -69,7 +69,7 @@ final class PauseDetector {
     private void onReply(long question, boolean isRefused) {
         if (question == standstills && !isRefused) {
             answered = question;
-            retryNanos = Deadlines.NONE;
+            retryNanos = DeadlineQueue.NONE;
         }
     }
 }

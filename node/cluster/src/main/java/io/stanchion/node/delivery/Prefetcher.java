@@ -27,7 +27,7 @@ final class Prefetcher {
     private static final int PAGE_MESSAGES_FIRST = 4;
     private static final int ENDED_MAX = 1_000;
 
-    private final RemoteBuffers buffers;
+    private final RemotePrefetchBuffers buffers;
     private final BooleanSupplier mayDeliver;
     private final LongSupplier nanoTime;
     private final Map<Long, PrefetchState> bySubscription = new HashMap<>();
@@ -37,7 +37,7 @@ final class Prefetcher {
     private final Map<Long, Long> ended = new LinkedHashMap<>();
 
     private static final class PrefetchState {
-        private final RemoteBuffers.Buffer buffer;
+        private final RemotePrefetchBuffers.Buffer buffer;
         private final Delivery first;
         private final Delivery.Prefetch prefetch;
 
@@ -55,7 +55,7 @@ final class Prefetcher {
         /** How many messages to read at a time, so that they fit into a frame. */
         private int pageMessages = PAGE_MESSAGES_FIRST;
 
-        PrefetchState(RemoteBuffers.Buffer buffer, Delivery first, Delivery.Prefetch prefetch) {
+        PrefetchState(RemotePrefetchBuffers.Buffer buffer, Delivery first, Delivery.Prefetch prefetch) {
             this.buffer = buffer;
             this.first = first;
             this.prefetch = prefetch;
@@ -85,7 +85,7 @@ final class Prefetcher {
      * @param mayDeliver asked after messages were read, because another node may have been elected meanwhile
      * @param nanoTime a monotonic clock
      */
-    Prefetcher(RemoteBuffers buffers, BooleanSupplier mayDeliver, LongSupplier nanoTime) {
+    Prefetcher(RemotePrefetchBuffers buffers, BooleanSupplier mayDeliver, LongSupplier nanoTime) {
         this.buffers = buffers;
         this.mayDeliver = mayDeliver;
         this.nanoTime = nanoTime;
@@ -127,7 +127,7 @@ final class Prefetcher {
     }
 
     private @Nullable PrefetchState begin(Delivery delivery, Delivery.Prefetch prefetch) {
-        RemoteBuffers.Buffer buffer = prefetch.until() > delivery.last() ? buffers.tryOpen(delivery, prefetch) : null;
+        RemotePrefetchBuffers.Buffer buffer = prefetch.until() > delivery.last() ? buffers.tryOpen(delivery, prefetch) : null;
         if (buffer == null) {
             return null;
         }
@@ -164,7 +164,7 @@ final class Prefetcher {
             if (!mayDeliver.getAsBoolean()) {
                 return new Sent(first - 1, 0, 0);
             }
-            messages = RemoteBuffers.fill(frame, page);
+            messages = RemotePrefetchBuffers.fill(frame, page);
             prefetchState.keptUntil = messages == page.count() ? page.end(until) : page.sequence(messages) - 1;
             prefetchState.sentUntil = Math.max(prefetchState.sentUntil, prefetchState.keptUntil);
         }
@@ -173,9 +173,9 @@ final class Prefetcher {
         prefetchState.deliveredUntil = Math.max(prefetchState.deliveredUntil, last);
         if (messages > 0) {
             prefetchState.pageMessages =
-                    Math.max(1, Math.min(MESSAGES_LOW, RemoteBuffers.FRAME_BYTES_MAX / (size / messages)));
+                    Math.max(1, Math.min(MESSAGES_LOW, RemotePrefetchBuffers.FRAME_BYTES_MAX / (size / messages)));
             prefetchState.buffer.resize(
-                    (prefetchState.sentUntil - last) * (size / messages + RemoteBuffers.MESSAGE_OVERHEAD_BYTES));
+                    (prefetchState.sentUntil - last) * (size / messages + RemotePrefetchBuffers.MESSAGE_OVERHEAD_BYTES));
         }
         prefetchState.sentNanos = nanoTime.getAsLong();
         prefetchState.buffer.send(frame.setDeliverUntil(last));

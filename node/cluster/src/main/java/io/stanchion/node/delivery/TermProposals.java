@@ -29,7 +29,7 @@ final class TermProposals {
     private final Proposer proposer;
     private final Clocks clocks;
     private final long tickNanos;
-    private final Deadlines<CommandProto> due = new Deadlines<>();
+    private final DeadlineQueue<CommandProto> due = new DeadlineQueue<>();
     private final CommandProto takeOver;
     private CommandProto configure = CommandProto.getDefaultInstance();
 
@@ -106,7 +106,7 @@ final class TermProposals {
     void tickBy(long deadlineNanos) {
         expiryNanos = Math.min(expiryNanos, deadlineNanos);
         long nanos = nanosUntilTick();
-        if (due.of(TICK) != Deadlines.NONE && due.of(TICK) - clocks.monotonicNanos() > nanos) {
+        if (due.of(TICK) != DeadlineQueue.NONE && due.of(TICK) - clocks.monotonicNanos() > nanos) {
             tickIn(nanos);
         }
     }
@@ -119,7 +119,7 @@ final class TermProposals {
 
     /** Proposes the start of the term without further waiting. Does nothing if it was proposed already. */
     void beginTermNow() {
-        if (due.of(takeOver) != Deadlines.NONE) {
+        if (due.of(takeOver) != DeadlineQueue.NONE) {
             due.set(takeOver, clocks.monotonicNanos());
         }
     }

@@ -26,7 +26,7 @@ final class BackupSender implements Runnable {
     private final BackupRequest request;
     private final String who;
     private final ServerCallStreamObserver<CheckpointChunk> receiver;
-    private final ChunkStream chunks;
+    private final FileChunkSender chunks;
 
     /**
      * @param address of the caller
@@ -41,7 +41,7 @@ final class BackupSender implements Runnable {
         this.request = request;
         this.who = request.getCaller() + " (" + address + ")";
         this.receiver = receiver;
-        this.chunks = new ChunkStream(receiver, new SlowBackupGuard(System::nanoTime, source::isDiskShort));
+        this.chunks = new FileChunkSender(receiver, new SlowBackupGuard(System::nanoTime, source::isDiskShort));
     }
 
     @Override

@@ -25,14 +25,14 @@ final class CheckpointSender implements Runnable {
     private final Source source;
     private final long atLeastIndex;
     private final ServerCallStreamObserver<CheckpointChunk> receiver;
-    private final ChunkStream chunks;
+    private final FileChunkSender chunks;
 
     /** @param receiver the open call; nothing must have been sent on it, because its handlers are set here */
     CheckpointSender(Source source, long atLeastIndex, ServerCallStreamObserver<CheckpointChunk> receiver) {
         this.source = source;
         this.atLeastIndex = atLeastIndex;
         this.receiver = receiver;
-        this.chunks = new ChunkStream(receiver, sent -> {});
+        this.chunks = new FileChunkSender(receiver, sent -> {});
     }
 
     @Override

@@ -46,7 +46,7 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
     private final EventExecutor loop;
     private final StreamObserver<MeshReply> answers;
     private final IncomingLargeMessages large;
-    private final AccountInboxes inboxes;
+    private final InboundAccountQueues inboxes;
     private final LongSupplier nanoTime;
     private @Nullable OutboundMeshStream caller;
     private long keptAliveNanos;
@@ -60,7 +60,7 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
 
     /** @param nanoTime a monotonic clock, as System.nanoTime */
     InboundMeshStream(PeerMesh mesh, StreamObserver<MeshReply> answers, EventExecutor loop, LongSupplier nanoTime) {
-        this.inboxes = new AccountInboxes(loop, nanoTime, this::fail);
+        this.inboxes = new InboundAccountQueues(loop, nanoTime, this::fail);
         this.nanoTime = nanoTime;
         this.keptAliveNanos = nanoTime.getAsLong();
         this.mesh = mesh;

@@ -2,7 +2,7 @@ package io.stanchion.node.peer;
 
 import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
-import io.stanchion.gateway.core.memory.ClientMemory.Owner;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.proto.peer.LargeChunk;

@@ -67,7 +67,7 @@ final class MeshQueue implements NextHop.Path {
     }
 
     SendWindows.OfAccount windowsOf(String account) {
-        return windows.of(RoutedMessages.accountName(account));
+        return windows.of(RoutedMessageEncoder.accountName(account));
     }
 
     private static int bytesOf(MessageLite item) {

@@ -181,12 +181,12 @@ final class OutboundMeshStream implements AutoCloseable {
         MeshQueue open = queue;
         if (open != null && ChunkedBuffer.isChunked(message.content())) {
             RoutedMessage header =
-                    RoutedMessages.header(account, message, queueGroups, origin).build();
+                    RoutedMessageEncoder.header(account, message, queueGroups, origin).build();
             ByteBuf content = ChunkedBuffer.retainForTransfer(message.content());
             sent.addLarge(content.readableBytes());
             run(() -> offer(open, header, content));
         } else if (open != null) {
-            enqueue(open, RoutedMessages.of(account, message, queueGroups, origin));
+            enqueue(open, RoutedMessageEncoder.of(account, message, queueGroups, origin));
         }
     }
 
@@ -194,7 +194,7 @@ final class OutboundMeshStream implements AutoCloseable {
     void forward(String account, MessagePage page) {
         MeshQueue open = queue;
         if (open != null) {
-            enqueue(open, RoutedMessages.of(account, page));
+            enqueue(open, RoutedMessageEncoder.of(account, page));
         }
     }
 
@@ -233,7 +233,7 @@ final class OutboundMeshStream implements AutoCloseable {
                     "dropped a message whose sender cannot wait, because its account has filled the queue to a peer;"
                             + " check that node and the network node={} account={}",
                     nodeId,
-                    RoutedMessages.accountName(message.getAccount()));
+                    RoutedMessageEncoder.accountName(message.getAccount()));
         }
     }
 

@@ -148,7 +148,7 @@ public final class PeerCalls implements CheckpointSource {
         ManagedChannel channel = channel(nodeId);
         // If this side fails, the sender must be told to stop, because it can hold only a few checkpoints at a time.
         try (Context.CancellableContext pulling = Context.current().withCancellation();
-                CheckpointFiles files = new CheckpointFiles(target)) {
+                CheckpointReceiver files = new CheckpointReceiver(target)) {
             Iterator<CheckpointChunk> chunks = chunks(pulling, channel, request);
             while (chunks.hasNext()) {
                 files.accept(chunks.next());

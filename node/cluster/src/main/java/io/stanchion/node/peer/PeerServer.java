@@ -264,7 +264,7 @@ public final class PeerServer implements AutoCloseable {
                             .setError(fault("a change", e))
                             .build();
                 }
-                ChangeAudit.note(who, request, reply);
+                MembershipAudit.note(who, request, reply);
                 caller.onNext(reply);
                 caller.onCompleted();
             });

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * Aborts a backup that would hold disk space for too long. A checkpoint consists of hard links, so files that the database has replaced
  * stay on the disk until the checkpoint is deleted. For one thread.
  */
-final class SlowBackupGuard implements ChunkStream.Guard {
+final class SlowBackupGuard implements FileChunkSender.Guard {
     private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final long WINDOW_BYTES_MIN = 16L << 20;
 

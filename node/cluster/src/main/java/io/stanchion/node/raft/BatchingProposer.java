@@ -2,7 +2,7 @@ package io.stanchion.node.raft;
 
 import io.stanchion.gateway.core.EventLoopIteration;
 import io.stanchion.gateway.service.ChannelPublication;
-import io.stanchion.gateway.service.LoggedMessage;
+import io.stanchion.gateway.service.AppendableMessage;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.node.raft.BatchSubmitter.Answer;
@@ -98,7 +98,7 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
         enqueueMessage(publication);
     }
 
-    private void enqueueMessage(LoggedMessage publication) {
+    private void enqueueMessage(AppendableMessage publication) {
         Refusal.Code refusal = publishRefusal();
         if (refusal != Refusal.Code.NONE) {
             publication.onRefused(Refusals.of(refusal));

@@ -24,7 +24,7 @@ final class GroupCommit {
     private final CongestionDetector congestion = new CongestionDetector();
 
     /** For each batch in flight, the oldest first. */
-    private final Queue<ApplyWindow.Charges> unanswered = new ArrayDeque<>();
+    private final Queue<ApplyTimeLimiter.Charges> unanswered = new ArrayDeque<>();
 
     private long unansweredBytes;
     private long unansweredLargeBytes;
@@ -77,7 +77,7 @@ final class GroupCommit {
     /** Moves queued work into a new batch, which counts as in flight from now on. Requires that a batch {@link #isDue is due}. */
     LogBatch takeBatch(long now) {
         LogBatch batch = new LogBatch();
-        ApplyWindow.Charges charges = new ApplyWindow.Charges();
+        ApplyTimeLimiter.Charges charges = new ApplyTimeLimiter.Charges();
         for (ProposalItem item = peek();
                 item != null && !batch.isFull(settings) && batch.hasCapacityFor(item, settings);
                 item = peek()) {

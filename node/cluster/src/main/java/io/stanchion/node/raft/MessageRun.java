@@ -1,6 +1,6 @@
 package io.stanchion.node.raft;
 
-import io.stanchion.gateway.service.LoggedMessage;
+import io.stanchion.gateway.service.AppendableMessage;
 import io.stanchion.proto.Varints;
 import io.stanchion.proto.command.Refusal;
 import java.util.ArrayList;
@@ -10,7 +10,7 @@ import java.util.List;
  * Messages that one command stores, in order of arrival. Their records are written directly into the batch, because the generated protobuf
  * classes would copy each payload once more. Owned by the thread that works for {@link BatchingProposer}.
  */
-abstract class MessageRun<M extends LoggedMessage> implements BatchPart {
+abstract class MessageRun<M extends AppendableMessage> implements BatchPart {
     final List<M> publications = new ArrayList<>();
     private int recordsBytes;
 

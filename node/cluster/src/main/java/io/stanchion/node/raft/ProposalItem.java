@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.stanchion.gateway.service.LoggedMessage;
+import io.stanchion.gateway.service.AppendableMessage;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.QualifiedName;
@@ -62,7 +62,7 @@ sealed interface ProposalItem {
     /** The work was refused and will never be done. */
     void refuse(Refusal reason);
 
-    private static Refusal.Code refusalOf(LoggedMessage publication, StoreConstraints constraints) {
+    private static Refusal.Code refusalOf(AppendableMessage publication, StoreConstraints constraints) {
         ByteBuf data = publication.largeData();
         return constraints.refusalOf(
                 publication.channel(), publication.recordBytes() + (data == null ? 0 : data.readableBytes()));
@@ -70,14 +70,14 @@ sealed interface ProposalItem {
 
     /** @param upload null unless the data of the message precedes it in {@link Chunk}s */
     record Publish(
-            LoggedMessage publication,
+            AppendableMessage publication,
             int bytes,
             long queuedNanos,
             @Nullable LargeMessageUpload upload) implements ProposalItem {
         /** Names and answer of usual length. */
         private static final int OVERHEAD_BYTES = 64;
 
-        Publish(LoggedMessage publication, long queuedNanos) {
+        Publish(AppendableMessage publication, long queuedNanos) {
             this(
                     publication,
                     publication.recordBytes() + Math.max(OVERHEAD_BYTES, publication.overheadBytes()),
@@ -85,7 +85,7 @@ sealed interface ProposalItem {
                     uploadOf(publication));
         }
 
-        private static @Nullable LargeMessageUpload uploadOf(LoggedMessage publication) {
+        private static @Nullable LargeMessageUpload uploadOf(AppendableMessage publication) {
             ByteBuf data = publication.largeData();
             return data == null ? null : LargeMessageUpload.of(data.readableBytes());
         }
@@ -122,7 +122,7 @@ sealed interface ProposalItem {
     }
 
     /** A part of the data of a large message. If a chunk is refused, the log refuses the message, so a chunk needs no answer. */
-    record Chunk(LoggedMessage publication, LargeMessageUpload upload, int offset, long queuedNanos)
+    record Chunk(AppendableMessage publication, LargeMessageUpload upload, int offset, long queuedNanos)
             implements ProposalItem {
         private static final int OVERHEAD_BYTES = 64;
 

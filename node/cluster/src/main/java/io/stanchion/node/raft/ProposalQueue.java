@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each account has two shares: one for the commands of JetStream, and one for its messages and the commands of NATS Streaming. So a long
  * purge does not hold up the publishers of its own account. The shares take turns by bytes (deficit round-robin), and a share is passed over while
- * its {@link ApplyWindow} is full. Within a share, the clients take turns, see {@link PerClientQueues}. The server's own commands precede all
+ * its {@link ApplyTimeLimiter} is full. Within a share, the clients take turns, see {@link PerClientQueues}. The server's own commands precede all
  * shares: they are few, and deliveries depend on them.
  *
  * <p>A share also waits while its next message would pass an earlier command for the same stream. Otherwise a purge could delete a message that was
@@ -52,7 +52,7 @@ final class ProposalQueue {
 
     private final class Share {
         private final String account;
-        private final ApplyWindow window = new ApplyWindow();
+        private final ApplyTimeLimiter window = new ApplyTimeLimiter();
         private PerClientQueues flows = new PerClientQueues(hashFactor);
         private long creditBytes = QUANTUM_BYTES;
         private long memoryBytes;
@@ -177,7 +177,7 @@ final class ProposalQueue {
     }
 
     /** Takes the item that {@link #peek} has returned. Returns the window that it must be charged to. */
-    ApplyWindow remove(long now) {
+    ApplyTimeLimiter remove(long now) {
         ProposalItem item = peeked.flows.remove(now);
         peeked.creditBytes -= item.bytes();
         onTaken(peeked, item);

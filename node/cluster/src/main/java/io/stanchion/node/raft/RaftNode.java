@@ -115,7 +115,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
                 : List.of();
         RaftProperties properties = RatisProperties.of(settings, machine.logBudget(), data.raft());
         TransportSettings transport =
-                tls.forRaft(settings.bindHost(), settings.listenPort()).guardedBy(new LogGuard(data.marks(), onLoss));
+                tls.forRaft(settings.bindHost(), settings.listenPort()).guardedBy(new LostCommitGuard(data.marks(), onLoss));
         if (settings.isLasting()) {
             data.log().storeMarks();
         }

@@ -2,7 +2,7 @@ package io.stanchion.node.storage;
 
 import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.cipher.Encryption;
-import io.stanchion.raftsm.ratis.LoggedMessages;
+import io.stanchion.raftsm.ratis.LogMessageExtractor;
 import io.stanchion.raftsm.store.Directories;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.Store;
@@ -42,7 +42,7 @@ public final class LogSalvage {
     /** Receives the messages of a log. */
     @FunctionalInterface
     public interface MessageSink {
-        void accept(LoggedMessages.Published message) throws IOException;
+        void accept(LogMessageExtractor.Published message) throws IOException;
     }
 
     /** @param database the last entry in the database; {@link LogPosition#NONE} if it must be built again from the log */
@@ -59,10 +59,10 @@ public final class LogSalvage {
      * @param root a data directory, or one of its directories with quarantined or salvaged data
      */
     public static void readMessages(Path root, Encryption encryption, MessageSink sink) throws IOException {
-        LoggedMessages messages = new LoggedMessages(encryption);
+        LogMessageExtractor messages = new LogMessageExtractor(encryption);
         for (LogSegmentFile segment : LogCheck.segments(logOf(root))) {
             segment.readPastDamage((bytes, entry) -> {
-                for (LoggedMessages.Published message : messages.read(bytes.parse(entry))) {
+                for (LogMessageExtractor.Published message : messages.read(bytes.parse(entry))) {
                     sink.accept(message);
                 }
             });
@@ -126,7 +126,7 @@ public final class LogSalvage {
         Directories.sync(target);
     }
 
-    private void keep(SegmentBytes bytes, SegmentBytes.Frame entry, ByteArrayOutputStream kept) throws IOException {
+    private void keep(LogSegmentScanner bytes, LogSegmentScanner.Frame entry, ByteArrayOutputStream kept) throws IOException {
         LogPosition position = entry.position();
         highestTerm = Math.max(highestTerm, position.term());
         if (position.index() == end.index() + 1 && position.fitsWith(end)) {

@@ -63,7 +63,7 @@ record LogSegmentFile(Path path, long start, long end) {
     /** Receives each entry of a segment. */
     @FunctionalInterface
     interface EntryReader {
-        void read(SegmentBytes segment, SegmentBytes.Frame entry) throws IOException;
+        void read(LogSegmentScanner segment, LogSegmentScanner.Frame entry) throws IOException;
     }
 
     Content read() throws IOException {
@@ -88,7 +88,7 @@ record LogSegmentFile(Path path, long start, long end) {
 
     Content readToFirstProblem(EntryReader reader) throws IOException {
         byte[] bytes = LogCheck.readAll(path);
-        SegmentBytes segment = new SegmentBytes(bytes);
+        LogSegmentScanner segment = new LogSegmentScanner(bytes);
         long last = start - 1;
         long term = 0;
         if (isOpen() && segment.written() == 0) {
@@ -99,7 +99,7 @@ record LogSegmentFile(Path path, long start, long end) {
         }
         int offset = HEADER.length;
         while (offset < segment.written()) {
-            SegmentBytes.Frame entry = segment.frameAt(offset);
+            LogSegmentScanner.Frame entry = segment.frameAt(offset);
             if (entry == null) {
                 String problem = bytes[offset] == 0
                         ? " has a hole after entry " + last
@@ -125,12 +125,12 @@ record LogSegmentFile(Path path, long start, long end) {
      * @return the number of entries that had a wrong bit
      */
     int readPastDamage(EntryReader reader) throws IOException {
-        SegmentBytes segment = new SegmentBytes(LogCheck.readAll(path));
+        LogSegmentScanner segment = new LogSegmentScanner(LogCheck.readAll(path));
         int repaired = 0;
         long index = start;
         int offset = HEADER.length;
         while (offset < segment.written()) {
-            SegmentBytes.Frame entry = segment.frameAt(offset);
+            LogSegmentScanner.Frame entry = segment.frameAt(offset);
             if (entry == null) {
                 entry = segment.tryRepair(offset, index);
                 repaired += entry == null ? 0 : 1;

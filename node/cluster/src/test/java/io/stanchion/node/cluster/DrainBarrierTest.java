@@ -2,7 +2,7 @@ package io.stanchion.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.node.peer.MeshFrames;
+import io.stanchion.node.peer.MeshFrameSender;
 import io.stanchion.proto.peer.MeshFrame;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** One barrier plays both sides: it receives its own frames as those of the node to which it has sent them. */
-class DrainBarrierTest implements MeshFrames {
+class DrainBarrierTest implements MeshFrameSender {
     private final Set<String> connected = new HashSet<>(Set.of("b", "c"));
     private final Set<String> stopping = new HashSet<>(Set.of("b"));
     private final List<String> told = new ArrayList<>();

@@ -3,7 +3,7 @@ package io.stanchion.node.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.node.peer.MeshFrames;
+import io.stanchion.node.peer.MeshFrameSender;
 import io.stanchion.proto.peer.MeshFrame;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +15,7 @@ class AckForwarderTest {
 
     private final List<String> receivers = new ArrayList<>();
 
-    private final MeshFrames peers = new MeshFrames() {
+    private final MeshFrameSender peers = new MeshFrameSender() {
         @Override
         public Set<String> connected() {
             return Set.of("b", "c");

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.stanchion.gateway.net.ClientAddresses;
-import io.stanchion.gateway.security.tls.SharedSecret;
+import io.stanchion.gateway.security.tls.SharedSecretTls;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.peer.PeerGrpc;
 import java.io.IOException;
@@ -61,7 +61,7 @@ class PeerTlsIT {
                     channels);
             calls.append("leader", ByteString.EMPTY);
 
-            tls.renew(SharedSecret.identity("the next one of these nodes", MeshNode.CLUSTER));
+            tls.renew(SharedSecretTls.identity("the next one of these nodes", MeshNode.CLUSTER));
 
             calls.append("leader", ByteString.EMPTY); // on the connection that is open
             assertRefused(UnauthenticatedPeer.with(secret("known to the nodes only"), address.port()));
@@ -87,6 +87,6 @@ class PeerTlsIT {
     }
 
     private static PeerTls secret(String text) {
-        return PeerTls.with(SharedSecret.identity(text, MeshNode.CLUSTER));
+        return PeerTls.with(SharedSecretTls.identity(text, MeshNode.CLUSTER));
     }
 }

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.stanchion.gateway.connection.ClientPort;
+import io.stanchion.gateway.connection.ClientPortSettings;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.GatewayState;
 import io.stanchion.gateway.connection.NatsSocketHandler;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
-import io.stanchion.gateway.core.router.SubscriptionCost;
+import io.stanchion.gateway.core.router.SubscriptionHeapCost;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.websocket.UpgradeRequest;
 import io.stanchion.gateway.wire.ServerInfo;
@@ -50,7 +50,7 @@ class SubscriptionCostTest {
         String tail = ("." + "t".repeat(tokenLength)).repeat(tokens - 1);
         String group = "g".repeat(groupLength);
         String sidTail = "s".repeat(sidLength - 8);
-        long each = SubscriptionCost.local(
+        long each = SubscriptionHeapCost.local(
                 Subject.of(name(0) + tail), group.isEmpty() ? null : Subject.of(group), Subject.of(name(0) + sidTail));
         int count = (int) (CHARGE_BYTES / each);
         EmbeddedChannel client = connect();
@@ -82,7 +82,7 @@ class SubscriptionCostTest {
     private EmbeddedChannel connect() {
         GatewayState gateway =
                 new GatewayState(here, ConnectionLimits.defaults(), 1, 0, () -> false, () -> true, () -> 0);
-        ClientPort port = gateway.newPort(
+        ClientPortSettings port = gateway.newPort(
                 ConnectionType.STANDARD,
                 new ServerInfo("N", "n", "2", "", 1, 1_000, "", List.of(), false, ServerInfo.Requirements.NONE, null));
         EmbeddedChannel client = new EmbeddedChannel(new NatsSocketHandler(gateway, port, UpgradeRequest.UNKNOWN));

@@ -176,7 +176,7 @@ class StreamRunTest {
         CommandProto.Builder command = CommandProto.newBuilder();
         command.getStreamBuilder().setAccount("A").setName("S").setPurge(PurgeProto.getDefaultInstance());
         ProposalItem purge = new ProposalItem.Command("", command.build(), false, 1, reply -> {});
-        ApplyWindow.Charges inFlight = new ApplyWindow.Charges();
+        ApplyTimeLimiter.Charges inFlight = new ApplyTimeLimiter.Charges();
         for (queue.add(purge); queue.peek() != null; queue.add(purge)) {
             inFlight.add(queue.remove(1), purge, 1);
         }

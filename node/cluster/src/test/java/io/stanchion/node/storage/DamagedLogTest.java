@@ -70,7 +70,7 @@ class DamagedLogTest {
         for (int bit = 0; bit < bits; bit++) {
             byte[] bytes = intact.clone();
             bytes[begin + bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
-            SegmentBytes segment = new SegmentBytes(bytes);
+            LogSegmentScanner segment = new LogSegmentScanner(bytes);
 
             assertThat(segment.frameAt(begin)).isNull();
             assertThat(index < LAST && segment.isTornAt(begin, index))

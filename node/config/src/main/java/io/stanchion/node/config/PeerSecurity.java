@@ -1,7 +1,7 @@
 package io.stanchion.node.config;
 
 import io.stanchion.gateway.security.tls.NativeCryptography;
-import io.stanchion.gateway.security.tls.SharedSecret;
+import io.stanchion.gateway.security.tls.SharedSecretTls;
 import io.stanchion.gateway.security.tls.TlsIdentity;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
 import io.stanchion.node.config.type.Secret;
@@ -62,8 +62,8 @@ public final class PeerSecurity {
         }
         return Optional.of(
                 isRandom
-                        ? SharedSecret.identityOfRandom(secret.value(), clusterId)
-                        : SharedSecret.identity(secret.value(), clusterId));
+                        ? SharedSecretTls.identityOfRandom(secret.value(), clusterId)
+                        : SharedSecretTls.identity(secret.value(), clusterId));
     }
 
     /** The names of the PEM files; none with a secret. */

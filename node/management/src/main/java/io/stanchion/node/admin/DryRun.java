@@ -1,6 +1,6 @@
 package io.stanchion.node.admin;
 
-import static io.stanchion.node.admin.ClusterQueries.firstSequence;
+import static io.stanchion.node.admin.DryRunQueries.firstSequence;
 import static io.stanchion.node.admin.HumanFormat.count;
 
 import io.stanchion.proto.admin.AdminReply;
@@ -32,7 +32,7 @@ public record DryRun(String effect, Optional<AdminRequest> request) {
 
     /** @throws IOException with the reason, if the request names something unknown, or lacks {@code force} */
     public static DryRun of(AdminRequest request, Cluster cluster) throws IOException {
-        ClusterQueries queries = new ClusterQueries(cluster);
+        DryRunQueries queries = new DryRunQueries(cluster);
         AdminRequest.Builder bound = request.toBuilder();
         String effect = switch (request.getRequestCase()) {
             case PURGE -> purge(bound.getPurgeBuilder(), queries);
@@ -56,7 +56,7 @@ public record DryRun(String effect, Optional<AdminRequest> request) {
         return new DryRun(effect, deletesNothing ? Optional.empty() : Optional.of(bound.build()));
     }
 
-    private static String purge(PurgeRequest.Builder purge, ClusterQueries queries) throws IOException {
+    private static String purge(PurgeRequest.Builder purge, DryRunQueries queries) throws IOException {
         ChannelInfo channel = queries.channel(purge.getChannel());
         long last = channel.getLastSequence();
         if (purge.getUpTo() > 0) {
@@ -71,7 +71,7 @@ public record DryRun(String effect, Optional<AdminRequest> request) {
                 .formatted(deleted, count(channel.getMessages(), "message"), channel.getName());
     }
 
-    private static String deleteChannel(DeleteChannelRequest.Builder delete, ClusterQueries queries)
+    private static String deleteChannel(DeleteChannelRequest.Builder delete, DryRunQueries queries)
             throws IOException {
         ChannelInfo channel = queries.channel(delete.getChannel());
         requireUnused(channel.getOnline(), delete.getForce(), "channel " + channel.getName());
@@ -83,7 +83,7 @@ public record DryRun(String effect, Optional<AdminRequest> request) {
                         count(channel.getSubscriptions(), "subscription"));
     }
 
-    private static String deleteDurable(DeleteDurableRequest.Builder delete, ClusterQueries queries)
+    private static String deleteDurable(DeleteDurableRequest.Builder delete, DryRunQueries queries)
             throws IOException {
         ConsumerInfo consumer = queries.consumer(delete.getChannel(), delete.getName(), delete.getClientId());
         long online =
@@ -101,7 +101,7 @@ public record DryRun(String effect, Optional<AdminRequest> request) {
         }
     }
 
-    private static String moveDurable(MoveDurableRequest.Builder move, ClusterQueries queries) throws IOException {
+    private static String moveDurable(MoveDurableRequest.Builder move, DryRunQueries queries) throws IOException {
         ConsumerInfo consumer = queries.consumer(move.getChannel(), move.getName(), move.getClientId());
         ChannelInfo channel = queries.channel(move.getChannel());
         long end = channel.getLastSequence() + 1;
@@ -118,7 +118,7 @@ public record DryRun(String effect, Optional<AdminRequest> request) {
                 + (skipped > 0 ? " It skips at least " + count(skipped, "unacknowledged message") + "." : "");
     }
 
-    private static long target(MoveDurableRequest.Builder move, ChannelInfo channel, ClusterQueries queries)
+    private static long target(MoveDurableRequest.Builder move, ChannelInfo channel, DryRunQueries queries)
             throws IOException {
         if (move.getToSequence() > 0) {
             return move.getToSequence();
@@ -130,7 +130,7 @@ public record DryRun(String effect, Optional<AdminRequest> request) {
         return move.getToEnd() ? channel.getLastSequence() + 1 : firstSequence(channel);
     }
 
-    private static String disconnect(String clientId, ClusterQueries queries) throws IOException {
+    private static String disconnect(String clientId, DryRunQueries queries) throws IOException {
         String subscriptions = queries.client(clientId)
                 .map(client -> count(client.getSubscriptions(), "subscription"))
                 .orElse("subscriptions");

@@ -1,6 +1,6 @@
 package io.stanchion.node.admin;
 
-import static io.stanchion.node.admin.ClusterQueries.firstSequence;
+import static io.stanchion.node.admin.DryRunQueries.firstSequence;
 import static io.stanchion.node.admin.HumanFormat.count;
 import static io.stanchion.node.admin.HumanFormat.duration;
 
@@ -23,7 +23,7 @@ final class LimitsDryRun {
     }
 
     /** Also binds the request to the channel that is described. */
-    static String describe(LimitChannelRequest.Builder limits, ClusterQueries queries) throws IOException {
+    static String describe(LimitChannelRequest.Builder limits, DryRunQueries queries) throws IOException {
         LimitsDryRun preview = new LimitsDryRun(limits);
         if (QualifiedPattern.of(limits.getChannel()).isWildcard()) {
             preview.describePattern(queries.channels(limits.getChannel()));
@@ -33,7 +33,7 @@ final class LimitsDryRun {
         return String.join(" ", preview.sentences);
     }
 
-    private void describeChannel(ChannelInfo channel, ClusterQueries queries) throws IOException {
+    private void describeChannel(ChannelInfo channel, DryRunQueries queries) throws IOException {
         limits.setChannelId(channel.getChannelId());
         sentences.add("This changes the limits of channel %s, which stores %s."
                 .formatted(channel.getName(), count(channel.getMessages(), "message")));

@@ -1,7 +1,7 @@
 package io.stanchion.node.monitor;
 
 import io.stanchion.gateway.connection.status.AccountStatus;
-import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.node.monitor.QueryParameters.BadQueryException;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -23,7 +23,7 @@ public final class AccountStatistics {
     public Page accounts(QueryParameters query) throws BadQueryException {
         boolean withUnused = query.flag("unused");
         String name = query.text("acc");
-        NetworkStatus network = node.network();
+        ServerLinksStatus network = node.network();
         List<AccountStats> found = node.connections().accounts().stream()
                 .filter(account -> withUnused || account.connections() > 0)
                 .filter(account -> name.isEmpty() || account.name().equals(name))
@@ -45,7 +45,7 @@ public final class AccountStatistics {
             Traffic sent,
             Traffic received,
             long slowConsumers) {
-        public static AccountStats of(AccountStatus account, NetworkStatus network) {
+        public static AccountStats of(AccountStatus account, ServerLinksStatus network) {
             int leafNodes = network.leafNodes(account.name());
             return new AccountStats(
                     account.name(),

@@ -9,7 +9,7 @@ import io.stanchion.node.admin.NamedAdminRequest.BadParameterException;
 import io.stanchion.node.admin.NamedAdminRequest.Kind;
 import io.stanchion.node.admin.RequestJson;
 import io.stanchion.node.config.AdminConfig;
-import io.stanchion.node.monitor.ApiAccess.DeniedException;
+import io.stanchion.node.monitor.AdminApiAuthorizer.DeniedException;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.Refused;
@@ -38,7 +38,7 @@ final class AdminApi {
             "x-content-type-options", "nosniff");
 
     private final String root;
-    private final ApiAccess access;
+    private final AdminApiAuthorizer access;
     private final Function<AdminRequest, AdminReply> operator;
 
     /**
@@ -50,7 +50,7 @@ final class AdminApi {
             Supplier<AdminConfig> admin,
             LoginThrottle loginThrottle,
             Function<AdminRequest, AdminReply> operator) {
-        this.access = new ApiAccess(admin, loginThrottle);
+        this.access = new AdminApiAuthorizer(admin, loginThrottle);
         this.operator = operator;
         this.root = basePath + ROOT;
     }
@@ -74,7 +74,7 @@ final class AdminApi {
     }
 
     private static boolean reachesLogin(ApiRequest request) {
-        return !ApiAccess.isForeign(request)
+        return !AdminApiAuthorizer.isForeign(request)
                 && NamedAdminRequest.of(word(request))
                         .map(named -> hasMethodOf(named, request))
                         .orElse(true);

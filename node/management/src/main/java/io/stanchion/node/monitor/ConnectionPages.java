@@ -2,7 +2,7 @@ package io.stanchion.node.monitor;
 
 import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
-import io.stanchion.gateway.connection.status.InterestStatus;
+import io.stanchion.gateway.connection.status.ClientSubscriptionStatus;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.node.monitor.ConnectionJson.AccountInterest;
 import io.stanchion.node.monitor.ConnectionJson.Connection;
@@ -159,10 +159,10 @@ final class ConnectionPages {
     }
 
     private Connection connection(ConnectionStatus status, Instant now, @Nullable Login login, Subscriptions wanted) {
-        List<InterestStatus> interests =
+        List<ClientSubscriptionStatus> interests =
                 wanted == Subscriptions.NONE ? List.of() : node.connections().interests(status.id());
-        List<InterestStatus> subjects = wanted == Subscriptions.SUBJECTS ? interests : List.of();
-        List<InterestStatus> details = wanted == Subscriptions.DETAILS ? interests : List.of();
+        List<ClientSubscriptionStatus> subjects = wanted == Subscriptions.SUBJECTS ? interests : List.of();
+        List<ClientSubscriptionStatus> details = wanted == Subscriptions.DETAILS ? interests : List.of();
         return new Connection(
                 status.id(),
                 "Client",
@@ -192,7 +192,7 @@ final class ConnectionPages {
         return node.authenticator().hasRestrictedUser() ? INBOX.matcher(subject).replaceFirst("$1hidden") : subject;
     }
 
-    private Interest interest(InterestStatus status) {
+    private Interest interest(ClientSubscriptionStatus status) {
         return new Interest(
                 shown(status.subject(), node),
                 status.queueGroup(),
@@ -208,7 +208,7 @@ final class ConnectionPages {
         int limit = query.limit();
         GatewayMetrics gateway = node.gateway();
         String account = query.text("acc");
-        List<InterestStatus> all = listed
+        List<ClientSubscriptionStatus> all = listed
                 ? node.connections().interests().stream()
                         .filter(interest ->
                                 account.isEmpty() || interest.account().equals(account))

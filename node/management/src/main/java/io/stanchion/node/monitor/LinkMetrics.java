@@ -4,7 +4,7 @@ import io.stanchion.gateway.link.status.LinkServiceStatus;
 import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.status.LinkTotals;
 import io.stanchion.gateway.link.status.LinkTraffic;
-import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.node.monitor.MetricFamilies.Labelled;
 import java.util.ArrayList;
@@ -14,11 +14,11 @@ import java.util.function.ToDoubleFunction;
 
 /** The metrics of links to other NATS servers. Their labels come from the configuration, so other servers cannot add series. */
 final class LinkMetrics {
-    private final NetworkStatus network;
+    private final ServerLinksStatus network;
     private final MetricFamilies families;
     private final List<Labelled<LinkProtocol>> kinds;
 
-    LinkMetrics(NetworkStatus network, MetricFamilies families) {
+    LinkMetrics(ServerLinksStatus network, MetricFamilies families) {
         this.network = network;
         this.families = families;
         this.kinds = network.services().stream()

@@ -4,7 +4,7 @@ import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
 import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.status.LinkStatus.AccountInterest;
-import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.node.monitor.NetworkJson.Announced;
 import io.stanchion.node.monitor.NetworkJson.ForeignRoute;
@@ -144,7 +144,7 @@ public final class NetworkPages {
         Predicate<String> account = nameFilter(query, "acc_name").and(name -> listsAccounts);
         Predicate<String> cluster = nameFilter(query, "gw_name");
         Instant now = clock.instant();
-        NetworkStatus network = node.network();
+        ServerLinksStatus network = node.network();
         Map<String, Gateway> outbound = new TreeMap<>();
         Map<String, List<Gateway>> inbound = new TreeMap<>();
         for (LinkStatus link : network.links(LinkProtocol.SUPER_CLUSTER)) {

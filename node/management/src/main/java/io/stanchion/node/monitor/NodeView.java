@@ -7,7 +7,7 @@ import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.link.status.LinkCertificates;
 import io.stanchion.gateway.link.status.LinkStatus;
-import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
@@ -134,8 +134,8 @@ public interface NodeView {
     List<PeerStatus> peers();
 
     /** The links to other NATS servers. */
-    default NetworkStatus network() {
-        return NetworkStatus.NONE;
+    default ServerLinksStatus network() {
+        return ServerLinksStatus.NONE;
     }
 
     default LinkCertificates linkCertificates() {

@@ -10,7 +10,7 @@ import io.stanchion.gateway.link.status.LinkCertificates;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
 import io.stanchion.gateway.link.status.LinkTotals;
 import io.stanchion.gateway.link.status.LinkTraffic;
-import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
@@ -225,7 +225,7 @@ final class ServerJson {
             long staleConnections,
             long stalledClients,
             long subscriptions) {
-        static Counters of(GatewayMetrics gateway, long peers, NetworkStatus network) {
+        static Counters of(GatewayMetrics gateway, long peers, ServerLinksStatus network) {
             long routes = peers + network.totals(LinkProtocol.ROUTE).open();
             LinkTraffic links = network.traffic();
             return new Counters(
@@ -250,15 +250,15 @@ final class ServerJson {
     }
 
     record ByKind(long clients, long routes, long gateways, long leafs) {
-        static ByKind slowConsumers(GatewayMetrics gateway, NetworkStatus network) {
+        static ByKind slowConsumers(GatewayMetrics gateway, ServerLinksStatus network) {
             return of(gateway.slowConsumers(), network, LinkTotals::slowConsumers);
         }
 
-        static ByKind staleConnections(GatewayMetrics gateway, NetworkStatus network) {
+        static ByKind staleConnections(GatewayMetrics gateway, ServerLinksStatus network) {
             return of(gateway.staleConnections(), network, LinkTotals::staleConnections);
         }
 
-        private static ByKind of(long clients, NetworkStatus network, ToLongFunction<LinkTotals> count) {
+        private static ByKind of(long clients, ServerLinksStatus network, ToLongFunction<LinkTotals> count) {
             return new ByKind(
                     clients,
                     count.applyAsLong(network.totals(LinkProtocol.ROUTE)),

@@ -3,7 +3,7 @@ package io.stanchion.node.monitor;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
-import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.net.WebSocketConfig;
@@ -150,7 +150,7 @@ final class ServerPages {
     Page server() {
         Instant now = clock.instant();
         GatewayMetrics gateway = node.gateway();
-        NetworkStatus network = node.network();
+        ServerLinksStatus network = node.network();
         return JsonRecords.page(
                 nodeInfo.memory(),
                 new Varz(
@@ -203,7 +203,7 @@ final class ServerPages {
                 limits.pendingMaxBytes());
     }
 
-    private Features features(NetworkStatus network) {
+    private Features features(ServerLinksStatus network) {
         WebSocketConfig webSocket = node.webSocket();
         ServerTls tls = node.tls();
         TlsSettings settings = tls == null ? TlsSettings.OFF : tls.settings();
@@ -221,13 +221,13 @@ final class ServerPages {
                 TimeUnit.MILLISECONDS.toNanos(node.limits().writeDeadlineMillis()));
     }
 
-    private Section links(NetworkStatus network, LinkProtocol protocol) {
+    private Section links(ServerLinksStatus network, LinkProtocol protocol) {
         return network.service(protocol)
                 .map(service -> Links.of(service, node.linkCertificates()))
                 .orElseGet(Off::new);
     }
 
-    private Section cluster(NetworkStatus network) {
+    private Section cluster(ServerLinksStatus network) {
         String name = network.clusterName().orElse(nodeInfo.names().clusterId());
         LinkServiceStatus routes = network.service(LinkProtocol.ROUTE).orElse(null);
         List<String> urls = new ArrayList<>();

@@ -3,7 +3,7 @@ package io.stanchion.node.resolver;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.jwt.AccountJwt;
-import io.stanchion.gateway.security.jwt.DeleteRequest;
+import io.stanchion.gateway.security.jwt.AccountDeleteRequest;
 import io.stanchion.gateway.security.jwt.TrustedOperators;
 import io.stanchion.node.storage.DurableFile;
 import java.io.IOException;
@@ -42,7 +42,7 @@ final class AccountDeletions {
             for (Path file : files) {
                 try {
                     String token = JwtFile.read(file);
-                    found.add(token, DeleteRequest.decode(token, trustedOperators));
+                    found.add(token, AccountDeleteRequest.decode(token, trustedOperators));
                 } catch (JwtException e) {
                     log.warn("the deletion in {} does not count: its JWT {}", file, e.getMessage());
                 }
@@ -51,13 +51,13 @@ final class AccountDeletions {
         return found;
     }
 
-    private void add(String token, DeleteRequest request) {
+    private void add(String token, AccountDeleteRequest request) {
         tokens.add(token);
         request.accounts().forEach(key -> times.merge(key, request.issuedAt(), Math::max));
     }
 
     /** When this returns, the request is on disk. A redundant request is not written again. */
-    void keep(String token, DeleteRequest request) throws IOException {
+    void keep(String token, AccountDeleteRequest request) throws IOException {
         if (request.accounts().stream().anyMatch(key -> !isDeleted(key, request.issuedAt()))) {
             DurableFile.replace(directory.resolve(Nuid.next() + SUFFIX), token);
             add(token, request);

@@ -3,7 +3,7 @@ package io.stanchion.node.resolver;
 import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.AccountJwtCache;
-import io.stanchion.gateway.security.jwt.DeleteRequest;
+import io.stanchion.gateway.security.jwt.AccountDeleteRequest;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import io.stanchion.node.config.ResolverConfig;
 import io.stanchion.node.config.ResolverConfig.Deletion;
@@ -175,7 +175,7 @@ final class JwtDirectory {
      * @return the keys of the accounts that were deleted
      */
     List<String> delete(String token) throws JwtException, IOException {
-        DeleteRequest request = DeleteRequest.decode(token, jwtAuthenticator.trustedOperators());
+        AccountDeleteRequest request = AccountDeleteRequest.decode(token, jwtAuthenticator.trustedOperators());
         if (config.deletion() == Deletion.REFUSED) {
             throw new JwtException("asks for a deletion, which needs resolver.allow_delete: true");
         }

@@ -11,10 +11,10 @@ final class AccountRequests implements SystemService {
     private static final String ALL = "PING";
 
     private final PageService pages;
-    private final AccountEvents events;
+    private final ConnectionCountEvents events;
     private final ConnectionDirectory connections;
 
-    AccountRequests(PageService pages, AccountEvents events, ConnectionDirectory connections) {
+    AccountRequests(PageService pages, ConnectionCountEvents events, ConnectionDirectory connections) {
         this.pages = pages;
         this.events = events;
         this.connections = connections;

@@ -16,9 +16,9 @@ final class ClientEvents implements ConnectionListener {
     private final Envelope envelope;
     private final EventPublisher events;
     private final String serverId;
-    private final AccountEvents accounts;
+    private final ConnectionCountEvents accounts;
 
-    ClientEvents(Envelope envelope, EventPublisher events, String serverId, AccountEvents accounts) {
+    ClientEvents(Envelope envelope, EventPublisher events, String serverId, ConnectionCountEvents accounts) {
         this.envelope = envelope;
         this.events = events;
         this.serverId = serverId;

@@ -1,7 +1,7 @@
 package io.stanchion.node.system;
 
 import io.stanchion.gateway.link.status.LinkStatus;
-import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -23,7 +23,7 @@ final class ServerAnnouncer {
     }
 
     /** A link counts when its interest has arrived, because the statistics would not be sent there before. */
-    void check(NetworkStatus network) {
+    void check(ServerLinksStatus network) {
         network.clusterName().ifPresent(envelope::setCluster);
         Set<Long> links = network.links().stream()
                 .filter(link -> link.protocol() != LinkProtocol.LEAF && link.subscriptions() > 0)

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.status.LinkTraffic;
-import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.node.monitor.JetStreamPages;
 import io.stanchion.node.monitor.JsonRecords;
@@ -52,7 +52,7 @@ final class ServerStatistics implements SystemService {
                 .count();
         Traffic sent = new Traffic(gateway.outMessages(), gateway.outBytes());
         Traffic received = new Traffic(gateway.inMessages(), gateway.inBytes());
-        NetworkStatus network = node.network();
+        ServerLinksStatus network = node.network();
         LinkTraffic links = network.traffic();
         List<Route> routes = routes(network.links(LinkProtocol.ROUTE));
         List<Gateway> gateways = gateways(network.links(LinkProtocol.SUPER_CLUSTER));

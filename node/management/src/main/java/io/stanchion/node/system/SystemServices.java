@@ -36,7 +36,7 @@ public final class SystemServices implements AutoCloseable {
     private final EventPublisher events;
     private final ServerStatistics statistics;
     private final PageService pages;
-    private final AccountEvents accountEvents;
+    private final ConnectionCountEvents accountEvents;
     private final AccountRequests accountRequests;
     private final UserInfoService userInfoService;
 
@@ -57,7 +57,7 @@ public final class SystemServices implements AutoCloseable {
         this.events = new EventPublisher(system.router());
         this.statistics = new ServerStatistics(envelope, nodeInfo, node);
         this.pages = new PageService(envelope, pages);
-        this.accountEvents = new AccountEvents(envelope, events, node);
+        this.accountEvents = new ConnectionCountEvents(envelope, events, node);
         this.accountRequests = new AccountRequests(this.pages, accountEvents, connections);
         this.userInfoService = new UserInfoService(envelope);
         this.operators = new RequestDispatcher(envelope, "system-request", ConcurrencyLimits.of(2), () -> true);
@@ -89,7 +89,7 @@ public final class SystemServices implements AutoCloseable {
         operators.serve(system, SERVERS + nodeInfo.names().serverId() + ".*", new ServerRequests(forOne));
         operators.serve(system, "$SYS.REQ.ACCOUNT.*.*", accountRequests);
         newAccounts = node.accounts().listen(this::serve);
-        repeat(timers, "account events", accountEvents::report, AccountEvents.PERIOD_SECONDS);
+        repeat(timers, "account events", accountEvents::report, ConnectionCountEvents.PERIOD_SECONDS);
         repeat(timers, "statistics for operators", this::reportStatistics, STATISTICS_SECONDS);
         if (node.network().clusterName().isPresent()) {
             ServerAnnouncer members = new ServerAnnouncer(envelope, this::reportStatistics);

@@ -181,7 +181,7 @@ class AdminApiTest {
     @Test
     void shouldLogTheWrongPasswordsOfEachAddress() throws Exception {
         AdminApi api = newApi(USERS);
-        try (AuditLines log = new AuditLines(ApiAccess.class)) {
+        try (AuditLines log = new AuditLines(AdminApiAuthorizer.class)) {
             for (String client : List.of(HERE, ELSEWHERE, HERE)) {
                 ask(api, client, HttpMethod.GET, "whoami", as("admin:wrong"));
             }

@@ -15,7 +15,7 @@ import io.stanchion.gateway.link.status.LinkServiceStatus.Remote;
 import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.status.LinkTotals;
 import io.stanchion.gateway.link.status.LinkTraffic;
-import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
@@ -42,7 +42,7 @@ class NetworkPagesTest {
     static void start() throws IOException {
         gateway = NatsServer.withoutClients(GatewayConfig.defaults(), new Accounts());
         PopulatedNode node = new PopulatedNode(gateway);
-        node.network = new NetworkStatus(
+        node.network = new ServerLinksStatus(
                 List.of(
                         service(LEAF, "", 7422, new Remote("$G", List.of("hub:7422"), false)),
                         service(SUPER_CLUSTER, "near", 7222, new Remote("far", List.of("far:7222"), true)),

@@ -4,7 +4,7 @@ import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.core.account.Accounts;
-import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.net.WebSocketConfig;
@@ -32,7 +32,7 @@ public final class PopulatedNode implements NodeView {
     String role = "Follower";
     String leader = "";
     Optional<StreamInventory> jetStream = Optional.empty();
-    NetworkStatus network = NetworkStatus.NONE;
+    ServerLinksStatus network = ServerLinksStatus.NONE;
     private final StanCounters streaming = new StanCounters();
 
     public PopulatedNode(NatsServer gateway) {
@@ -41,7 +41,7 @@ public final class PopulatedNode implements NodeView {
     }
 
     @Override
-    public NetworkStatus network() {
+    public ServerLinksStatus network() {
         return network;
     }
 

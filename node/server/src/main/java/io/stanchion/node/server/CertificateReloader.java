@@ -1,6 +1,6 @@
 package io.stanchion.node.server;
 
-import io.stanchion.gateway.connection.ClientPort;
+import io.stanchion.gateway.connection.ClientPortSettings;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.tls.ServerTls;
@@ -64,7 +64,7 @@ final class CertificateReloader implements AutoCloseable {
         PeriodicTask.schedule(poller, "reloading certificates", poll, POLL_MILLIS, POLL_MILLIS);
     }
 
-    private static void poll(WatchedFiles files, ClientPort port) {
+    private static void poll(WatchedFiles files, ClientPortSettings port) {
         ServerTls tls = port.tls();
         files.poll(tls == null ? List.of() : tls.settings().files(), port::reloadTls);
     }

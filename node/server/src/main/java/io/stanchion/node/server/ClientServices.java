@@ -48,13 +48,13 @@ final class ClientServices {
     private final DeliveryServices delivery;
     private final @Nullable JetStreamNode jetStream;
     private final StanNode stan;
-    private final ReplicaRole role;
+    private final RoleChangeNotifier role;
     private final AdminParts adminParts;
 
     private volatile State state = State.BUILT;
 
     /** @throws IOException if the client port is in use, or the external NATS server is unreachable */
-    ClientServices(NodeContext node, Path dataDirectory, ReplicaEvents events, StartupBanner banner)
+    ClientServices(NodeContext node, Path dataDirectory, ReplicaEventDispatcher events, StartupBanner banner)
             throws IOException, InterruptedException {
         this.node = node;
         this.transport = new ClientTransport(node, counters);
@@ -66,14 +66,14 @@ final class ClientServices {
         this.delivery = new DeliveryServices(node, transport.paths(), counters, this::onNewTerm);
         this.jetStream = newJetStream(events);
         this.stan = new StanNode(node, transport, delivery, jetStream, counters);
-        this.role = new ReplicaRole(banner, leadership(), node.replica(), access());
+        this.role = new RoleChangeNotifier(banner, leadership(), node.replica(), access());
         this.adminParts = new AdminParts(node, transport, leadership(), stan, jetStream);
         leadership().beginOnlyIf(access()::mayBeginTerm);
         events.register(role);
     }
 
     /** Returns null if JetStream is off. Such a node still answers a leader that asks it to confirm the term. */
-    private @Nullable JetStreamNode newJetStream(ReplicaEvents events) {
+    private @Nullable JetStreamNode newJetStream(ReplicaEventDispatcher events) {
         LocalReplica replica = node.replica();
         CallContext calls = new CallContext(
                 node.config().cluster().nodeId(),
@@ -212,11 +212,11 @@ final class ClientServices {
         return jetStream;
     }
 
-    ClientAccess access() {
+    StanFrontend access() {
         return stan.access();
     }
 
-    ReplicaRole role() {
+    RoleChangeNotifier role() {
         return role;
     }
 

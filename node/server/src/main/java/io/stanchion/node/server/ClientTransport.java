@@ -11,7 +11,7 @@ import io.stanchion.gateway.net.WarmUp;
 import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.cluster.DrainBarrier;
-import io.stanchion.node.cluster.GroupClock;
+import io.stanchion.node.cluster.MajorityClock;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.delivery.AccountBuses;
 import io.stanchion.node.lifecycle.PeriodicTask;
@@ -48,7 +48,7 @@ final class ClientTransport {
         if (config.streaming().external().isOn()) {
             this.bus = closeStack.add(
                     "connection to NATS",
-                    ExternalClientAccess.connect(config, node.member().reports()::onFault));
+                    ExternalStanFrontend.connect(config, node.member().reports()::onFault));
             partition.announceUnlessPartitioned(config, bus);
             this.paths = closeStack.add("requests", newPaths(accounts));
             this.claim = partition.claim(config, bus, closeStack);
@@ -88,7 +88,7 @@ final class ClientTransport {
                 peers,
                 nodeId -> peers.stats(nodeId).stopping(),
                 gateway.drainingPublishers()::drained,
-                new GroupClock(Clock.systemUTC(), peers::clocks, peers::size),
+                new MajorityClock(Clock.systemUTC(), peers::clocks, peers::size),
                 node.replica().machine()::appliedClockNanos,
                 node.timers(),
                 node.firstFrameNumber());

@@ -67,7 +67,7 @@ final class ClusterMember {
     private final FeatureLevelUpgrader level;
     private final LatencyMonitor latencyMonitor;
     private final MembershipTask attendance;
-    private final ReplicaReports reports;
+    private final ReplicaDataObserver reports;
     private final long startNanos = WallClock.nanos();
 
     /** Builds all components without starting them. */
@@ -76,7 +76,7 @@ final class ClusterMember {
             NodeStorage storage,
             ClusterPeers links,
             LocalReplica replica,
-            ReplicaEvents replicaEvents,
+            ReplicaEventDispatcher replicaEvents,
             NodeEvents events,
             ScheduledExecutorService timers,
             CloseStack closeStack) {
@@ -120,7 +120,7 @@ final class ClusterMember {
         this.latencyMonitor = closeStack.add(
                 "node-stats", new LatencyMonitor(replica.raft(), replica.group(), replica.machine(), links::send));
         this.attendance = new MembershipTask(config, replica.raft(), membership, disk, events, quarantine);
-        this.reports = new ReplicaReports(
+        this.reports = new ReplicaDataObserver(
                 config.cluster().isStandalone(), replica, links, quarantine, comparison, events, timers);
         replicaEvents.register(reports);
     }
@@ -335,7 +335,7 @@ final class ClusterMember {
         return comparison;
     }
 
-    ReplicaReports reports() {
+    ReplicaDataObserver reports() {
         return reports;
     }
 

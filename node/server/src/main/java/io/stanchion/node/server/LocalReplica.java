@@ -2,7 +2,7 @@ package io.stanchion.node.server;
 
 import io.stanchion.node.admin.ImportWait;
 import io.stanchion.node.cluster.ClusterPeers;
-import io.stanchion.node.cluster.GroupClock;
+import io.stanchion.node.cluster.MajorityClock;
 import io.stanchion.node.cluster.GuardedCheckpoints;
 import io.stanchion.node.cluster.RaftAdmin;
 import io.stanchion.node.config.NodeConfig;
@@ -34,13 +34,13 @@ record LocalReplica(
         RaftAdmin group,
         BatchingProposer log,
         ImportWait importWait,
-        NodeDatabase database) {
+        NodeSqlDatabase database) {
     private static final int SNAPSHOT_ENTRIES_MAX = 50_000;
     private static final long SNAPSHOT_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     /** Builds all components without starting them. */
     static LocalReplica build(
-            NodeConfig config, NodeStorage storage, ClusterPeers links, ReplicaEvents reports, CloseStack closeStack) {
+            NodeConfig config, NodeStorage storage, ClusterPeers links, ReplicaEventDispatcher reports, CloseStack closeStack) {
 
         LogBudget allowed = new LogBudget(
                         config.streaming().log().diskBytes(), SNAPSHOT_ENTRIES_MAX, SNAPSHOT_INTERVAL_NANOS)
@@ -51,7 +51,7 @@ record LocalReplica(
                 StoreSettings.defaults(),
                 budget,
                 storage.encryption(),
-                new GroupClock(Clock.systemUTC(), links::clocks, links::size),
+                new MajorityClock(Clock.systemUTC(), links::clocks, links::size),
                 System::nanoTime,
                 reports,
                 new GuardedCheckpoints(links.checkpoints(), links, storage.data(), reports),
@@ -60,7 +60,7 @@ record LocalReplica(
         RaftNode raft = new RaftNode(ComponentConfigs.raft(config), storage.data(), machine, links::stats, links.tls());
         closeStack.add("raft", raft, raft::closeForExit);
         String nodeId = config.cluster().nodeId();
-        NodeDatabase database = storage.database();
+        NodeSqlDatabase database = storage.database();
         BatchSubmitter submitter = database.attach(machine, raft);
         BatchingProposer log = new BatchingProposer(
                 nodeId, storage.data(), ComponentConfigs.log(config), submitter, System::nanoTime, reports::onFault);

@@ -7,7 +7,7 @@ import io.stanchion.gateway.link.network.LinksConfig;
 import io.stanchion.gateway.link.network.ServerLinks;
 import io.stanchion.gateway.link.status.LinkCertificates;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
-import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.node.config.NodeConfig;
@@ -167,7 +167,7 @@ final class NodeLinks implements AutoCloseable {
         PeriodicTask.daily(timers, "watching the certificates for links", warn);
     }
 
-    NetworkStatus status() {
+    ServerLinksStatus status() {
         return links.status();
     }
 

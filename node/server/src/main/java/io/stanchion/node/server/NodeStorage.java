@@ -21,13 +21,13 @@ import org.slf4j.LoggerFactory;
  * @param space monitors the free disk space
  * @param database of which the directory is a cache, or that mirrors it
  */
-record NodeStorage(DataDirectory data, Encryption encryption, DiskSpaceMonitor space, NodeDatabase database) {
+record NodeStorage(DataDirectory data, Encryption encryption, DiskSpaceMonitor space, NodeSqlDatabase database) {
     private static final Logger log = LoggerFactory.getLogger(NodeStorage.class);
 
     /**
      * @throws IOException if the directory belongs to another node or process, or needs another key; the directory is then left unchanged
      */
-    static NodeStorage open(NodeConfig config, NodeDatabase database, CloseStack closeStack)
+    static NodeStorage open(NodeConfig config, NodeSqlDatabase database, CloseStack closeStack)
             throws IOException, InterruptedException {
         RatisRequirements.check(); // before any class of Ratis reads the log
         StreamingConfig streaming = config.streaming();

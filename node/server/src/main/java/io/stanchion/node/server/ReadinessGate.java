@@ -127,7 +127,7 @@ final class ReadinessGate {
                 nextWordNanos = System.nanoTime();
             }
             remind(ImportWait.REASON);
-        } else if (clients.access() instanceof LinkedPartitionAccess partition && !partition.hasChannels()) {
+        } else if (clients.access() instanceof LinkedPartitionFrontend partition && !partition.hasChannels()) {
             openLinks();
             remind("the other partitions are being asked for overlaps");
         } else {
@@ -139,7 +139,7 @@ final class ReadinessGate {
     /** A partition cannot serve anybody without its links. */
     private boolean waitsForLinks() {
         return !serverLinks.unreadyReason().isEmpty()
-                && (mayWaitForFeatures() || clients.access() instanceof LinkedPartitionAccess);
+                && (mayWaitForFeatures() || clients.access() instanceof LinkedPartitionFrontend);
     }
 
     private boolean mayWaitForFeatures() {
@@ -215,7 +215,7 @@ final class ReadinessGate {
         if (!areLinksOpen) {
             areLinksOpen = true;
             serverLinks.open();
-            if (clients.access() instanceof LinkedPartitionAccess partition) {
+            if (clients.access() instanceof LinkedPartitionFrontend partition) {
                 partition.onLinksOpened();
             }
         }

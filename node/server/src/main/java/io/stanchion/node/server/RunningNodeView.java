@@ -7,7 +7,7 @@ import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.link.status.LinkCertificates;
 import io.stanchion.gateway.link.status.LinkStatus;
-import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.net.WebSocketConfig;
@@ -233,7 +233,7 @@ record RunningNodeView(
     }
 
     @Override
-    public NetworkStatus network() {
+    public ServerLinksStatus network() {
         return serverLinks.status();
     }
 

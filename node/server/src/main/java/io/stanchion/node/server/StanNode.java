@@ -17,17 +17,17 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** NATS Streaming on one node: creates a service for each account that has streaming, and the {@link ClientAccess} that runs them. Thread-safe. */
+/** NATS Streaming on one node: creates a service for each account that has streaming, and the {@link StanFrontend} that runs them. Thread-safe. */
 final class StanNode {
     private final NodeContext node;
     private final AccountBuses paths;
     private final DeliveryServices delivery;
     private final @Nullable JetStreamNode jetStream;
     private final StanCounters counters;
-    private final ClientAccess access;
+    private final StanFrontend access;
 
     /** Null if the clients use an external NATS server. */
-    private final @Nullable LocalClientAccess local;
+    private final @Nullable LocalStanFrontend local;
 
     private volatile Set<String> moreAccounts;
 
@@ -46,19 +46,19 @@ final class StanNode {
         PartitionClaim claim = transport.claim();
         if (transport.bus() instanceof ExternalNats nats) {
             this.local = null;
-            this.access = new ExternalClientAccess(
+            this.access = new ExternalStanFrontend(
                     node,
                     nats,
                     claim,
                     (admitting, factory) -> newService(QualifiedName.HOME, admitting, () -> true, factory));
         } else {
             StanService.Factory factory = claim == null ? StanService::new : claim.partition()::newService;
-            this.local = new LocalClientAccess(
+            this.local = new LocalStanFrontend(
                     account -> newService(account, paths.in(account).bus(), node.peers()::isComplete, factory),
                     moreAccounts);
             this.access = claim == null
                     ? local
-                    : new LinkedPartitionAccess(
+                    : new LinkedPartitionFrontend(
                             local, claim, node.accounts().named(homeAccount()).router());
         }
     }
@@ -105,7 +105,7 @@ final class StanNode {
         return moreAccounts;
     }
 
-    ClientAccess access() {
+    StanFrontend access() {
         return access;
     }
 }

@@ -5,7 +5,7 @@ import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.node.admin.AdminService;
-import io.stanchion.node.admin.NodeRequests;
+import io.stanchion.node.admin.NatsMembershipRequests;
 import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.cluster.HealthCheck;
 import io.stanchion.node.cluster.LinkAssigner;
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A running node. It is built from three assemblies: the {@link LocalReplica}, the {@link ClusterMember} and the {@link ClientServices}.
- * The constructor builds them, {@link #run} starts them; events of the state machine reach them through {@link ReplicaEvents}.
+ * The constructor builds them, {@link #run} starts them; events of the state machine reach them through {@link ReplicaEventDispatcher}.
  *
  * <p>{@link #start}, {@link #drain} and {@link #close} block, and must be called by one thread.
  */
@@ -94,14 +94,14 @@ public final class StanchionNode implements AutoCloseable {
         this.config = config;
         this.events = events;
         this.closeStack = closeStack;
-        NodeDatabase database = NodeDatabase.open(config, events, closeStack);
+        NodeSqlDatabase database = NodeSqlDatabase.open(config, events, closeStack);
         this.group = FaultTolerance.awaitTurn(config, streamingId, database.lock(), events, closeStack);
         this.storage = NodeStorage.open(config, database, closeStack);
         this.timers = newTimers(closeStack);
         this.certificates = closeStack.add("certificates", new CertificateReloader(config));
         Accounts accounts = new Accounts(config.accounts().system(), config.memory());
-        ReplicaEvents reports =
-                new ReplicaEvents(group::guardWrite, storage.data().marks());
+        ReplicaEventDispatcher reports =
+                new ReplicaEventDispatcher(group::guardWrite, storage.data().marks());
         storage.data().marks().onSyncFailure(reports::onFault);
         this.links = new ClusterPeers(config, accounts, storage.data().incarnation());
 
@@ -255,7 +255,7 @@ public final class StanchionNode implements AutoCloseable {
         if (config.cluster().allowsAddRemoveNode() && !config.cluster().isStandalone()) {
             closeStack.add(
                     "node requests",
-                    new NodeRequests(
+                    new NatsMembershipRequests(
                             clients.transport().bus(),
                             replica.raft(),
                             ComponentConfigs.raft(config),

@@ -47,7 +47,7 @@ final class StandbyActivation {
 
     private final NodeConfig config;
     private final StoreLock lock;
-    private final GroupProbe probe;
+    private final FaultToleranceProbe probe;
     private final ProbeTransport transport;
     private final NodeEvents events;
     private final CloseStack closeStack;
@@ -70,7 +70,7 @@ final class StandbyActivation {
     private StandbyActivation(
             NodeConfig config,
             StoreLock lock,
-            GroupProbe probe,
+            FaultToleranceProbe probe,
             ProbeTransport transport,
             NodeEvents events,
             CloseStack closeStack) {
@@ -108,18 +108,18 @@ final class StandbyActivation {
             ClientAddresses clients = ClientAddresses.of(config.gateway());
             self.addAllClientUrls(clients.nats()).addAllWebsocketUrls(clients.webSocket());
         }
-        GroupProbe probe = new GroupProbe(
+        FaultToleranceProbe probe = new FaultToleranceProbe(
                 self.build(),
                 new ProbeCodec(group.secret()),
                 !isExternal && group.routes().isEmpty(),
                 System::nanoTime);
         ProbeTransport transport = isExternal
-                ? NatsTransport.connect(
+                ? NatsProbeTransport.connect(
                         config,
                         probe,
                         reason -> events.onFault(
                                 "the NATS server no longer accepts this node's login", new ExternalFailure(reason)))
-                : RouteTransport.open(group.routeListener(), group.routes(), probe);
+                : RouteProbeTransport.open(group.routeListener(), group.routes(), probe);
         return new StandbyActivation(
                 config, lock, probe, closeStack.add("probe for rivals", transport), events, closeStack);
     }

@@ -45,14 +45,14 @@ final class BacklogWriter {
     }
 
     /** @param byId the channels of the content, by their IDs in the replicated state */
-    void begin(DatabaseContent content, Map<Long, MirroredChannel> byId) {
+    void begin(DatabaseSummary content, Map<Long, MirroredChannel> byId) {
         channels.putAll(byId);
         deleted.addAll(content.deleted());
         lastChannelId = content.lastId();
         checksum = content.checksum();
     }
 
-    /** The {@link DatabaseContent#checksum} after all statements so far. */
+    /** The {@link DatabaseSummary#checksum} after all statements so far. */
     long checksum() {
         return checksum;
     }
@@ -200,7 +200,7 @@ final class BacklogWriter {
     private void rememberConsumer(MirroredChannel stored, long consumerId, List<SubscriptionRow> members) {
         for (SubscriptionRow row : members) {
             MirroredChannel.Subscription member =
-                    new MirroredChannel.Subscription(row.state().getId(), DatabaseContent.checksum(row));
+                    new MirroredChannel.Subscription(row.state().getId(), DatabaseSummary.checksum(row));
             stored.consumers
                     .computeIfAbsent(consumerId, id -> new ArrayList<>(1))
                     .add(member);

@@ -13,7 +13,7 @@ import io.stanchion.proto.command.ImportReply;
 import io.stanchion.proto.filestore.ServerInfo;
 import io.stanchion.raftsm.command.Command;
 import io.stanchion.raftsm.model.Channel;
-import io.stanchion.raftsm.store.DatabaseCopy;
+import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -49,7 +49,7 @@ public final class DirectoryLoader {
      * @param afterwards applied to the loaded state, which has no limits
      * @throws IOException also if the database fails, belongs to another cluster, or lacks messages
      */
-    public DatabaseCopy.Content load(SqlSource source, String passphrase, List<Command> afterwards)
+    public OfflineDatabaseReader.Content load(SqlSource source, String passphrase, List<Command> afterwards)
             throws IOException, InterruptedException {
         return directory.create(0, (root, encryption) -> {
             try (SqlReader reader = SqlReader.open(source);

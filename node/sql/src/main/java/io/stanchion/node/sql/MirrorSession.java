@@ -20,7 +20,7 @@ final class MirrorSession {
     private final SqlConnection connection;
     private final ThreadOwner owner = new ThreadOwner();
     private final ChangeFeed feed;
-    private final DatabaseCapacity capacity;
+    private final ColumnLimits capacity;
     private final BacklogWriter writer;
     private final MirrorBacklog backlog;
     private final long writerId;
@@ -37,7 +37,7 @@ final class MirrorSession {
         this.connection = connection;
         this.feed = feed;
         prepareTables(target, connection);
-        capacity = DatabaseCapacity.of(connection);
+        capacity = ColumnLimits.of(connection);
         SqlRowWriter rows = new SqlRowWriter(target.source(), connection.jdbc(), target.encryption());
         writer = new BacklogWriter(connection, rows, messages);
         backlog = new MirrorBacklog(target.isStore(), this::canStore, writer::hasConsumer);

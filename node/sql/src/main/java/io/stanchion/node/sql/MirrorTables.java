@@ -28,7 +28,7 @@ final class MirrorTables {
      * @param term of the leader that writes
      * @param writer identifies the only connection that may write
      * @param logIndex the database has the changes of all entries up to this one
-     * @param checksum see {@link DatabaseContent#checksum}
+     * @param checksum see {@link DatabaseSummary#checksum}
      */
     record State(long origin, long term, long writer, long logIndex, long checksum) {}
 

@@ -52,6 +52,6 @@ final class MirroredChannel {
     }
 
     long checksum() {
-        return DatabaseContent.hash(id, name.hashCode(), first, last) + subscriptionsChecksum;
+        return DatabaseSummary.hash(id, name.hashCode(), first, last) + subscriptionsChecksum;
     }
 }

@@ -7,12 +7,12 @@ import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.cipher.Encryption;
-import io.stanchion.raftsm.command.ApplyContext;
+import io.stanchion.raftsm.command.EntryMetadata;
 import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.command.Command;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.store.DatabaseCopy;
+import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.StoreSettings;
@@ -56,7 +56,7 @@ final class OfflineReplica implements ImportBatcher.Log, AutoCloseable {
 
     /** Applies a command as an entry of its own. */
     void apply(Command command) {
-        command.apply(new ApplyContext(TERM, ++index, timeNanos), state);
+        command.apply(new EntryMetadata(TERM, ++index, timeNanos), state);
         store.applied(state, new LogPosition(TERM, index), 0);
     }
 
@@ -70,11 +70,11 @@ final class OfflineReplica implements ImportBatcher.Log, AutoCloseable {
     }
 
     /** Returns when everything is on disk. */
-    DatabaseCopy.Content finish() throws IOException {
+    OfflineDatabaseReader.Content finish() throws IOException {
         LogPosition end = new LogPosition(TERM, ++index);
         store.applied(state, end, 0);
         store.flush(state);
-        return DatabaseCopy.Content.of(state, end);
+        return OfflineDatabaseReader.Content.of(state, end);
     }
 
     @Override

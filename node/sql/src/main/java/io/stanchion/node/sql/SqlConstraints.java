@@ -9,7 +9,7 @@ import io.stanchion.proto.command.Refusal;
 import java.util.function.BooleanSupplier;
 
 /** Keeps out of the log what the database cannot store. One such message would stop all others, because they are committed in order. */
-public record SqlConstraints(DatabaseCapacity capacity, BooleanSupplier isDown) implements StoreConstraints {
+public record SqlConstraints(ColumnLimits capacity, BooleanSupplier isDown) implements StoreConstraints {
     /** Sequence, timestamp, the framing of the fields, and what encryption adds. */
     private static final int MESSAGE_OVERHEAD_BYTES = 96;
 

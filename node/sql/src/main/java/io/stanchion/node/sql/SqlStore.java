@@ -46,7 +46,7 @@ public final class SqlStore implements StoreLock {
     private volatile long renewedNanos;
     private volatile @Nullable Prepared prepared;
 
-    private record Prepared(CacheDirectory cache, boolean isLoaded, DatabaseCapacity capacity) {}
+    private record Prepared(CacheDirectory cache, boolean isLoaded, ColumnLimits capacity) {}
 
     private SqlStore(NodeConfig config, SqlSource source, Consumer<String> restart) {
         this.config = config;
@@ -163,7 +163,7 @@ public final class SqlStore implements StoreLock {
         boolean isReusable;
         String loss;
         long checksum;
-        DatabaseCapacity capacity;
+        ColumnLimits capacity;
         List<Command> limits;
         try (SqlConnection connection = SqlConnection.open(source, ANSWER_MILLIS_MAX)) {
             checkTables(connection);
@@ -171,7 +171,7 @@ public final class SqlStore implements StoreLock {
             tables.create();
             tables.createHistory();
             found = tables.lockState();
-            DatabaseContent content = DatabaseContent.scan(connection);
+            DatabaseSummary content = DatabaseSummary.scan(connection);
             checksum = content.checksum();
             isReusable = found.isPresent()
                     && found.get().checksum() == checksum
@@ -181,7 +181,7 @@ public final class SqlStore implements StoreLock {
             if (loss.isEmpty() && cache.hasData() && !isReusable && content.hasGaps(connection)) {
                 loss = "has gaps between its messages";
             }
-            capacity = DatabaseCapacity.of(connection);
+            capacity = ColumnLimits.of(connection);
             limits = limitsIn(tables);
         }
         warnOfSmallColumn(capacity);
@@ -247,7 +247,7 @@ public final class SqlStore implements StoreLock {
         return commands;
     }
 
-    private void warnOfSmallColumn(DatabaseCapacity capacity) {
+    private void warnOfSmallColumn(ColumnLimits capacity) {
         if (capacity.messageBytesMax() < config.gateway().limits().payloadMaxBytes()) {
             log.warn(
                     "STREAM: sql: {} stores at most {} bytes for a message, and larger ones are refused; run \"ALTER TABLE"
@@ -335,7 +335,7 @@ public final class SqlStore implements StoreLock {
         return prepared().isLoaded;
     }
 
-    public DatabaseCapacity capacity() {
+    public ColumnLimits capacity() {
         return prepared().capacity;
     }
 

@@ -27,7 +27,7 @@ final class WriterClaim {
      * @param logIndex that the database has reached
      * @param channels of the content, by their IDs in the replicated state
      */
-    record Granted(long writer, long logIndex, DatabaseContent content, Map<Long, MirroredChannel> channels) {}
+    record Granted(long writer, long logIndex, DatabaseSummary content, Map<Long, MirroredChannel> channels) {}
 
     /** @param firstIndex of the first entry of the term */
     WriterClaim(MirrorTarget target, MessageReader messages, long term, long firstIndex) {
@@ -55,7 +55,7 @@ final class WriterClaim {
         if (found.isEmpty() && !new Schema(target.source(), connection.jdbc()).isEmpty()) {
             throw new MirrorConflictException("holds data that no mirror has written");
         }
-        DatabaseContent content = DatabaseContent.scan(connection);
+        DatabaseSummary content = DatabaseSummary.scan(connection);
         if (found.isPresent()) {
             check(found.get(), origin, content);
         }
@@ -70,7 +70,7 @@ final class WriterClaim {
         return new Granted(writer, claimed.logIndex(), content, channels);
     }
 
-    private void check(State found, long origin, DatabaseContent content) throws MirrorConflictException {
+    private void check(State found, long origin, DatabaseSummary content) throws MirrorConflictException {
         boolean isOfThisTerm = found.writer() > firstWriter && found.writer() <= writer;
         if (found.origin() != origin) {
             throw new MirrorConflictException(
@@ -84,7 +84,7 @@ final class WriterClaim {
     }
 
     /** A channel whose ID is known and that the state does not have was deleted since. */
-    private Map<Long, MirroredChannel> match(DatabaseContent content, Map<Integer, Long> ids, MirrorBacklog state)
+    private Map<Long, MirroredChannel> match(DatabaseSummary content, Map<Integer, Long> ids, MirrorBacklog state)
             throws MirrorConflictException {
         Map<String, Long> byName = new HashMap<>();
         state.channels.values().forEach(channel -> byName.put(channel.name(), channel.id()));

@@ -13,7 +13,7 @@ import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.Channel;
-import io.stanchion.raftsm.store.DatabaseCopy;
+import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.ArrayList;
@@ -103,7 +103,7 @@ class DirectoryLoaderIT {
 
         load(fill(List.of(ALICE, client("bob")), all), "prod", KEY);
 
-        DatabaseCopy.read(root.resolve("db"), Encryption.off(), (state, messages) -> {
+        OfflineDatabaseReader.read(root.resolve("db"), Encryption.off(), (state, messages) -> {
             assertThat(state.sessionCount()).isOne();
             assertThat(SqlRowMapper.client(state.session("alice"))).isEqualTo(ALICE);
             assertThat(SqlRowMapper.channel(state.channel("expired"), EXPIRED.id()))

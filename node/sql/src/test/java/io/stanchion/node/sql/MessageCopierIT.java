@@ -23,11 +23,11 @@ class MessageCopierIT {
     private TestDatabase database;
     private SqlConnection connection;
 
-    private DatabaseCapacity connect(SqlDialect dialect) throws Exception {
+    private ColumnLimits connect(SqlDialect dialect) throws Exception {
         database = TestDatabase.create(dialect);
         connection = SqlConnection.open(database.sqlSource(), 0);
         new Schema(connection.source(), connection.jdbc()).create();
-        return DatabaseCapacity.of(connection);
+        return ColumnLimits.of(connection);
     }
 
     @AfterEach
@@ -87,7 +87,7 @@ class MessageCopierIT {
         assertThat(copyWithout(deleted, 4, stored)).containsExactly("1 data", "3 data", "4 data");
         assertThat(copyWithout(deleted.with(4), 4, stored)).containsExactly("1 data", "3 data", "4 ");
         assertThat(copyWithout(deleted.with(4).with(6), 6, stored)).containsExactly("1 data", "3 data", "5 data", "6 ");
-        assertThat(DatabaseContent.scan(connection).checksum()).isEqualTo(stored.checksum());
+        assertThat(DatabaseSummary.scan(connection).checksum()).isEqualTo(stored.checksum());
     }
 
     /** Returns the sequence and the data of each row afterwards. The messages have a subject and headers, as those of JetStream do. */
@@ -139,7 +139,7 @@ class MessageCopierIT {
     @ParameterizedTest
     @EnumSource
     void shouldStoreTheLongestNameThatTheDatabaseIsSaidToHold(SqlDialect dialect) throws Exception {
-        DatabaseCapacity capacity = connect(dialect);
+        ColumnLimits capacity = connect(dialect);
         Random incompressible = new Random(1);
         StringBuilder name = new StringBuilder();
         while (capacity.canStore(name.toString())) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class SqlConstraintsTest {
     private static final int LARGE_BYTES = 2 << 20;
 
-    private final SqlConstraints constraints = new SqlConstraints(new DatabaseCapacity(65_535, true), () -> false);
+    private final SqlConstraints constraints = new SqlConstraints(new ColumnLimits(65_535, true), () -> false);
 
     private static CommandProto.Builder importOf(int... recordBytes) {
         ByteString run = ByteString.EMPTY;

@@ -24,7 +24,7 @@ final class Acknowledgements {
 
     private final PullMember member;
     private final Redeliveries redeliveries;
-    private final FirstDeliveries firstDeliveries;
+    private final FirstDeliverySequences firstDeliveries;
     private final ConsumerAdvisories advisories;
     private final boolean isCumulative;
     private final boolean isExplicit;
@@ -40,7 +40,7 @@ final class Acknowledgements {
             PullMember member,
             ConsumerConfig config,
             Redeliveries redeliveries,
-            FirstDeliveries firstDeliveries,
+            FirstDeliverySequences firstDeliveries,
             ConsumerAdvisories advisories) {
         this.member = member;
         this.redeliveries = redeliveries;

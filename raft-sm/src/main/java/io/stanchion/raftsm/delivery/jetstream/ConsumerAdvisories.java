@@ -47,7 +47,7 @@ final class ConsumerAdvisories {
     }
 
     /** Pending messages were deleted. */
-    void onDeleted(List<Range> ranges, String reason, FirstDeliveries firstDeliveries) {
+    void onDeleted(List<Range> ranges, String reason, FirstDeliverySequences firstDeliveries) {
         int left = DELETED_MESSAGES_MAX;
         for (Range range : ranges) {
             for (long sequence = range.first();

@@ -43,7 +43,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     private final ConsumerAdvisories advisories;
     private final MatchCursor cursor;
     private final ConsumerSequences sequences;
-    private final FirstDeliveries firstDeliveries;
+    private final FirstDeliverySequences firstDeliveries;
     private final Redeliveries redeliveries;
     private final Acknowledgements acks;
     private final DeletedMessages deleted;
@@ -76,7 +76,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             PullMember member,
             JetStreamMemberState state,
             boolean isCreated,
-            StreamFollowers followers,
+            StreamChangeFanOut followers,
             long term,
             LongSupplier logNanos,
             JetStreamSink sink) {
@@ -93,7 +93,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         }
         filteredSince = member.position();
         sequences = new ConsumerSequences(state.record().getProgress(), isCreated);
-        firstDeliveries = new FirstDeliveries(state.record().getProgress().getFloorConsumerSeq());
+        firstDeliveries = new FirstDeliverySequences(state.record().getProgress().getFloorConsumerSeq());
         redeliveries = new Redeliveries(member, state, advisories, term);
         acks = new Acknowledgements(member, state.config(), redeliveries, firstDeliveries, advisories);
         deleted = new DeletedMessages(member, redeliveries.exhausted(), firstDeliveries, advisories);

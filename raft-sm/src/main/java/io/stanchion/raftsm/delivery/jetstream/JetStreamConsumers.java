@@ -51,7 +51,7 @@ public final class JetStreamConsumers {
     private final Map<Long, NavigableMap<String, JetStreamConsumer>> byChannel = new HashMap<>();
 
     /** With the keys of {@link #byChannel}. */
-    private final Map<Long, StreamFollowers> followers = new HashMap<>();
+    private final Map<Long, StreamChangeFanOut> followers = new HashMap<>();
 
     private long deliveredUntilNanos;
 
@@ -80,8 +80,8 @@ public final class JetStreamConsumers {
             return;
         }
         PullMember member = new PullMember(dispatchers, consumer, state.id(), state.pending());
-        StreamFollowers ofChannel =
-                followers.computeIfAbsent(consumer.channelId(), id -> new StreamFollowers(sink, state.streamVersion()));
+        StreamChangeFanOut ofChannel =
+                followers.computeIfAbsent(consumer.channelId(), id -> new StreamChangeFanOut(sink, state.streamVersion()));
         JetStreamConsumer demand = new JetStreamConsumer(member, state, isCreated, ofChannel, term, logNanos, sink);
         NavigableMap<String, JetStreamConsumer> ofStream =
                 byChannel.computeIfAbsent(consumer.channelId(), id -> new TreeMap<>());

@@ -29,7 +29,7 @@ final class MatchCursor {
     private static final int WILDCARD_NANOS_PER_BYTE = 4;
 
     private final PullMember member;
-    private final StreamFollowers followers;
+    private final StreamChangeFanOut followers;
     private final JetStreamSink sink;
     private final MatchWindow window;
     private final ScanRequest.Selection selection;
@@ -95,7 +95,7 @@ final class MatchCursor {
     MatchCursor(
             PullMember member,
             JetStreamMemberState state,
-            StreamFollowers followers,
+            StreamChangeFanOut followers,
             JetStreamSink sink,
             Listener listener) {
         this.member = member;

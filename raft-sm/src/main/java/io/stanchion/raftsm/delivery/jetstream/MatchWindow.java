@@ -1,6 +1,6 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
-import io.stanchion.raftsm.delivery.RangeLimits;
+import io.stanchion.raftsm.delivery.PendingRangeLimiter;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
@@ -28,7 +28,7 @@ final class MatchWindow {
     /** A range of matches has no indexes and no row, so this many cost as much as one pending range. */
     private static final int RANGES_PER_CHARGE = 6;
 
-    private final RangeLimits limits;
+    private final PendingRangeLimiter limits;
 
     /** Up to this sequence, the start policy selects only some of the matches. */
     private final long selectionEnd;
@@ -41,7 +41,7 @@ final class MatchWindow {
     private boolean isCounted;
     private int chargedRanges;
 
-    MatchWindow(long position, long selectionEnd, RangeLimits limits) {
+    MatchWindow(long position, long selectionEnd, PendingRangeLimiter limits) {
         this.position = position;
         this.selectionEnd = selectionEnd;
         this.limits = limits;

@@ -60,7 +60,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     record Parts(
             MatchCursor cursor,
             ConsumerSequences sequences,
-            FirstDeliveries firstDeliveries,
+            FirstDeliverySequences firstDeliveries,
             Redeliveries redeliveries,
             Acknowledgements acks,
             Receivers receivers,

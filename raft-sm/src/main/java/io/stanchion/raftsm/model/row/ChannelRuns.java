@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The runs of one channel: older ones are in the store, the newest ones wait here until the store takes them over. */
 public final class ChannelRuns {
-    private final ChangeLog changeLog;
+    private final DirtyRows changeLog;
     private final RunIndex stored;
     private final long channelId;
     private final List<PutRun> waiting = new ArrayList<>();
@@ -21,7 +21,7 @@ public final class ChannelRuns {
     /** By the last sequence of their run; null if there were none since the last drain. */
     private @Nullable TreeMap<Long, ChangeSet.Holes> holes;
 
-    public ChannelRuns(ChangeLog changeLog, RunIndex stored, long channelId) {
+    public ChannelRuns(DirtyRows changeLog, RunIndex stored, long channelId) {
         this.changeLog = changeLog;
         this.stored = stored;
         this.channelId = channelId;

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 public final class ChunkedData extends StoredRow {
     private static final ByteString KEY_PREFIX = ByteString.copyFromUtf8("chunks.");
 
-    private final ChangeLog changeLog;
+    private final DirtyRows changeLog;
     private final long id;
     private final long upload;
     private final BudgetCharge charge;
@@ -27,7 +27,7 @@ public final class ChunkedData extends StoredRow {
     private long chain;
     private long writtenNanos;
 
-    ChunkedData(ChangeLog changeLog, long id, ChunkedDataRecord stored) {
+    ChunkedData(DirtyRows changeLog, long id, ChunkedDataRecord stored) {
         super(changeLog);
         this.changeLog = changeLog;
         this.id = id;

@@ -17,7 +17,7 @@ public final class LargeMessages {
     /** An upload without a chunk for this time was abandoned: each proposer gives up much earlier. */
     private static final long ABANDONED_NANOS = 300_000_000_000L;
 
-    private final ChangeLog changeLog;
+    private final DirtyRows changeLog;
     private final TreeMap<Long, ChunkedData> byId = new TreeMap<>();
     private final TreeMap<Long, ChunkedData> byUpload = new TreeMap<>();
     private final TreeMap<Place, ChunkedData> byMessage = new TreeMap<>();
@@ -31,7 +31,7 @@ public final class LargeMessages {
         }
     }
 
-    LargeMessages(ChangeLog changeLog) {
+    LargeMessages(DirtyRows changeLog) {
         this.changeLog = changeLog;
     }
 

@@ -8,14 +8,14 @@ import java.util.List;
  * A part of the state that has a row in the store. After each change {@link #changed} must be called; the next drain writes the row once.
  */
 public abstract class StoredRow {
-    private final ChangeLog changeLog;
+    private final DirtyRows changeLog;
     private boolean listed;
     private boolean deleted;
 
     /** The fingerprint of this row that is contained in the digest at present. */
     private long counted;
 
-    protected StoredRow(ChangeLog changeLog) {
+    protected StoredRow(DirtyRows changeLog) {
         this.changeLog = changeLog;
     }
 

@@ -2,7 +2,7 @@ package io.stanchion.node.cli.backup;
 
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
-import io.stanchion.raftsm.store.DatabaseCopy;
+import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import java.io.IOException;
 
 /** Reads the state and the messages in a backup, without restoring it. */
@@ -11,10 +11,10 @@ public final class BackupReader {
 
     /** @throws IOException also if the backup is corrupt, or needs another key */
     public static <T> T read(
-            BackupDirectory directory, Manifest backup, Encryption encryption, DatabaseCopy.Reading<T> reading)
+            BackupDirectory directory, Manifest backup, Encryption encryption, OfflineDatabaseReader.Reading<T> reading)
             throws IOException {
         try (TempDatabase database = new TempDatabase(directory, backup.files())) {
-            return DatabaseCopy.read(database.directory(), encryption, reading);
+            return OfflineDatabaseReader.read(database.directory(), encryption, reading);
         } catch (DecryptionException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -8,7 +8,7 @@ import io.stanchion.node.peer.PeerTls;
 import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
-import io.stanchion.raftsm.store.DatabaseCopy;
+import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.StoreSettings;
 import java.io.IOException;
@@ -43,7 +43,7 @@ public final class BackupRestorer {
      * @return what was restored
      * @throws IOException if the backup is corrupt, if there is data in the directory, or if another node of the cluster runs
      */
-    public DatabaseCopy.Content restore(BackupDirectory directory, Manifest backup, ProgressListener progress)
+    public OfflineDatabaseReader.Content restore(BackupDirectory directory, Manifest backup, ProgressListener progress)
             throws IOException, InterruptedException {
         checkConfiguration(backup);
         target.refuseExistingData();
@@ -56,7 +56,7 @@ public final class BackupRestorer {
             }
             FileOperations.syncDirectory(database);
             progress.begin("opening the database", 0);
-            DatabaseCopy.Content content = inspect(database, encryption);
+            OfflineDatabaseReader.Content content = inspect(database, encryption);
             markRestored(root, encryption);
             return content;
         });
@@ -133,9 +133,9 @@ public final class BackupRestorer {
         }
     }
 
-    private static DatabaseCopy.Content inspect(Path database, Encryption encryption) throws IOException {
+    private static OfflineDatabaseReader.Content inspect(Path database, Encryption encryption) throws IOException {
         try {
-            return DatabaseCopy.inspect(database, encryption);
+            return OfflineDatabaseReader.inspect(database, encryption);
         } catch (DecryptionException e) {
             throw new IOException("the backup is encrypted with another key; use the key of the old cluster", e);
         }

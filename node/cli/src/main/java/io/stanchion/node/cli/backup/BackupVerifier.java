@@ -2,7 +2,7 @@ package io.stanchion.node.cli.backup;
 
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
-import io.stanchion.raftsm.store.DatabaseCopy;
+import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -66,10 +66,10 @@ public final class BackupVerifier {
      *
      * @throws IOException if that is not possible
      */
-    public DatabaseCopy.Content open(Manifest backup, Encryption encryption) throws IOException, InterruptedException {
+    public OfflineDatabaseReader.Content open(Manifest backup, Encryption encryption) throws IOException, InterruptedException {
         try (TempDatabase tempDatabase = new TempDatabase(directory, backup.files())) {
-            DatabaseCopy.Content content = DatabaseCopy.inspect(tempDatabase.directory(), encryption);
-            DatabaseCopy.readAll(tempDatabase.directory(), encryption);
+            OfflineDatabaseReader.Content content = OfflineDatabaseReader.inspect(tempDatabase.directory(), encryption);
+            OfflineDatabaseReader.readAll(tempDatabase.directory(), encryption);
             return content;
         } catch (DecryptionException e) {
             throw new IOException(e.getMessage(), e);

@@ -1,7 +1,7 @@
 package io.stanchion.node.cli.backup;
 
 import io.stanchion.platform.Platform;
-import io.stanchion.raftsm.store.DatabaseCopy;
+import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import io.stanchion.raftsm.store.LogPosition;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +41,7 @@ public record Manifest(Source source, Instant time, LogPosition position, Totals
     public record Totals(long channels, long messages, long streams, long streamMessages) {
         static final Totals UNKNOWN = new Totals(-1, -1, -1, -1);
 
-        public static Totals of(DatabaseCopy.Content content) {
+        public static Totals of(OfflineDatabaseReader.Content content) {
             return new Totals(
                     content.totals().channels(),
                     content.totals().messages(),

@@ -7,7 +7,7 @@ import io.stanchion.node.storage.LogCheck;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.ratis.DryRunReplay;
-import io.stanchion.raftsm.store.DatabaseCopy;
+import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -70,13 +70,13 @@ public final class UpgradeCheck {
         Encryption encryption = keys.of(clusterId);
         try (DirectoryLock alone = lock(root);
                 TempDatabase copy = new TempDatabase(DataDirectory.databaseIn(root))) {
-            DatabaseCopy.readAll(copy.directory(), encryption);
-            return DatabaseCopy.open(copy.directory(), encryption, (state, position) -> {
+            OfflineDatabaseReader.readAll(copy.directory(), encryption);
+            return OfflineDatabaseReader.open(copy.directory(), encryption, (state, position) -> {
                 DryRunReplay dryRunReplay = new DryRunReplay(state, position, encryption);
                 LogCheck.dryRunReplay(DataDirectory.logIn(root), dryRunReplay);
                 return new Result(
                         "the data of cluster " + clusterId,
-                        Manifest.Totals.of(DatabaseCopy.Content.of(state, position)),
+                        Manifest.Totals.of(OfflineDatabaseReader.Content.of(state, position)),
                         dryRunReplay.entries());
             });
         }

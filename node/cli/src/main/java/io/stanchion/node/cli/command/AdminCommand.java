@@ -59,7 +59,7 @@ public final class AdminCommand extends StreamAdminCommand {
                         AdminRequest.newBuilder().setChannels(list(channel)),
                         outputOptions,
                         "channels",
-                        ListTables::printChannels);
+                        ChannelTables::printChannels);
     }
 
     @Command(
@@ -77,7 +77,7 @@ public final class AdminCommand extends StreamAdminCommand {
                         AdminRequest.newBuilder().setConsumers(list(channel)),
                         outputOptions,
                         "consumers",
-                        ListTables::printConsumers);
+                        ChannelTables::printConsumers);
     }
 
     @Command(description = "Lists the streaming clients.", mixinStandardHelpOptions = true)
@@ -87,7 +87,7 @@ public final class AdminCommand extends StreamAdminCommand {
                         AdminRequest.newBuilder().setClients(list("")),
                         outputOptions,
                         "clients",
-                        ListTables::printClients);
+                        ChannelTables::printClients);
     }
 
     private static ListRequest list(String channel) {

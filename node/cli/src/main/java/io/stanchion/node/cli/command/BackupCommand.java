@@ -15,7 +15,7 @@ import io.stanchion.node.peer.PeerAddress;
 import io.stanchion.proto.peer.StatusReply;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.StreamTotals;
-import io.stanchion.raftsm.store.DatabaseCopy;
+import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -112,7 +112,7 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
     private void printProgress(long copiedBytes) {
         if (System.nanoTime() - printedNanos > PROGRESS_NANOS) {
             printedNanos = System.nanoTime();
-            err().println("copied " + ListTables.size(copiedBytes) + " so far");
+            err().println("copied " + ChannelTables.size(copiedBytes) + " so far");
         }
     }
 
@@ -120,8 +120,8 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
         Manifest backup = result.backup();
         out().println("backup of " + backup.time() + ": cluster "
                 + backup.source().clusterId() + ", from node "
-                + backup.source().nodeId() + ", " + content(backup) + ListTables.size(backup.bytes()) + ", of which "
-                + ListTables.size(result.copiedBytes()) + " were copied now");
+                + backup.source().nodeId() + ", " + content(backup) + ChannelTables.size(backup.bytes()) + ", of which "
+                + ChannelTables.size(result.copiedBytes()) + " were copied now");
         if (backup.source().isEncrypted()) {
             out().println("It is encrypted with the key of the cluster. Without that key, it cannot be restored.");
         }
@@ -199,7 +199,7 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
                             known(backup.totals().channels()),
                             known(backup.totals().streams()),
                             known(backup.totals().messages() + backup.totals().streamMessages()),
-                            ListTables.size(backup.bytes()),
+                            ChannelTables.size(backup.bytes()),
                             backup.source().isEncrypted() ? "yes" : "no");
                 }
                 table.print(out());
@@ -261,7 +261,7 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
                 ? encryption(Objects.requireNonNull(file), latest.source().clusterId())
                 : Encryption.off();
         progress.begin("reading all messages of the latest backup", 0);
-        DatabaseCopy.Content content = backupVerifier.open(latest, encryption);
+        OfflineDatabaseReader.Content content = backupVerifier.open(latest, encryption);
         out().println("the backup of " + latest.time() + " can be opened: " + content(Manifest.Totals.of(content)));
     }
 

@@ -52,7 +52,7 @@ public final class CommandTree {
         // Model transformers run only in the constructor of CommandLine.
         COMMANDS.forEach(command -> root.addSubcommand(new CommandLine(command)));
         addOns.forEach(addOn -> addOn.commands().forEach(root::addSubcommand));
-        UninstalledCommand.addTo(root);
+        AddOnPlaceholderCommand.addTo(root);
         root.setExpandAtFiles(false); // a message or a name may begin with "@"
         return UsageErrors.install(root).setCaseInsensitiveEnumValuesAllowed(true);
     }

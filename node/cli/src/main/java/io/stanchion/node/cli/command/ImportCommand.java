@@ -1,7 +1,7 @@
 package io.stanchion.node.cli.command;
 
 import io.stanchion.gateway.security.tls.NativeCryptography;
-import io.stanchion.node.cli.importer.ClusterLog;
+import io.stanchion.node.cli.importer.TargetLogAppender;
 import io.stanchion.node.cli.importer.ImportVerifier;
 import io.stanchion.node.cli.importer.LiveImport;
 import io.stanchion.node.cli.importer.LiveSourceServer;
@@ -114,7 +114,7 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
     private boolean isVerify;
 
     @Mixin
-    private final SourceOptions source = new SourceOptions();
+    private final LiveImportOptions source = new LiveImportOptions();
 
     private record Target(AdminConnection connection, StatusReply status) {}
 
@@ -182,8 +182,8 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
                         ? required::add
                         : reason -> notes.accept("the limits of Stanchion are not checked: " + reason));
         required.check();
-        ImportTable table =
-                new ImportTable(out(), err(), store);
+        ImportPrinter table =
+                new ImportPrinter(out(), err(), store);
         if (isCheck) {
             boolean isComplete = table.print(StoreImporter.check(store, options, table), true);
             if (target.isPresent()) {
@@ -194,8 +194,8 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
         AdminConnection connection = target.orElseThrow().connection;
         TargetLimits limits = checkLimits(connection, store, options);
         noteInAuditLog(connection, String.join(" and ", places) + ", the store of", store.clusterId());
-        try (ClusterLog log =
-                new ClusterLog(connection.tls(), connection.nodes().get(0), target.orElseThrow().status)) {
+        try (TargetLogAppender log =
+                new TargetLogAppender(connection.tls(), connection.nodes().get(0), target.orElseThrow().status)) {
             if (!table.print(StoreImporter.move(store, options, account, log, limits, table), false)) {
                 return false;
             }
@@ -255,8 +255,8 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
 
     /** Returns whether the move has ended, or whether the comparison has found no difference. */
     private boolean moveFromServer() throws IOException, InterruptedException {
-        LiveImportTable table =
-                new LiveImportTable(out(), err());
+        LiveImportPrinter table =
+                new LiveImportPrinter(out(), err());
         try (InterruptOnExit interrupt = new InterruptOnExit();
                 LiveSourceServer server = source.connect(commandLine())) {
             if (isCheck) {
@@ -272,8 +272,8 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
                 throw new IOException(mismatch.get());
             }
             noteInAuditLog(connection, source.shownUrls(commandLine()) + ",", server.clusterId());
-            try (ClusterLog log =
-                    new ClusterLog(connection.tls(), connection.nodes().get(0), seen)) {
+            try (TargetLogAppender log =
+                    new TargetLogAppender(connection.tls(), connection.nodes().get(0), seen)) {
                 if (!table.print(LiveImport.follow(server, account, log, source.end(), table), "Stored")) {
                     return false;
                 }

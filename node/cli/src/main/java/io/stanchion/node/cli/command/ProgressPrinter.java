@@ -29,7 +29,7 @@ final class ProgressPrinter implements ProgressListener, AutoCloseable {
     public LongConsumer begin(String name, long bytes) {
         Step step = new Step(name, bytes, new AtomicLong(), System.nanoTime());
         current = step;
-        err.println(name + (bytes == 0 ? "" : " (" + ListTables.size(bytes) + ")"));
+        err.println(name + (bytes == 0 ? "" : " (" + ChannelTables.size(bytes) + ")"));
         return step.readBytes::addAndGet;
     }
 
@@ -46,7 +46,7 @@ final class ProgressPrinter implements ProgressListener, AutoCloseable {
             long read = step.readBytes.get();
             err.printf(
                     "%s: %s of %s (%d %%)%n",
-                    step.name, ListTables.size(read), ListTables.size(step.bytes), 100 * read / step.bytes);
+                    step.name, ChannelTables.size(read), ChannelTables.size(step.bytes), 100 * read / step.bytes);
         }
     }
 

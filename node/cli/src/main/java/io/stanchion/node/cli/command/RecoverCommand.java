@@ -4,14 +4,14 @@ import static io.stanchion.node.admin.HumanFormat.count;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.stanchion.gateway.wire.Json;
-import io.stanchion.node.cli.backup.Salvage;
+import io.stanchion.node.cli.backup.DataDirectorySalvage;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.Identity;
 import io.stanchion.node.storage.LogSalvage;
 import io.stanchion.node.storage.StoredLog;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
-import io.stanchion.raftsm.ratis.LoggedMessages;
+import io.stanchion.raftsm.ratis.LogMessageExtractor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +61,7 @@ final class RecoverCommand extends BaseCommand {
             mixinStandardHelpOptions = true)
     int salvage(@Mixin Source source) throws InterruptedException {
         try {
-            print(Salvage.run(source.directory, source.encryption(), out()::println));
+            print(DataDirectorySalvage.run(source.directory, source.encryption(), out()::println));
             return CommandLine.ExitCode.OK;
         } catch (IOException e) {
             return refuse(BackupCommand.reason(e));
@@ -127,7 +127,7 @@ final class RecoverCommand extends BaseCommand {
         }
     }
 
-    private static void write(LoggedMessages.Published message, JsonGenerator json) throws IOException {
+    private static void write(LogMessageExtractor.Published message, JsonGenerator json) throws IOException {
         json.writeStartObject();
         json.writeNumberField("entry", message.index());
         json.writeStringField(

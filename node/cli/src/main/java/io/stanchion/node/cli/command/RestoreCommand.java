@@ -8,7 +8,7 @@ import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
-import io.stanchion.raftsm.store.DatabaseCopy;
+import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -74,7 +74,7 @@ public final class RestoreCommand extends BaseCommand implements Callable<Intege
             Manifest backup = dir.latest(until);
             NodeConfig config = config(backup);
             NativeCryptography.allow(); // a restore uses TLS to check that the old cluster is stopped
-            DatabaseCopy.Content content = new BackupRestorer(config).restore(dir, backup, progress);
+            OfflineDatabaseReader.Content content = new BackupRestorer(config).restore(dir, backup, progress);
             out().println("restored the backup of " + backup.time() + " into "
                     + config.streaming().directory() + ": "
                     + BackupCommand.content(Manifest.Totals.of(content)));

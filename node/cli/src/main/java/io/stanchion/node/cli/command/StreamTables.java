@@ -18,7 +18,7 @@ final class StreamTables {
     static void printStreams(AdminReply reply, PrintWriter out) {
         if (reply.getStreamsCount() > 0) {
             printTable(reply.getStreamsList(), out);
-            ListTables.printLeftOut(reply, out);
+            ChannelTables.printLeftOut(reply, out);
         } else if (reply.getJetstream()) {
             out.println("there are no streams yet");
         }
@@ -33,7 +33,7 @@ final class StreamTables {
             table.add(
                     StoredStream.qualifiedName(stream.getAccount(), stream.getName()),
                     stream.getMessages(),
-                    ListTables.size(stream.getBytes()),
+                    ChannelTables.size(stream.getBytes()),
                     TableCells.sequence(stream.getFirstSequence()),
                     TableCells.sequence(stream.getLastSequence()),
                     TableCells.ago(stream.hasLastMessageMillis(), stream.getLastMessageMillis()),
@@ -74,7 +74,7 @@ final class StreamTables {
                     subjects(consumer.getFiltersList()));
         }
         table.print(out);
-        ListTables.printLeftOut(reply, out);
+        ChannelTables.printLeftOut(reply, out);
         out.println("\"stanchion explain STREAM CONSUMER\" says why a consumer gets nothing");
     }
 

@@ -23,7 +23,7 @@ public final class LiveImport {
     private final String account;
     private final ImportBatcher importBatcher;
     private final Listener listener;
-    private final Map<String, ChannelCopy> copies = new TreeMap<>();
+    private final Map<String, LiveChannelImporter> copies = new TreeMap<>();
     private final Set<String> failing = new TreeSet<>();
     private List<String> clients = List.of();
     private long usedNanos = System.nanoTime();
@@ -84,7 +84,7 @@ public final class LiveImport {
      * @throws IOException if the cluster does not answer, or the old server has not answered for a long time
      */
     public static List<Result> follow(
-            LiveSourceServer server, String account, ClusterLog log, End end, Listener listener)
+            LiveSourceServer server, String account, TargetLogAppender log, End end, Listener listener)
             throws IOException, InterruptedException {
         try (ImportBatcher importBatcher = new ImportBatcher(log)) {
             return new LiveImport(server, account, importBatcher, listener).follow(end);
@@ -98,7 +98,7 @@ public final class LiveImport {
             List<String> notes = channel.durables().stream()
                     .map(AckFloor::of)
                     .filter(floor -> floor.repeated(channel.first()) > 0)
-                    .map(floor -> DurableCopies.repetition(floor, channel.first()))
+                    .map(floor -> LiveDurableImporter.repetition(floor, channel.first()))
                     .toList();
             results.add(new Result(
                     channel.name(),
@@ -124,10 +124,10 @@ public final class LiveImport {
                 boolean isIdle =
                         end != End.NEVER && System.nanoTime() - usedNanos > TimeUnit.SECONDS.toNanos(end.idleSeconds);
                 if (isIdle && isConfirmed) {
-                    return copies.values().stream().map(ChannelCopy::result).toList();
+                    return copies.values().stream().map(LiveChannelImporter::result).toList();
                 }
                 boolean hasMore = copy(isIdle);
-                isConfirmed = isIdle && copies.values().stream().allMatch(ChannelCopy::isSettled);
+                isConfirmed = isIdle && copies.values().stream().allMatch(LiveChannelImporter::isSettled);
                 answeredNanos = System.nanoTime();
                 TimeUnit.MILLISECONDS.sleep(hasMore ? 0 : PAUSE_MILLIS);
             } catch (SourceException e) {
@@ -157,12 +157,12 @@ public final class LiveImport {
     private void list(End end) throws SourceException, InterruptedException {
         clients = server.clients(); // first, so that the list has all that a client did before it left
         Map<String, SourceChannel> listed =
-                server.channels(existing().stream().map(ChannelCopy::channel).toList());
+                server.channels(existing().stream().map(LiveChannelImporter::channel).toList());
         boolean isUsed = end == End.WITHOUT_CLIENTS && !clients.isEmpty();
         for (SourceChannel channel : listed.values()) {
             isUsed |= !copies.containsKey(channel.name());
             isUsed |= copies.computeIfAbsent(
-                            channel.name(), name -> new ChannelCopy(channel, account, server, importBatcher))
+                            channel.name(), name -> new LiveChannelImporter(channel, account, server, importBatcher))
                     .onListed(channel);
         }
         if (isUsed) {
@@ -195,39 +195,39 @@ public final class LiveImport {
      * @param mayBeLast whether to ask the log about all channels, so that the result says what is stored now
      */
     private boolean copy(boolean mayBeLast) throws IOException, InterruptedException {
-        List<ChannelCopy> channels = existing();
-        for (ChannelCopy copy : channels) {
+        List<LiveChannelImporter> channels = existing();
+        for (LiveChannelImporter copy : channels) {
             if (mayBeLast || copy.needsProbe()) {
                 copy.probe();
             }
         }
         importBatcher.flush();
         listener.onProgress(
-                channels.size(), channels.stream().mapToLong(ChannelCopy::lag).sum(), clients);
+                channels.size(), channels.stream().mapToLong(LiveChannelImporter::lag).sum(), clients);
         boolean hasMore = false;
-        for (ChannelCopy copy : channels) {
+        for (LiveChannelImporter copy : channels) {
             hasMore |= copy.copyMessages();
         }
         trim(channels);
-        for (ChannelCopy copy : channels) {
+        for (LiveChannelImporter copy : channels) {
             copy.copyDurables();
         }
         importBatcher.flush();
         return hasMore;
     }
 
-    private void trim(List<ChannelCopy> channels) throws IOException, InterruptedException {
+    private void trim(List<LiveChannelImporter> channels) throws IOException, InterruptedException {
         boolean isAny = true;
         while (isAny) {
             importBatcher.flush();
             isAny = false;
-            for (ChannelCopy copy : channels) {
+            for (LiveChannelImporter copy : channels) {
                 isAny |= copy.trim();
             }
         }
     }
 
-    private List<ChannelCopy> existing() {
+    private List<LiveChannelImporter> existing() {
         return copies.values().stream()
                 .filter(copy -> !copy.isDeletedAtSource())
                 .toList();

@@ -20,12 +20,12 @@ public final class LiveSourceServer implements AutoCloseable {
     private static final String CLIENT_PREFIX = "stanchion-import-";
 
     private final ExternalNatsConfig nats;
-    private final List<SourceMonitor> monitors = new ArrayList<>();
+    private final List<SourceMonitoringClient> monitors = new ArrayList<>();
     private final String clientId = CLIENT_PREFIX + UUID.randomUUID();
     private String clusterId = "";
     private @Nullable Connection connection;
 
-    private record Connection(SourceMonitor monitor, SourceMonitor.Status status, SourceSession session) {}
+    private record Connection(SourceMonitoringClient monitor, SourceMonitoringClient.Status status, SourceSession session) {}
 
     private interface Call<T> {
         T on(Connection connection) throws SourceException, InterruptedException;
@@ -43,7 +43,7 @@ public final class LiveSourceServer implements AutoCloseable {
             throws IOException, InterruptedException {
         LiveSourceServer server = new LiveSourceServer(nats);
         for (URI url : monitors) {
-            server.monitors.add(new SourceMonitor(
+            server.monitors.add(new SourceMonitoringClient(
                     url, "https".equals(url.getScheme()) ? nats.tls().newContext() : null));
         }
         server.clusterId = server.call(Connection::status).clusterId();
@@ -118,8 +118,8 @@ public final class LiveSourceServer implements AutoCloseable {
     }
 
     private Connection open() throws SourceException, InterruptedException {
-        SourceMonitor monitor = activeMonitor();
-        SourceMonitor.Status status = monitor.status();
+        SourceMonitoringClient monitor = activeMonitor();
+        SourceMonitoringClient.Status status = monitor.status();
         if (!status.isActive() || !(clusterId.isEmpty() || clusterId.equals(status.clusterId()))) {
             throw new SourceException(monitor + " is now " + status.role() + " of cluster " + status.clusterId());
         }
@@ -132,12 +132,12 @@ public final class LiveSourceServer implements AutoCloseable {
         return opened;
     }
 
-    private SourceMonitor activeMonitor() throws SourceException {
-        List<SourceMonitor> active = new ArrayList<>();
+    private SourceMonitoringClient activeMonitor() throws SourceException {
+        List<SourceMonitoringClient> active = new ArrayList<>();
         List<String> others = new ArrayList<>();
-        for (SourceMonitor monitor : monitors) {
+        for (SourceMonitoringClient monitor : monitors) {
             try {
-                SourceMonitor.Status status = monitor.status();
+                SourceMonitoringClient.Status status = monitor.status();
                 if (status.isActive()) {
                     active.add(monitor);
                 } else {

@@ -23,7 +23,7 @@ final class OldChannelMessages implements Closeable {
     static final int MESSAGE_BYTES_MAX = LargeRecord.DATA_BYTES_MAX;
 
     private final String place;
-    private final List<MessageCopy> copies;
+    private final List<OldMessageReader> copies;
     private final OldLogMessages logged;
     private final ReadOptions options;
     private final Consumer<String> notes;
@@ -45,7 +45,7 @@ final class OldChannelMessages implements Closeable {
      */
     OldChannelMessages(
             String place,
-            List<MessageCopy> copies,
+            List<OldMessageReader> copies,
             OldLogMessages logged,
             ReadOptions options,
             Consumer<String> notes) {
@@ -64,7 +64,7 @@ final class OldChannelMessages implements Closeable {
      */
     void selectAll(long first, long last) throws IOException {
         usedUntil = last;
-        MessageCopy oldest = oldestCopy();
+        OldMessageReader oldest = oldestCopy();
         StoredMessage start = oldest == null ? null : oldest.seek(1);
         if (oldest != null && start != null && start.sequence() > first) {
             next = start.sequence();
@@ -74,7 +74,7 @@ final class OldChannelMessages implements Closeable {
         } else {
             next = Math.max(1, first);
         }
-        for (MessageCopy copy : copies) {
+        for (OldMessageReader copy : copies) {
             usedUntil = Math.max(usedUntil, copy.lastIndexed());
             next = Math.max(next, copy.deletedUntil() + 1);
         }
@@ -91,19 +91,19 @@ final class OldChannelMessages implements Closeable {
     }
 
     /** The copy that reaches back furthest without a gap. A node that was far behind ends before the files of the others begin. */
-    private @Nullable MessageCopy oldestCopy() throws IOException {
-        NavigableMap<Long, List<MessageCopy>> byFirst = new TreeMap<>();
-        for (MessageCopy copy : copies) {
+    private @Nullable OldMessageReader oldestCopy() throws IOException {
+        NavigableMap<Long, List<OldMessageReader>> byFirst = new TreeMap<>();
+        for (OldMessageReader copy : copies) {
             StoredMessage first = copy.seek(1);
             if (first != null) {
                 byFirst.computeIfAbsent(first.sequence(), none -> new ArrayList<>())
                         .add(copy);
             }
         }
-        MessageCopy oldest = null;
+        OldMessageReader oldest = null;
         long start = 0;
-        for (Map.Entry<Long, List<MessageCopy>> entry : byFirst.descendingMap().entrySet()) {
-            for (MessageCopy copy : entry.getValue()) {
+        for (Map.Entry<Long, List<OldMessageReader>> entry : byFirst.descendingMap().entrySet()) {
+            for (OldMessageReader copy : entry.getValue()) {
                 boolean isBetter = entry.getKey() == start ? !copy.beginsCorrupt() : copy.lastIndexed() >= start - 1;
                 if (oldest == null || isBetter) {
                     oldest = copy;
@@ -153,7 +153,7 @@ final class OldChannelMessages implements Closeable {
     private @Nullable StoredMessage find() throws IOException {
         StoredMessage found = null;
         String source = place;
-        for (MessageCopy copy : copies) {
+        for (OldMessageReader copy : copies) {
             StoredMessage candidate = copy.seek(next);
             if (candidate != null) {
                 usedUntil = Math.max(usedUntil, candidate.sequence());
@@ -190,7 +190,7 @@ final class OldChannelMessages implements Closeable {
 
     private CorruptFileException missing() {
         String cause = copies.stream()
-                .map(MessageCopy::firstCorruption)
+                .map(OldMessageReader::firstCorruption)
                 .filter(Objects::nonNull)
                 .findFirst()
                 .map(corruption -> " (" + corruption.getMessage() + ")")
@@ -217,7 +217,7 @@ final class OldChannelMessages implements Closeable {
 
     @Override
     public void close() throws IOException {
-        for (MessageCopy copy : copies) {
+        for (OldMessageReader copy : copies) {
             copy.close();
         }
         logged.close();

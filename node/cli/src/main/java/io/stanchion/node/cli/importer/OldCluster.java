@@ -136,7 +136,7 @@ final class OldCluster {
     /** Whether the cluster has deleted the channel that this node still has in its directory. */
     private boolean isDeleted(Node node, String channel) {
         Long id = node.log.storedChannelId(channel);
-        LoggedChannel present = newest.log.state().channel(channel);
+        OldLogChannel present = newest.log.state().channel(channel);
         return id != null && (present == null ? !newest.log.state().isIncomplete() : present.isNewerThan(id));
     }
 

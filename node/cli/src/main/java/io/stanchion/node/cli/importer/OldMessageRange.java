@@ -12,7 +12,7 @@ import java.io.IOException;
  */
 record OldMessageRange(long first, long last, long oldBytes, long bytes) {
     /** The old server also counts the header of a record and its entry in the index. */
-    private static final int OLD_OVERHEAD = RecordFile.HEADER_LENGTH + SliceReader.INDEX_RECORD_LENGTH;
+    private static final int OLD_OVERHEAD = RecordFile.HEADER_LENGTH + FileMessageReader.INDEX_RECORD_LENGTH;
 
     /** Reads all remaining messages. */
     static OldMessageRange of(OldChannelMessages messages) throws IOException {
@@ -32,7 +32,7 @@ record OldMessageRange(long first, long last, long oldBytes, long bytes) {
 
     /** Their size in the data files. */
     long fileBytes() {
-        return oldBytes - messages() * SliceReader.INDEX_RECORD_LENGTH;
+        return oldBytes - messages() * FileMessageReader.INDEX_RECORD_LENGTH;
     }
 
     /** @param message the first one */

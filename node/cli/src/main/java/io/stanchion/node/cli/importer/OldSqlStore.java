@@ -82,8 +82,8 @@ public final class OldSqlStore implements ServerStore, Closeable {
     }
 
     @Override
-    public MessageCopy messages(String channel, ReadOptions options, Consumer<String> notes) {
-        return new MessageRows(reader, Objects.requireNonNull(channels.get(channel)), options, notes);
+    public OldMessageReader messages(String channel, ReadOptions options, Consumer<String> notes) {
+        return new SqlMessageReader(reader, Objects.requireNonNull(channels.get(channel)), options, notes);
     }
 
     @Override

@@ -44,7 +44,7 @@ public final class OldStore {
     public static OldStore open(Path... roots) throws IOException {
         List<ServerStore> stores = new ArrayList<>();
         for (Path root : roots) {
-            stores.add(StoreDirectory.open(root));
+            stores.add(OldFileStore.open(root));
         }
         return of(stores);
     }
@@ -163,7 +163,7 @@ public final class OldStore {
         if (known == null) {
             OldMessageRange onDisk;
             try (OldChannelMessages messages = open(channel, options, note -> {})) {
-                LoggedChannel logged = logged(channel);
+                OldLogChannel logged = logged(channel);
                 messages.selectAll(logged == null ? 1 : logged.first(), lastUsed(channel, options));
                 onDisk = OldMessageRange.of(messages);
             }
@@ -210,7 +210,7 @@ public final class OldStore {
     }
 
     private OldChannelMessages open(String channel, ReadOptions options, Consumer<String> notes) throws IOException {
-        List<MessageCopy> copies = new ArrayList<>();
+        List<OldMessageReader> copies = new ArrayList<>();
         OldLogMessages inLog = OldLogMessages.none();
         if (cluster == null) {
             for (ServerStore store : stores) {
@@ -223,7 +223,7 @@ public final class OldStore {
                 // The log knows which messages must exist, so corruption matters only if a message has no other copy.
                 copies.add(store.messages(channel, options.skipping(), notes));
             }
-            LoggedChannel logged = logged(channel);
+            OldLogChannel logged = logged(channel);
             inLog = logged == null ? inLog : new OldLogMessages(cluster.log(), logged.publishes());
         }
         String place = copies.isEmpty()
@@ -232,7 +232,7 @@ public final class OldStore {
         return new OldChannelMessages(place, copies, inLog, options, notes);
     }
 
-    private @Nullable LoggedChannel logged(String channel) {
+    private @Nullable OldLogChannel logged(String channel) {
         return cluster == null ? null : cluster.log().state().channel(channel);
     }
 
@@ -273,7 +273,7 @@ public final class OldStore {
         boolean isAny = false;
         for (ServerStore store : stores) {
             for (String channel : store.channels()) {
-                try (MessageCopy messages = store.messages(channel, new ReadOptions("", true), note -> {})) {
+                try (OldMessageReader messages = store.messages(channel, new ReadOptions("", true), note -> {})) {
                     StoredMessage first = messages.seek(1);
                     while (first != null && first.data().length == 0) {
                         first = messages.seek(first.sequence() + 1);

@@ -36,7 +36,7 @@ final class RaftLog {
     private final ReadOptions options;
     private final List<String> notes = new ArrayList<>();
     private final @Nullable PayloadCipher cipher;
-    private final RaftState state = new RaftState();
+    private final OldLogReplay state = new OldLogReplay();
     private final String snapshotCorruption;
     private final long snapshotIndex;
 
@@ -209,7 +209,7 @@ final class RaftLog {
     }
 
     /** The state after the last entry, whether or not this node has applied it. */
-    RaftState state() {
+    OldLogReplay state() {
         return state;
     }
 

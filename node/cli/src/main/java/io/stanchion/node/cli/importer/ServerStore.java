@@ -22,7 +22,7 @@ interface ServerStore {
     boolean has(String channel);
 
     /** @param notes receives sentences about irregularities */
-    MessageCopy messages(String channel, ReadOptions options, Consumer<String> notes) throws IOException;
+    OldMessageReader messages(String channel, ReadOptions options, Consumer<String> notes) throws IOException;
 
     /** @param notes receives a sentence for each missing part */
     List<StoredDurable> durables(String channel, ReadOptions options, Consumer<String> notes) throws IOException;

@@ -15,7 +15,7 @@ import io.stanchion.node.storage.LogCheck;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.LogOrigin;
 import io.stanchion.raftsm.ratis.GroupMember;
-import io.stanchion.raftsm.store.DatabaseCopy;
+import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.Suite;
@@ -109,7 +109,7 @@ class BackupRestorerIT {
     }
 
     private static LogOrigin originIn(Path root) throws IOException {
-        return DatabaseCopy.open(root.resolve("db"), Encryption.off(), (state, position) -> state.origin());
+        return OfflineDatabaseReader.open(root.resolve("db"), Encryption.off(), (state, position) -> state.origin());
     }
 
     @Test

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
-import io.stanchion.gateway.security.tls.SharedSecret;
+import io.stanchion.gateway.security.tls.SharedSecretTls;
 import io.stanchion.node.peer.PeerTls;
 import io.stanchion.node.peer.ScriptedNode;
 import io.stanchion.proto.peer.ChangeReply;
@@ -219,7 +219,7 @@ class ClusterCommandIT {
         String secret = "known to the nodes only";
         Path file = Files.writeString(
                 directory.resolve("any.conf"), "streaming { id: orders, cluster { secret: \"" + secret + "\" } }");
-        PeerTls tls = PeerTls.with(SharedSecret.identity(secret, "orders"));
+        PeerTls tls = PeerTls.with(SharedSecretTls.identity(secret, "orders"));
         try (ScriptedNode secured = ScriptedNode.start("orders", "s", tls)) {
             String address = "127.0.0.1:" + secured.port();
 
@@ -237,7 +237,7 @@ class ClusterCommandIT {
         String text =
                 "prot: 4222\ninclude users.conf\nstreaming { id: orders, cluster { secret: \"" + secret + "\" } }";
         Path file = Files.writeString(directory.resolve("any.conf"), text);
-        PeerTls tls = PeerTls.with(SharedSecret.identity(secret, "orders"));
+        PeerTls tls = PeerTls.with(SharedSecretTls.identity(secret, "orders"));
         try (ScriptedNode secured = ScriptedNode.start("orders", "s", tls)) {
             String[] status = {"status", "--peer", "127.0.0.1:" + secured.port(), "-c", file.toString()};
             assertThat(execute(status)).as(err.toString()).isZero();

@@ -33,7 +33,7 @@ class AckFloorTest {
 
         assertThat(floor.position(5, 100).lastSent()).isEqualTo(4);
         assertThat(floor.position(5, 100).pending().size()).isZero();
-        assertThat(DurableCopies.repetition(floor, 5)).contains("messages 5 to 70 again, without the redelivered flag");
+        assertThat(LiveDurableImporter.repetition(floor, 5)).contains("messages 5 to 70 again, without the redelivered flag");
     }
 
     @Test

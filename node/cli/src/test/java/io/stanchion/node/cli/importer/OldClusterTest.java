@@ -277,7 +277,7 @@ class OldClusterTest {
         return pending(RaftLog.read(root, "old", STRICT, note -> {}).state());
     }
 
-    private static List<Long> pending(RaftState state) {
+    private static List<Long> pending(OldLogReplay state) {
         SequenceRanges ranges = state.durables("orders").get(0).pending();
         List<Long> sequences = new ArrayList<>();
         for (int i = 0; i < ranges.ranges(); i++) {
@@ -328,7 +328,7 @@ class OldClusterTest {
                     .setIsDurable(true)
                     .setLastSent(position);
         }
-        RaftState state = new RaftState();
+        OldLogReplay state = new OldLogReplay();
         state.restore(RaftSnapshot.newBuilder().addChannels(channel).build());
         state.endTerm();
 
@@ -336,7 +336,7 @@ class OldClusterTest {
     }
 
     private static List<Long> positionsAfter(ChannelSnapshot.Builder channel, RaftOperation... operations) {
-        RaftState state = new RaftState();
+        OldLogReplay state = new OldLogReplay();
         state.restore(RaftSnapshot.newBuilder()
                 .addChannels(channel.setChannel("orders").setChannelId(ID))
                 .build());

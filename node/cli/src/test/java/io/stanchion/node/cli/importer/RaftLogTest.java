@@ -47,7 +47,7 @@ class RaftLogTest {
 
     @Test
     void shouldReplayWhatHappenedToTheDurables() throws Exception {
-        RaftState state = RaftLog.read(SAMPLE, "moved", STRICT, notes::add).state();
+        OldLogReplay state = RaftLog.read(SAMPLE, "moved", STRICT, notes::add).state();
 
         assertThat(state.durables("orders")).containsExactly(group(6), keeper(6, SequenceRanges.of(3, 3)));
         assertThat(state.lastPublished("orders")).isEqualTo(6);

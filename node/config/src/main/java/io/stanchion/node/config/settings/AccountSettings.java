@@ -79,7 +79,7 @@ final class AccountSettings {
     private static void checkMoreStreaming(SettingValues values, ConfigErrors errors) {
         List<String> names = values.get(MORE_STREAMING);
         String problem = "";
-        if (!names.isEmpty() && !values.get(ExternalSettings.NATS_SERVER).isEmpty()) {
+        if (!names.isEmpty() && !values.get(ExternalNatsSettings.NATS_SERVER).isEmpty()) {
             problem = "needs the NATS server of this node, but an external one is configured; remove one of the two";
         } else if (!names.stream().allMatch(name -> TOKEN.matcher(name).matches())) {
             problem = "an account here needs a name without blanks, dots, slashes and wildcards; rename the account";
@@ -132,7 +132,7 @@ final class AccountSettings {
     }
 
     private static void checkStreaming(SettingValues values, ConfigErrors errors) {
-        boolean isHere = values.get(ExternalSettings.NATS_SERVER).isEmpty();
+        boolean isHere = values.get(ExternalNatsSettings.NATS_SERVER).isEmpty();
         String account = streaming(values);
         Predicate<String> hasStreaming =
                 name -> name.equals(account) || values.get(MORE_STREAMING).contains(name);
@@ -172,10 +172,10 @@ final class AccountSettings {
      */
     static String streaming(SettingValues values) {
         String given = values.get(STREAMING);
-        if (!given.isEmpty() || !values.get(ExternalSettings.NATS_SERVER).isEmpty()) {
+        if (!given.isEmpty() || !values.get(ExternalNatsSettings.NATS_SERVER).isEmpty()) {
             return given.isEmpty() ? Account.GLOBAL : given;
         }
-        String ofStreaming = values.get(ExternalSettings.USERNAME);
+        String ofStreaming = values.get(ExternalNatsSettings.USERNAME);
         if (OperatorSettings.areOn(values)) {
             return OperatorSettings.streaming(values);
         }

@@ -55,7 +55,7 @@ final class AdminSettings {
 
     /** If the node connects without credentials, any other process of its machine can too, and gets the same permissions. */
     private static boolean hasExternalLogin(SettingValues values) {
-        return !values.get(ExternalSettings.NATS_SERVER).isEmpty()
-                && ExternalSettings.build(values).hasCredentials();
+        return !values.get(ExternalNatsSettings.NATS_SERVER).isEmpty()
+                && ExternalNatsSettings.build(values).hasCredentials();
     }
 }

@@ -54,7 +54,7 @@ public final class AutoConfiguration {
 
     private void checkPartition(ConfigErrors errors) {
         if (values.get(PartitionSettings.PARTITIONING)
-                && !values.get(ExternalSettings.NATS_SERVER).isEmpty()
+                && !values.get(ExternalNatsSettings.NATS_SERVER).isEmpty()
                 && block.seeds().isEmpty()) {
             errors.add(
                     values.locationOf(PartitionSettings.PARTITIONING),
@@ -79,9 +79,9 @@ public final class AutoConfiguration {
 
     private void checkPorts(ConfigErrors errors) {
         SourceLocation location = values.locationOf(
-                values.isSet(ServerModes.NATS_CLUSTER_LISTEN)
-                        ? ServerModes.NATS_CLUSTER_LISTEN
-                        : ServerModes.NATS_CLUSTER);
+                values.isSet(ServerModeValidator.NATS_CLUSTER_LISTEN)
+                        ? ServerModeValidator.NATS_CLUSTER_LISTEN
+                        : ServerModeValidator.NATS_CLUSTER);
         int advertised = block.advertise().port();
         if (advertised != 0 && advertised != peerPort()) {
             errors.add(
@@ -161,7 +161,7 @@ public final class AutoConfiguration {
         } else if (!WILDCARDS.contains(listenHost())) {
             return listenHost();
         }
-        Stream<HostPort> natsServers = values.get(ExternalSettings.NATS_SERVER).stream()
+        Stream<HostPort> natsServers = values.get(ExternalNatsSettings.NATS_SERVER).stream()
                 .map(ServerUrl::address)
                 .flatMap(address -> Stream.ofNullable(NatsClusterBlock.parse(address)));
         return MachineAddress.facing(Stream.concat(block.seeds().stream(), natsServers)
@@ -178,7 +178,7 @@ public final class AutoConfiguration {
             return values.get(ClusterSettings.PEER_PORT);
         } else if (block.listen().port() != 0) {
             return block.listen().port();
-        } else if (values.get(ExternalSettings.NATS_SERVER).isEmpty()) {
+        } else if (values.get(ExternalNatsSettings.NATS_SERVER).isEmpty()) {
             return NatsClusterBlock.DEFAULT_PORT;
         }
         return DERIVED_PORT_MIN + Math.floorMod(directory.toString().hashCode(), DERIVED_PORTS);

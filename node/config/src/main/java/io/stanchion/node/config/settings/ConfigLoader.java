@@ -182,7 +182,7 @@ public final class ConfigLoader {
             values.check(() -> OperatorSettings.settle(values));
             values.check(() -> PeerSecuritySettings.adoptEnvironment(values, environment));
             values.check(() -> SyslogSettings.settle(values, program));
-            ServerModes serverModes = new ServerModes(values, errors, program);
+            ServerModeValidator serverModes = new ServerModeValidator(values, errors, program);
             serverModes.addDefaults();
             serverModes.check();
             new ConfigValidator(values, errors).check();

@@ -27,8 +27,8 @@ final class ConfigValidator {
         values.check(this::checkOwnPorts);
         values.check(this::checkChannels);
         values.check(() -> PartitionSettings.check(values, errors));
-        values.check(() -> ExternalSettings.checkUnused(values, errors));
-        values.check(() -> ExternalSettings.checkCertificate(values, errors));
+        values.check(() -> ExternalNatsSettings.checkUnused(values, errors));
+        values.check(() -> ExternalNatsSettings.checkCertificate(values, errors));
         values.check(() -> AccountSettings.check(values, errors));
         values.check(() -> OperatorSettings.check(values, errors));
         values.check(() -> SyslogSettings.check(values, errors));
@@ -42,7 +42,7 @@ final class ConfigValidator {
     }
 
     private void checkChannels() {
-        ChannelSections sections = values.find(StoreLimitSettings.CHANNELS);
+        PerChannelLimits sections = values.find(StoreLimitSettings.CHANNELS);
         if (sections != null) {
             sections.check(values, errors);
         }

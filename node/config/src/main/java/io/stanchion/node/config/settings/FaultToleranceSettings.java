@@ -58,7 +58,7 @@ final class FaultToleranceSettings {
 
     /** Whether the members probe each other at their route ports. With an external NATS server they use that server. */
     static boolean usesRoutes(SettingValues values) {
-        return hasStandbys(values) && values.get(ExternalSettings.NATS_SERVER).isEmpty();
+        return hasStandbys(values) && values.get(ExternalNatsSettings.NATS_SERVER).isEmpty();
     }
 
     static void check(SettingValues values, ConfigErrors errors) {
@@ -66,13 +66,13 @@ final class FaultToleranceSettings {
         if (group.isEmpty()) {
             return;
         }
-        if (values.get(Settings.STORE).equals(ServerModes.MEMORY)) {
+        if (values.get(Settings.STORE).equals(ServerModeValidator.MEMORY)) {
             errors.add(
                     values.locationOf(GROUP),
                     "ft: only FILE or SQL stores supported in FT mode; set store to FILE, and a dir that all members share");
         }
         if (group.length() > GROUP_LENGTH_MAX
-                || (!values.get(ExternalSettings.NATS_SERVER).isEmpty()
+                || (!values.get(ExternalNatsSettings.NATS_SERVER).isEmpty()
                         && (!Subject.of(group).isLiteral() || group.chars().anyMatch(Character::isWhitespace)))) {
             errors.add(
                     values.locationOf(GROUP),
@@ -126,17 +126,17 @@ final class FaultToleranceSettings {
 
     /** A flag replaces the value of the file. */
     private static Setting<ConfigValue> routesSetting(SettingValues values) {
-        return values.isSet(ServerModes.ROUTES) ? ServerModes.ROUTES : ServerModes.NATS_CLUSTER;
+        return values.isSet(ServerModeValidator.ROUTES) ? ServerModeValidator.ROUTES : ServerModeValidator.NATS_CLUSTER;
     }
 
     private static Setting<ConfigValue> listenSetting(SettingValues values) {
-        return values.isSet(ServerModes.NATS_CLUSTER_LISTEN)
-                ? ServerModes.NATS_CLUSTER_LISTEN
-                : ServerModes.NATS_CLUSTER;
+        return values.isSet(ServerModeValidator.NATS_CLUSTER_LISTEN)
+                ? ServerModeValidator.NATS_CLUSTER_LISTEN
+                : ServerModeValidator.NATS_CLUSTER;
     }
 
     private static Stream<String> routeUrls(SettingValues values) {
-        ConfigValue flag = values.find(ServerModes.ROUTES);
+        ConfigValue flag = values.find(ServerModeValidator.ROUTES);
         return (flag != null ? Stream.of(flag) : inBlock(values, "routes"))
                 .flatMap(value -> value.asList().stream())
                 .flatMap(value -> Stream.of(textOf(value).split(",", -1)))
@@ -145,7 +145,7 @@ final class FaultToleranceSettings {
     }
 
     private static Optional<String> listenUrl(SettingValues values) {
-        ConfigValue flag = values.find(ServerModes.NATS_CLUSTER_LISTEN);
+        ConfigValue flag = values.find(ServerModeValidator.NATS_CLUSTER_LISTEN);
         Optional<String> listen = (flag != null ? Stream.of(flag) : inBlock(values, "listen"))
                 .map(FaultToleranceSettings::textOf)
                 .findFirst();
@@ -161,7 +161,7 @@ final class FaultToleranceSettings {
 
     /** The values of these keys in the block {@code cluster} of nats-server. */
     private static Stream<ConfigValue> inBlock(SettingValues values, String... keys) {
-        return values.find(ServerModes.NATS_CLUSTER) instanceof ConfigValue.Block block
+        return values.find(ServerModeValidator.NATS_CLUSTER) instanceof ConfigValue.Block block
                 ? block.map().entries().stream()
                         .filter(entry -> Stream.of(keys).anyMatch(entry.key()::equalsIgnoreCase))
                         .map(entry -> entry.value())

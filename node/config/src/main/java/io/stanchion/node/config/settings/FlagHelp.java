@@ -83,7 +83,7 @@ public final class FlagHelp {
 
     private static Stream<String> withoutEffect() {
         return UnsupportedSettings.all().stream()
-                .filter(unsupported -> !unsupported.refused() && !ServerModes.mayRefuse(unsupported.setting()))
+                .filter(unsupported -> !unsupported.refused() && !ServerModeValidator.mayRefuse(unsupported.setting()))
                 .flatMap(unsupported -> unsupported.setting().flags().stream().map(flag -> "--" + flag));
     }
 
@@ -104,7 +104,7 @@ public final class FlagHelp {
         T preset = setting.defaultValue();
         String shown = preset == null ? "" : setting.type().show(preset);
         if (setting.equals(Settings.STORE)) {
-            shown = ServerModes.defaultStore(program);
+            shown = ServerModeValidator.defaultStore(program);
         }
         return setting.isBoolean() || shown.isEmpty() || shown.equals("\"\"")
                 ? setting.description()

@@ -133,7 +133,7 @@ final class JetStreamBlock {
         String conflict = conflict(values);
         if (!conflict.isEmpty()) {
             errors.add(location, "JetStream " + conflict);
-        } else if (values.get(Settings.STORE).equals(ServerModes.MEMORY)) {
+        } else if (values.get(Settings.STORE).equals(ServerModeValidator.MEMORY)) {
             errors.warn(
                     location,
                     "the store is MEMORY, so all streams end with this process, also those with storage file");
@@ -178,7 +178,7 @@ final class JetStreamBlock {
 
     /** Completes a sentence that begins with "JetStream"; empty if the other settings allow it. */
     private static String conflict(SettingValues values) {
-        if (!values.get(ExternalSettings.NATS_SERVER).isEmpty()) {
+        if (!values.get(ExternalNatsSettings.NATS_SERVER).isEmpty()) {
             return "needs the NATS server of this node, but an external one is configured; enable JetStream there, or remove nats_server_url";
         } else if (SqlSettings.isStore(values)) {
             return "cannot be stored in an SQL database; set store to FILE, or turn JetStream off";

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** The list {@code leafnodes.remotes}. */
-final class LeafRemotesType extends NestedType<List<RemoteEntry>> {
+final class LeafRemotesType extends NestedType<List<LeafRemoteEntry>> {
     private static final UrlsType URLS = new UrlsType(LeafConfig.PORT);
     private static final Duration FIRST_INFO_TIMEOUT = Duration.ofMillis(LeafRemote.FIRST_INFO_TIMEOUT_MILLIS);
 
@@ -51,14 +51,14 @@ final class LeafRemotesType extends NestedType<List<RemoteEntry>> {
     }
 
     @Override
-    List<RemoteEntry> read(ConfigValue value, List<Fault> faults) {
+    List<LeafRemoteEntry> read(ConfigValue value, List<Fault> faults) {
         return blocks(value, faults).stream()
                 .map(element -> remote(new BlockReader(element, faults), faults))
                 .toList();
     }
 
-    private static RemoteEntry remote(BlockReader block, List<Fault> faults) {
-        RemoteEntry remote = new RemoteEntry(
+    private static LeafRemoteEntry remote(BlockReader block, List<Fault> faults) {
+        LeafRemoteEntry remote = new LeafRemoteEntry(
                 URLS.takeFrom(block),
                 block.takeTextOr("account local", ""),
                 block.takeTextOr("credentials creds", ""),
@@ -103,13 +103,13 @@ final class LeafRemotesType extends NestedType<List<RemoteEntry>> {
     }
 
     @Override
-    public String show(List<RemoteEntry> value) {
+    public String show(List<LeafRemoteEntry> value) {
         return value.isEmpty()
                 ? ""
                 : value.stream().map(LeafRemotesType::show).toList().toString();
     }
 
-    private static String show(RemoteEntry remote) {
+    private static String show(LeafRemoteEntry remote) {
         return new Shown()
                 .add("urls", URLS.show(remote.urls()))
                 .text("account", remote.account())

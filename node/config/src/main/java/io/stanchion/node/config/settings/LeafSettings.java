@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /** The block {@code leafnodes}: the port at which this node is a hub, and the hubs that it dials. */
 final class LeafSettings {
-    static final PortSettings PORT = new PortSettings(Section.LEAFNODES, "leaf nodes");
+    static final LinkPortSettings PORT = new LinkPortSettings(Section.LEAFNODES, "leaf nodes");
 
     private static final ValueType<Duration> TIMEOUT = new AuthorizationType.SecondsType();
 
@@ -48,7 +48,7 @@ final class LeafSettings {
             new LeafLoginsType(),
             LeafConfig.Authorization.NONE,
             "who may connect here, in place of the users of clients");
-    static final Setting<List<RemoteEntry>> REMOTES =
+    static final Setting<List<LeafRemoteEntry>> REMOTES =
             PORT.reloaded("remotes", new LeafRemotesType(), List.of(), "the hubs to dial");
     static final Setting<Duration> RECONNECT = PORT.reloaded(
             "reconnect reconnect_delay reconnect_interval",
@@ -67,7 +67,7 @@ final class LeafSettings {
         return PORT.isOpen(values) || !enabled(values).isEmpty();
     }
 
-    private static List<RemoteEntry> enabled(SettingValues values) {
+    private static List<LeafRemoteEntry> enabled(SettingValues values) {
         return values.get(REMOTES).stream()
                 .filter(remote -> !remote.isDisabled())
                 .toList();
@@ -165,7 +165,7 @@ final class LeafSettings {
         SourceLocation location = values.locationOf(REMOTES);
         String key = "leafnodes.remotes";
         Set<String> names = new HashSet<>();
-        for (RemoteEntry remote : enabled(values)) {
+        for (LeafRemoteEntry remote : enabled(values)) {
             LeafRemote built = remote.build(values.get(DIAL_TIMEOUT));
             checkAccount(built.account(), REMOTES, values, errors);
             if (!names.add(built.account()

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /** The three blocks for links, and the rules that concern several of them or other settings. */
 final class LinkSettings {
-    private static final List<PortSettings> PORTS =
+    private static final List<LinkPortSettings> PORTS =
             List.of(LeafSettings.PORT, SuperClusterSettings.PORT, RouteSettings.PORT);
 
     static final List<Setting<?>> ALL =
@@ -128,12 +128,12 @@ final class LinkSettings {
     }
 
     private static void checkExternal(SettingValues values, ConfigErrors errors) {
-        if (values.get(ExternalSettings.NATS_SERVER).isEmpty()) {
+        if (values.get(ExternalNatsSettings.NATS_SERVER).isEmpty()) {
             return;
         }
         for (Section block : blocksInUse(values)) {
             errors.add(
-                    values.locationOf(ExternalSettings.NATS_SERVER),
+                    values.locationOf(ExternalNatsSettings.NATS_SERVER),
                     block.path(),
                     "needs the NATS server of this node, but nats_server_url names an external one; remove one of the two");
         }
@@ -141,7 +141,7 @@ final class LinkSettings {
 
     /** Any public authority issues certificates to anybody, so TLS is a login only with an authority or keys of one's own. */
     private static void checkLogin(
-            PortSettings block,
+            LinkPortSettings block,
             Setting<ServerLogin> login,
             Setting<TlsSettings> tlsSetting,
             SettingValues values,

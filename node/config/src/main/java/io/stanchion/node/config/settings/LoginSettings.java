@@ -22,9 +22,9 @@ final class LoginSettings {
      */
     static void adoptFlags(SettingValues values, ConfigErrors errors) {
         // With accounts, it says in which of them streaming is, see AccountSettings.
-        boolean isServer = values.get(ExternalSettings.NATS_SERVER).isEmpty() && !AccountSettings.haveUsers(values);
+        boolean isServer = values.get(ExternalNatsSettings.NATS_SERVER).isEmpty() && !AccountSettings.haveUsers(values);
         List<Setting<?>> given = Stream.<Setting<?>>of(
-                        ExternalSettings.USERNAME, ExternalSettings.PASSWORD, ExternalSettings.TOKEN)
+                        ExternalNatsSettings.USERNAME, ExternalNatsSettings.PASSWORD, ExternalNatsSettings.TOKEN)
                 .filter(setting ->
                         values.isSet(setting) && values.locationOf(setting).line() == 0)
                 .toList();
@@ -32,9 +32,9 @@ final class LoginSettings {
             return;
         }
         SourceLocation location = values.locationOf(given.get(0));
-        String user = values.get(ExternalSettings.USERNAME);
-        String password = values.get(ExternalSettings.PASSWORD).value();
-        String token = values.get(ExternalSettings.TOKEN).value();
+        String user = values.get(ExternalNatsSettings.USERNAME);
+        String password = values.get(ExternalNatsSettings.PASSWORD).value();
+        String token = values.get(ExternalNatsSettings.TOKEN).value();
         Authorization inFile = values.find(Settings.AUTHORIZATION);
         if (inFile != null && inFile.users().size() > 1) {
             errors.add(location, "the file has several users; write this one into their list");

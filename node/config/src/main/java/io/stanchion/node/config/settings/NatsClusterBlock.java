@@ -31,12 +31,12 @@ final class NatsClusterBlock {
     /** @param errors receives each address that cannot be read, without its text: a URL may contain a password */
     NatsClusterBlock(SettingValues values, ConfigErrors errors) {
         this.errors = errors;
-        if (values.find(ServerModes.NATS_CLUSTER) instanceof Block block) {
+        if (values.find(ServerModeValidator.NATS_CLUSTER) instanceof Block block) {
             block.map().entries().forEach(this::read);
         }
-        readSetting(values, ServerModes.NATS_CLUSTER_LISTEN, "listen");
-        readSetting(values, ServerModes.NATS_CLUSTER_ADVERTISE, "advertise");
-        readSetting(values, ServerModes.ROUTES, "routes");
+        readSetting(values, ServerModeValidator.NATS_CLUSTER_LISTEN, "listen");
+        readSetting(values, ServerModeValidator.NATS_CLUSTER_ADVERTISE, "advertise");
+        readSetting(values, ServerModeValidator.ROUTES, "routes");
         if (values.isSet(ClusterSettings.SEEDS)) {
             String list = String.join(",", values.get(ClusterSettings.SEEDS));
             seeds = addresses(list, values.locationOf(ClusterSettings.SEEDS), "streaming.cluster.seeds");

@@ -199,7 +199,7 @@ final class NodeConfigBuilder {
                         new ScrubConfig(millis(Settings.SCRUB_INTERVAL), values.get(Settings.SCRUB_RATE)),
                         values.get(Settings.TRUNCATE_BAD_EOF)),
                 encryption,
-                ExternalSettings.build(values));
+                ExternalNatsSettings.build(values));
     }
 
     /** A flag names the setting already. */
@@ -212,7 +212,7 @@ final class NodeConfigBuilder {
     }
 
     static Limits storeLimits(SettingValues values) {
-        ChannelSections sections = values.find(StoreLimitSettings.CHANNELS);
+        PerChannelLimits sections = values.find(StoreLimitSettings.CHANNELS);
         return new Limits(
                 values.get(StoreLimitSettings.MAX_CHANNELS),
                 values.get(StoreLimitSettings.MAX_SUBS),
@@ -345,7 +345,7 @@ final class NodeConfigBuilder {
         }
         lines.add("streaming {");
         addSection(Section.STREAMING, "  ", lines);
-        if (values.isSet(ExternalSettings.NATS_SERVER)) {
+        if (values.isSet(ExternalNatsSettings.NATS_SERVER)) {
             lines.add("  tls {");
             addSection(Section.STREAMING_TLS, "    ", lines);
             lines.add("  }");

@@ -19,7 +19,7 @@ import io.stanchion.node.config.ReloadScope;
 import io.stanchion.node.config.ResolverConfig;
 import io.stanchion.node.config.security.Authorization;
 import io.stanchion.node.config.security.OperatorsType;
-import io.stanchion.node.config.security.PreloadType;
+import io.stanchion.node.config.security.ResolverPreloadType;
 import io.stanchion.node.config.security.ResolverTlsType;
 import io.stanchion.node.config.security.ResolverType;
 import io.stanchion.node.config.settings.Setting.Section;
@@ -56,7 +56,7 @@ final class OperatorSettings {
             Section.TOP,
             ReloadScope.CLIENTS,
             "resolver_preload",
-            new PreloadType(),
+            new ResolverPreloadType(),
             List.of(),
             "accounts with their JWTs");
     static final Setting<List<String>> PINNED = Setting.of(
@@ -147,7 +147,7 @@ final class OperatorSettings {
         String account = AccountSettings.streaming(values);
         if (!account.equals(Account.GLOBAL)) {
             checkKeys(AccountSettings.STREAMING, List.of(account), values, errors);
-        } else if (values.get(ExternalSettings.NATS_SERVER).isEmpty()) {
+        } else if (values.get(ExternalNatsSettings.NATS_SERVER).isEmpty()) {
             errors.warn(
                     values.locationOf(OPERATORS),
                     "no client can use streaming, because no account is named for it; write streaming { account: ... } with the"
@@ -276,7 +276,7 @@ final class OperatorSettings {
      * server, so it is the account of that user. Otherwise it is the only account in the configuration, if no others can be added.
      */
     static String streaming(SettingValues values) {
-        String ofCredentials = accountOf(values.get(ExternalSettings.CREDENTIALS));
+        String ofCredentials = accountOf(values.get(ExternalNatsSettings.CREDENTIALS));
         if (ofCredentials != null) {
             return ofCredentials;
         }

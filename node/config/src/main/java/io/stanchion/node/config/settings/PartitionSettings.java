@@ -26,7 +26,7 @@ final class PartitionSettings {
         if (!values.get(PARTITIONING)) {
             return;
         }
-        ChannelSections sections = values.find(StoreLimitSettings.CHANNELS);
+        PerChannelLimits sections = values.find(StoreLimitSettings.CHANNELS);
         if (sections == null || sections.byPattern().isEmpty()) {
             errors.add(
                     values.locationOf(PARTITIONING),
@@ -53,7 +53,7 @@ final class PartitionSettings {
                             + " or partitioning");
         }
         if (values.get(ClusterSettings.ALLOW_ADD_REMOVE_NODE)
-                && (hasLinks || ExternalSettings.build(values).isOn())) {
+                && (hasLinks || ExternalNatsSettings.build(values).isOn())) {
             errors.add(
                     values.locationOf(ClusterSettings.ALLOW_ADD_REMOVE_NODE),
                     "allow_add_remove_node: every partition would obey the same request; remove it, and use"

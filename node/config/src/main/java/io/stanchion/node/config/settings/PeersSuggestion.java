@@ -82,7 +82,7 @@ final class PeersSuggestion {
 
     /** The hosts of all routes, in their order. */
     private List<String> routes() {
-        return Stream.of(ServerModes.NATS_CLUSTER, ServerModes.ROUTES)
+        return Stream.of(ServerModeValidator.NATS_CLUSTER, ServerModeValidator.ROUTES)
                 .flatMap(setting -> Stream.ofNullable(values.find(setting)))
                 .flatMap(PeersSuggestion::urls)
                 .flatMap(url ->

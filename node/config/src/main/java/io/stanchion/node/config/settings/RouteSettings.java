@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * the network. Without the key, fault tolerance and auto configuration take their addresses from the block.
  */
 final class RouteSettings {
-    static final PortSettings PORT = new PortSettings(Section.ROUTES, "routes");
+    static final LinkPortSettings PORT = new LinkPortSettings(Section.ROUTES, "routes");
 
     private static final UrlsType URLS = new UrlsType(RouteConfig.DEFAULT_PORT);
 
@@ -72,15 +72,15 @@ final class RouteSettings {
         if (!areOn(values)) {
             return;
         }
-        adopt(ServerModes.ROUTES, URLS, values, errors, (urls, flag) -> values.put(ROUTES, urls, flag));
+        adopt(ServerModeValidator.ROUTES, URLS, values, errors, (urls, flag) -> values.put(ROUTES, urls, flag));
         adopt(
-                ServerModes.NATS_CLUSTER_ADVERTISE,
+                ServerModeValidator.NATS_CLUSTER_ADVERTISE,
                 ADVERTISE.type(),
                 values,
                 errors,
                 (address, flag) -> values.put(ADVERTISE, address, flag));
         adopt(
-                ServerModes.NATS_CLUSTER_LISTEN,
+                ServerModeValidator.NATS_CLUSTER_LISTEN,
                 URLS,
                 values,
                 errors,

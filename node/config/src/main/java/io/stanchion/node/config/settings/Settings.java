@@ -200,7 +200,7 @@ public final class Settings {
     public static final Setting<String> DIR =
             streaming("dir datastore", ValueTypes.TEXT, "", "directory for all data", "dir");
     public static final Setting<String> STORE = streaming(
-            "store store_type storetype st", ValueTypes.STORE, ServerModes.FILE, "FILE, MEMORY or SQL", "st", "store");
+            "store store_type storetype st", ValueTypes.STORE, ServerModeValidator.FILE, "FILE, MEMORY or SQL", "st", "store");
     public static final Setting<String> DISCOVER_PREFIX =
             streaming("discover_prefix", ValueTypes.TEXT, "_STAN.discover", "subject of connect requests");
     static final Setting<Duration> HB_INTERVAL = streaming(
@@ -305,7 +305,7 @@ public final class Settings {
 
     static {
         TABLE.addAll(FaultToleranceSettings.ALL);
-        TABLE.addAll(ExternalSettings.ALL);
+        TABLE.addAll(ExternalNatsSettings.ALL);
         TABLE.add(PartitionSettings.PARTITIONING);
         TABLE.addAll(StoreLimitSettings.ALL);
         TABLE.addAll(SqlSettings.ALL);

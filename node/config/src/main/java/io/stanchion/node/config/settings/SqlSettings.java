@@ -38,7 +38,7 @@ final class SqlSettings {
 
     /** Whether the database is the store. */
     static boolean isStore(SettingValues values) {
-        return values.get(Settings.STORE).equals(ServerModes.SQL);
+        return values.get(Settings.STORE).equals(ServerModeValidator.SQL);
     }
 
     static void check(SettingValues values, ConfigErrors errors) {
@@ -80,7 +80,7 @@ final class SqlSettings {
     private static void checkMirror(SettingValues values, ConfigErrors errors) {
         SourceLocation mirror = values.locationOf(values.isSet(MIRROR_SOURCE) ? MIRROR_SOURCE : MIRROR_DRIVER);
         checkDatabase(MIRROR_DRIVER, MIRROR_SOURCE, mirror, values, errors);
-        if (values.get(Settings.STORE).equals(ServerModes.MEMORY)) {
+        if (values.get(Settings.STORE).equals(ServerModeValidator.MEMORY)) {
             errors.add(mirror, "a memory store cannot have a mirror; set store to FILE or SQL");
         }
         if (!values.get(AccountSettings.MORE_STREAMING).isEmpty()) {

@@ -41,9 +41,9 @@ final class StoreLimitSettings {
             "without a subscriber and a message, then the channel is deleted",
             "mi",
             "max_inactivity");
-    static final Setting<ChannelSections> CHANNELS = limit(
+    static final Setting<PerChannelLimits> CHANNELS = limit(
             "channels channels_limits channelslimits per_channel per_channel_limits",
-            new ChannelSectionsType(),
+            new PerChannelLimitsType(),
             null,
             "limits of single channels");
 

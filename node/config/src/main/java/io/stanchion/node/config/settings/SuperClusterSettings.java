@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The block {@code gateway}, which makes this cluster part of a super-cluster. */
 final class SuperClusterSettings {
-    static final PortSettings PORT = new PortSettings(Section.GATEWAY, "other clusters");
+    static final LinkPortSettings PORT = new LinkPortSettings(Section.GATEWAY, "other clusters");
 
     static final Setting<String> NAME = PORT.fixed("name", ValueTypes.TEXT, "", "name of this cluster");
     static final Setting<String> ADVERTISE = PORT.fixed(

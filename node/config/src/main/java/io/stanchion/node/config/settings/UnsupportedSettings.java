@@ -154,11 +154,11 @@ public final class UnsupportedSettings {
                 "mqtt",
                 ValueTypes.ANYTHING,
                 askedFor("MQTT clients are not served; remove it, or run a nats-server for them", "port", "listen"));
-        // Accepted silently: ServerModes validates them together with other settings.
-        ALL.add(new UnsupportedSetting<>(ServerModes.NATS_CLUSTER, false, always("")));
-        ALL.add(new UnsupportedSetting<>(ServerModes.ROUTES, false, always("")));
-        ALL.add(new UnsupportedSetting<>(ServerModes.NATS_CLUSTER_LISTEN, false, always("")));
-        ALL.add(new UnsupportedSetting<>(ServerModes.NATS_CLUSTER_ADVERTISE, false, always("")));
+        // Accepted silently: ServerModeValidator validates them together with other settings.
+        ALL.add(new UnsupportedSetting<>(ServerModeValidator.NATS_CLUSTER, false, always("")));
+        ALL.add(new UnsupportedSetting<>(ServerModeValidator.ROUTES, false, always("")));
+        ALL.add(new UnsupportedSetting<>(ServerModeValidator.NATS_CLUSTER_LISTEN, false, always("")));
+        ALL.add(new UnsupportedSetting<>(ServerModeValidator.NATS_CLUSTER_ADVERTISE, false, always("")));
     }
 
     private static void links() {

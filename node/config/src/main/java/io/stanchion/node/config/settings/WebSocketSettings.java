@@ -157,7 +157,7 @@ final class WebSocketSettings {
                         "websocket." + cookie.name()
                                 + ": browsers send cookies with the requests of all web pages, so any page can connect as its"
                                 + " visitor; set same_origin or allowed_origins"));
-        if (!values.get(ExternalSettings.NATS_SERVER).isEmpty()) {
+        if (!values.get(ExternalNatsSettings.NATS_SERVER).isEmpty()) {
             errors.warn(
                     values.locationOf(PORT),
                     "websocket: no effect here: clients connect to the server in nats_server_url; set it up there");

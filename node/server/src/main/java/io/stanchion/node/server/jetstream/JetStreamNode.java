@@ -104,7 +104,7 @@ public final class JetStreamNode implements AutoCloseable {
 
     /** @param account its name in JetStream, also for the home account of NATS Streaming */
     public ExposedChannels exposedIn(String account) {
-        return new CatalogExposure(account, catalog, () -> exposure);
+        return new ExposedChannelLookup(account, catalog, () -> exposure);
     }
 
     /** Sends an advisory to the subscribers in an account. */

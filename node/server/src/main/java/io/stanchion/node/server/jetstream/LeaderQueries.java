@@ -19,7 +19,7 @@ import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.proto.jetstream.StreamQuery;
 import io.stanchion.raftsm.model.view.ListPage;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
-import io.stanchion.raftsm.store.StreamEntry;
+import io.stanchion.raftsm.store.StreamDescriptor;
 import io.stanchion.raftsm.store.StreamReader;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -150,7 +150,7 @@ final class LeaderQueries implements LeaderRequestHandler {
     private QueryReply message(StreamReader reader, String account, String name, MessageQuery query) {
 
         StreamConfig direct = query.getDirect() ? catalog.findForDirectGet(account, name) : null;
-        StreamEntry stream = reader.find(account, direct == null ? name : direct.getName());
+        StreamDescriptor stream = reader.find(account, direct == null ? name : direct.getName());
         if (stream == null) {
             return failure(JetStreamError.STREAM_NOT_FOUND.toProto());
         }

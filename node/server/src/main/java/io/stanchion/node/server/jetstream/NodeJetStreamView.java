@@ -15,7 +15,7 @@ import io.stanchion.raftsm.model.WorkBudget;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
-import io.stanchion.raftsm.store.StreamEntry;
+import io.stanchion.raftsm.store.StreamDescriptor;
 import io.stanchion.raftsm.store.StreamReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,10 +73,10 @@ public record NodeJetStreamView(
         StreamReader reader = machine.streams();
         List<StoredStream> streams = new ArrayList<>();
         reader.all().stream()
-                .collect(Collectors.groupingBy(StreamEntry::account))
+                .collect(Collectors.groupingBy(StreamDescriptor::account))
                 .forEach((account, entries) -> {
                     Map<String, Long> ids = entries.stream()
-                            .collect(Collectors.toMap(entry -> entry.config().getName(), StreamEntry::id));
+                            .collect(Collectors.toMap(entry -> entry.config().getName(), StreamDescriptor::id));
                     for (StreamInfo info :
                             reader.list(account, "", 0, Integer.MAX_VALUE).items()) {
                         Long id = ids.get(info.getConfig().getName());
@@ -90,7 +90,7 @@ public record NodeJetStreamView(
 
     @Override
     public @Nullable StoredStream stream(String account, String name) {
-        StreamEntry entry = machine.streams().find(account, name);
+        StreamDescriptor entry = machine.streams().find(account, name);
         StreamInfo info = machine.streams().info(account, name);
         return entry == null || info == null ? null : new StoredStream(entry.id(), account, info);
     }

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
-import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.jetstream.Republication;
@@ -38,7 +38,7 @@ final class Republisher implements AutoCloseable {
 
     private final JetStreamParts parts;
     private final StreamCatalog catalog;
-    private final ClientMemory memory;
+    private final ClientMemoryQuota memory;
     private final FairExecutor threads =
             new FairExecutor(Threads.numberedDaemons("jetstream-republish"), new ConcurrencyLimits(2, 1, 1));
 
@@ -50,7 +50,7 @@ final class Republisher implements AutoCloseable {
     Republisher(JetStreamParts parts, StreamCatalog catalog, MemoryPlan plan) {
         this.parts = parts;
         this.catalog = catalog;
-        this.memory = ClientMemory.forQueuedItems(plan.bytes(MemoryPool.REPUBLISHING));
+        this.memory = ClientMemoryQuota.forQueuedItems(plan.bytes(MemoryPool.REPUBLISHING));
     }
 
     void setLeading(boolean leads) {
@@ -67,7 +67,7 @@ final class Republisher implements AutoCloseable {
                 .mapToInt(message -> OVERHEAD_BYTES + message.run().size())
                 .sum();
         MemoryCharge charge = new MemoryCharge(
-                memory, ClientMemory.Owner.of(stored.account(), stored.config().getName(), 0));
+                memory, ClientMemoryQuota.Owner.of(stored.account(), stored.config().getName(), 0));
         if (!charge.tryResize(bytes)) {
             onDropped(stored);
             return;

@@ -9,7 +9,7 @@ import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Wildcards;
 import io.stanchion.proto.jetstream.StreamConfig;
-import io.stanchion.raftsm.store.StreamEntry;
+import io.stanchion.raftsm.store.StreamDescriptor;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -116,7 +116,7 @@ final class StreamCatalog implements AutoCloseable {
     }
 
     /** The replica has opened a database with these streams. Those that have not changed are served without a gap. */
-    synchronized void replaceAll(List<StreamEntry> entries) {
+    synchronized void replaceAll(List<StreamDescriptor> entries) {
         Set<List<String>> present = entries.stream()
                 .map(entry -> List.of(entry.account(), entry.config().getName()))
                 .collect(Collectors.toSet());

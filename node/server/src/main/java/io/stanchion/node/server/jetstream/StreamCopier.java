@@ -13,7 +13,7 @@ import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.model.CopyStep;
-import io.stanchion.raftsm.store.StreamEntry;
+import io.stanchion.raftsm.store.StreamDescriptor;
 import io.stanchion.thread.ThreadOwner;
 import io.stanchion.thread.Threads;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ final class StreamCopier implements AutoCloseable {
 
     void onLeaderReady() {
         isLeading = true;
-        for (StreamEntry stream : parts.machine().streams().all()) {
+        for (StreamDescriptor stream : parts.machine().streams().all()) {
             if (!StreamSources.of(stream.config()).isEmpty()) {
                 onDue(stream.account(), List.of(stream.id()));
             }

@@ -1,0 +1,374 @@
+package io.stanchion.gateway.connection;
+
+import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.NoResponders;
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.PublishOrder;
+import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.router.SubjectMatch;
+import io.stanchion.gateway.security.User;
+import io.stanchion.gateway.wire.ConnectOptions;
+import io.stanchion.gateway.wire.NatsParser;
+import io.stanchion.gateway.wire.NatsSink;
+import io.stanchion.gateway.wire.NatsWriter;
+import io.stanchion.gateway.wire.ProtocolViolation;
+import io.stanchion.gateway.wire.PublishFrame;
+import io.stanchion.proto.Login;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes the operations of one client: CONNECT, PUB, SUB, UNSUB and PING of the NATS client protocol. Owned by the connection's event
+ * loop.
+ *
+ * <p>Operations run in the order in which the client sent them, and all output goes through one queue. So a PONG follows every message that
+ * the operations before its PING have caused on this node.
+ */
+final class ClientProtocolHandler implements NatsSink {
+    private final Connection connection;
+    private final GatewayState gateway;
+    private final NatsParser parser;
+    private final ClientWriter writer;
+    private final ConnectOptions options;
+    private final EventLoopContext loopContext;
+    private final SubscriptionTable subscriptions;
+    private final ReadThrottle readThrottle;
+    private final PingTimer pings;
+    private final ConnectionStats stats;
+    private final ClientLogin login;
+    private final ClientAuthorizer authorizer;
+    private final ReconnectOrderGuard order;
+
+    /** The client as the services of this node see it. */
+    private final Sender self = new Self();
+
+    private boolean connected;
+    private boolean firstPongSent;
+    private boolean subscribingEnded;
+
+    /**
+     * @param connection closed when the client makes a fatal protocol error
+     * @param parser configured to accept headers if the client has asked for them
+     */
+    ClientProtocolHandler(
+            Connection connection,
+            GatewayState gateway,
+            NatsParser parser,
+            ClientWriter writer,
+            SubscriptionTable subscriptions,
+            ReadThrottle readThrottle,
+            PingTimer pings,
+            ConnectionStats stats,
+            ClientLogin login,
+            ClientAuthorizer authorizer) {
+        this.connection = connection;
+        this.gateway = gateway;
+        this.parser = parser;
+        this.writer = writer;
+        this.options = writer.options();
+        this.loopContext = writer.loopContext();
+        this.subscriptions = subscriptions;
+        this.readThrottle = readThrottle;
+        this.pings = pings;
+        this.stats = stats;
+        this.login = login;
+        this.authorizer = authorizer;
+        this.order = new ReconnectOrderGuard(
+                connection, loopContext, gateway.reconnectCoordinator(), gateway.drainingPublishers());
+    }
+
+    ReconnectOrderGuard order() {
+        return order;
+    }
+
+    /** Whether the client has sent CONNECT. */
+    boolean isConnected() {
+        return connected;
+    }
+
+    /** Whether the client understands an unsolicited INFO. */
+    boolean acceptsAsyncInfo() {
+        return firstPongSent && options.protocol() >= 1;
+    }
+
+    /** Ignores all further SUBs: the connection is draining, and the client will resubscribe on another node. */
+    void endSubscribing() {
+        subscribingEnded = true;
+    }
+
+    @Override
+    public void onConnect(byte[] json) {
+        pings.onConnect();
+        if (!readThrottle.job().mayContinue()) {
+            parser.pause();
+        }
+        try {
+            options.merge(json);
+        } catch (IOException e) {
+            connection.close("bad CONNECT: " + firstLine(e), CloseReason.PROTOCOL_VIOLATION);
+            return;
+        }
+        stats.onConnectAccepted(options.name(), options.lang(), options.version());
+        subscriptions.removeAll();
+        connected = true;
+        login.check(options.takeCredentials(), this::onLoggedIn);
+    }
+
+    private void onLoggedIn() {
+        connection.limitParser();
+        if (options.namesAccount()) {
+            connection.fail("authentication error", "Authorization Violation", CloseReason.AUTHENTICATION_FAILURE);
+        } else if (options.protocol() != 0 && options.protocol() != 1) {
+            String error = "invalid client protocol";
+            connection.fail(error, error, CloseReason.BAD_PROTOCOL_VERSION);
+        } else if (options.noResponders() && !options.headers()) {
+            String error = "no responders requires headers support";
+            connection.fail(error, error, CloseReason.NO_RESPONDERS_REQUIRES_HEADERS);
+        } else {
+            parser.allowHeaders(options.headers());
+            writer.acknowledge();
+            connection.onConnectAccepted();
+        }
+    }
+
+    private static String firstLine(IOException e) {
+        return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+    }
+
+    @Override
+    public void onInfo(byte[] json) {
+        if (!ConnectOptions.isObject(json)) {
+            connection.close("bad INFO: no JSON object", CloseReason.PROTOCOL_VIOLATION);
+        }
+    }
+
+    @Override
+    public void onPublish(PublishFrame frame) {
+        if (frame.isLarge()) {
+            onOperation();
+        } else if (!mayContinue(frame.contentLength())) {
+            parser.postponePublish();
+            return;
+        }
+        SubjectMatch match = loopContext
+                .matchCache()
+                .find(authorizer.router(), frame.line(), frame.subjectStart(), frame.subjectLength());
+        if (mustWaitForService(match, frame)) {
+            parser.postponePublish();
+            readThrottle.waitForService();
+            return;
+        }
+        readThrottle.stopWaitingForService();
+        loopContext.traffic().inMessages.add(1);
+        loopContext.traffic().inBytes.add(frame.contentLength());
+        stats.onReceived(frame.contentLength());
+        Subject subject = match.subject();
+        if (options.pedantic() && !subject.isLiteral()) {
+            writer.writeError("Invalid Publish Subject"); // as in nats-server, the message is still published
+        }
+        Subject reply =
+                frame.replyLength() == 0 ? null : Subject.copyOf(frame.line(), frame.replyStart(), frame.replyLength());
+        if (isRefused(match, reply)) {
+            return;
+        }
+        writer.acknowledge();
+        if (reply != null) {
+            expectAnswer(match, reply);
+        }
+        publish(new Message(subject, reply, frame.headerBytes(), frame.content(), null, self), match);
+        if (frame.isLarge() && !match.reachesService()) {
+            connection.largeInput().pauseUntilDelivered();
+        }
+    }
+
+    /** Only a small publish can be postponed. Any other operation runs, and the pause follows it. */
+    private void onOperation() {
+        if (!mayContinue(0)) {
+            parser.pause();
+        }
+    }
+
+    private boolean mayContinue(int messageBytes) {
+        pings.onActivity();
+        return readThrottle.job().mayContinue(pings.lastActivityNanos(), messageBytes);
+    }
+
+    /** Acks never wait, because they do not go through the log. A large message has waited for its memory already. */
+    private boolean mustWaitForService(SubjectMatch match, PublishFrame frame) {
+        return match.reachesLog()
+                && gateway.isSaturatedFor(connection)
+                && !authorizer.router().streaming().isAck(match.subject())
+                && !frame.isLarge()
+                && !readThrottle.tryCharge(frame.contentLength());
+    }
+
+    private boolean isRefused(SubjectMatch match, @Nullable Subject reply) {
+        Subject subject = match.subject();
+        if (reply != null && ReservedSubjects.isReservedReply(reply)) {
+            writeReplyViolation(reply);
+            return true;
+        }
+        if (ReservedSubjects.isReserved(subject) || !authorizer.mayPublish(match)) {
+            String quoted = NatsWriter.quoted(subject.toString());
+            login.logViolation("Publish Violation", "Subject " + quoted);
+            writer.writeError("Permissions Violation for Publish to " + quoted);
+            return true;
+        }
+        return false;
+    }
+
+    private void expectAnswer(SubjectMatch match, Subject reply) {
+        if (match.reachesService()) {
+            subscriptions.reserve(reply);
+            return;
+        }
+        authorizer.onPlainRequest(reply);
+        if (authorizer.permissions().channels() != null) {
+            String refusal = subscriptions.refusalOfReply(reply);
+            if (refusal != null) {
+                writer.writeError(refusal); // as in nats-server, the message is still published
+            }
+        }
+    }
+
+    private void writeReplyViolation(Subject reply) {
+        login.logViolation("Publish Violation", "Reply " + NatsWriter.quoted(reply.toString()));
+        writer.writeError("Permissions Violation for Publish with Reply of " + NatsWriter.quoted(reply.toString()));
+    }
+
+    private void publish(Message message, SubjectMatch match) {
+        boolean taken;
+        subscriptions.beginPublish(message);
+        try {
+            taken = authorizer.router().publish(message, match);
+        } finally {
+            subscriptions.endPublish();
+        }
+        if (!taken && message.reply() != null && options.noResponders() && gateway.isInterestComplete()) {
+            writeNoResponders(message.subject(), message.reply());
+        }
+    }
+
+    /** Sends the no-responders status, if the requester itself subscribes to the reply subject. */
+    private void writeNoResponders(Subject subject, Subject reply) {
+        ClientSubscription listener = subscriptions.listenerTo(reply);
+        if (listener != null) {
+            authorizer.tryAnswer(reply);
+            byte[] block = NoResponders.headerBlock(subject);
+            writer.writeStatus(new Message(reply, null, block.length, Unpooled.wrappedBuffer(block)), listener);
+        }
+    }
+
+    @Override
+    public void onSub(byte[] subject, byte @Nullable [] queueGroup, byte[] sid) {
+        onOperation();
+        if (subscribingEnded) {
+            return;
+        }
+        Subject pattern = Subject.ofBytes(subject);
+        Subject group = queueGroup == null ? null : Subject.ofBytes(queueGroup);
+        String refusal = subscriptions.refusalOf(pattern, group);
+        if (refusal != null) {
+            login.logViolation("Subscription Violation", "Subject " + NatsWriter.quoted(pattern.toString()));
+            writer.writeError(refusal);
+            return;
+        }
+        Subject key = Subject.ofBytes(sid);
+        if (!subscriptions.contains(key)) { // a sid that is in use keeps its subscription, even if the subject differs
+            if (!pattern.isPattern()) {
+                writer.writeError("Invalid Subject");
+                return;
+            }
+            if (!subscriptions.tryAdd(pattern, group, key, self.user())) {
+                login.logViolation(
+                        SubscriptionTable.TOO_MANY,
+                        "its share of the memory for subscriptions is used up; unsubscribe, or raise STANCHION_HEAP");
+                writer.writeError(SubscriptionTable.TOO_MANY);
+                return;
+            }
+        }
+        writer.acknowledge();
+    }
+
+    @Override
+    public void onUnsub(byte[] sid, int max) {
+        onOperation();
+        ClientSubscription subscription = subscriptions.find(Subject.ofBytes(sid));
+        if (subscription != null) {
+            writer.outbound().appendQueued(); // messages that were published before this UNSUB still arrive
+            subscription.limit(max);
+        }
+        writer.acknowledge();
+    }
+
+    @Override
+    public void onPing() {
+        onOperation();
+        writer.outbound().appendQueued();
+        writer.write(NatsWriter.pong());
+        if (connected && !firstPongSent) {
+            firstPongSent = true;
+            if (options.protocol() >= 1) {
+                connection.writeInfo(authorizer.account());
+            }
+        }
+    }
+
+    @Override
+    public void onPong() {
+        pings.onPong();
+    }
+
+    @Override
+    public void onViolation(ProtocolViolation violation, String details) {
+        switch (violation) {
+            case UNKNOWN_OPERATION ->
+                connection.fail(details, "Unknown Protocol Operation", CloseReason.PROTOCOL_VIOLATION);
+            case CONTROL_LINE_TOO_LONG ->
+                connection.fail(details, "maximum control line exceeded", CloseReason.CONTROL_LINE_EXCEEDED);
+            case PAYLOAD_TOO_BIG -> connection.fail(details, "Maximum Payload Violation", CloseReason.PAYLOAD_EXCEEDED);
+            case BAD_ARGUMENTS, REMOTE_ERROR -> connection.close(details, CloseReason.PROTOCOL_VIOLATION);
+        }
+    }
+
+    private final class Self implements Sender {
+        @Override
+        public String user() {
+            User user = login.user();
+            return user == null ? "" : user.name();
+        }
+
+        @Override
+        public Login login() {
+            return authorizer.login();
+        }
+
+        @Override
+        public long source() {
+            return login.source();
+        }
+
+        @Override
+        public Permissions permissions() {
+            return authorizer.permissions();
+        }
+
+        @Override
+        public void reserve(Subject inbox) {
+            subscriptions.reserve(inbox);
+        }
+
+        @Override
+        public PublishOrder publishOrder() {
+            return order;
+        }
+
+        @Override
+        public String describe(boolean detailed) {
+            return connection.describe(detailed);
+        }
+    }
+}

@@ -1,0 +1,177 @@
+package io.stanchion.gateway.core.account;
+
+import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.JetStreamDelivery;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Nuid;
+import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.gateway.core.flow.Backpressure;
+import io.stanchion.gateway.core.memory.MemoryBoundedMap;
+import io.stanchion.gateway.core.memory.MemoryCharge;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.proto.Login;
+import io.stanchion.proto.Recipient;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Routes replies from the account of a service back to the account of the requester. Replaces the reply subject of each request with a
+ * generated subject, and republishes replies on that subject to the original reply subject. Thread-safe.
+ */
+final class ImportReplyRouter implements AutoCloseable {
+    static final int OPEN_MAX = 100_000;
+
+    private static final int PATH_BYTES = 24;
+    private static final SecureRandom RANDOM = new SecureRandom();
+    private static final int SECRETS_BYTES = 1024;
+
+    private final Router here;
+    private final Import.Responses rules;
+    private final LongSupplier nanoTime;
+    private final String prefix = "_R_." + Nuid.next() + ".";
+    private final Interest interest;
+    private final Object lock = new Object();
+
+    /** Ordered by expiry. Guarded by the lock, like the next two fields. */
+    private final MemoryBoundedMap<Path> open = new MemoryBoundedMap<>(OPEN_MAX, path -> PATH_BYTES + path.reply.heapBytes());
+
+    private long number;
+
+    /** Random bytes for the next subjects, generated in bulk because that costs little more than a few bytes. */
+    private final ByteBuffer secrets = ByteBuffer.allocate(SECRETS_BYTES).limit(0);
+
+    /** For replies that have a reply subject themselves; null for the reverse direction. */
+    private final @Nullable ImportReplyRouter opposite;
+
+    private record Path(Subject reply, long untilNanos) {}
+
+    ImportReplyRouter(
+            Router there,
+            Router here,
+            Import.Responses rules,
+            Supplier<MemoryCharge> newCharge,
+            LongSupplier nanoTime) {
+        this(
+                there,
+                here,
+                rules,
+                newCharge.get(),
+                nanoTime,
+                new ImportReplyRouter(here, there, rules, newCharge.get(), nanoTime, null));
+    }
+
+    private ImportReplyRouter(
+            Router there,
+            Router here,
+            Import.Responses rules,
+            MemoryCharge charge,
+            LongSupplier nanoTime,
+            @Nullable ImportReplyRouter opposite) {
+        open.reset(charge);
+        this.here = here;
+        this.rules = rules;
+        this.nanoTime = nanoTime;
+        this.opposite = opposite;
+        this.interest = there.subscribe(Subject.of(prefix + "*"), null, SubscriptionScope.CLUSTER, this::bringBack);
+    }
+
+    /** Returns the reply subject for the service's account. If too many replies are pending, the oldest paths are evicted. */
+    Subject open(Subject reply) {
+        synchronized (lock) {
+            Subject crossing = Subject.of(prefix + nextToken());
+            open.put(crossing, newPath(reply));
+            return crossing;
+        }
+    }
+
+    /**
+     * The counter makes the token unique. The random part prevents other clients in the service's account from guessing the next reply
+     * subject.
+     */
+    private String nextToken() {
+        if (!secrets.hasRemaining()) {
+            RANDOM.nextBytes(secrets.array());
+            secrets.clear();
+        }
+        long secret = secrets.getLong() & Long.MAX_VALUE;
+        return Long.toString(++number, Character.MAX_RADIX) + "-" + Long.toString(secret, Character.MAX_RADIX);
+    }
+
+    private Path newPath(Subject reply) {
+        return new Path(reply, nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(rules.millisMax()));
+    }
+
+    void removeExpired() {
+        synchronized (lock) {
+            long now = nanoTime.getAsLong();
+            open.removeOldestWhile(path -> now - path.untilNanos >= 0);
+        }
+        if (opposite != null) {
+            opposite.removeExpired();
+        }
+    }
+
+    void close(Subject crossing) {
+        take(crossing, true);
+    }
+
+    private boolean bringBack(Message answer) {
+        if (answer.isPrivate()) {
+            return false; // a streaming client has named this subject as its inbox
+        }
+        boolean isLast = rules.isSingle() || answer.content().readableBytes() == 0;
+        Path path = take(answer.subject(), isLast);
+        if (path == null) {
+            return false; // a duplicate or late reply
+        }
+        Sender sender = answer.sender();
+        if (sender != null) {
+            ImportPath hops = ImportPath.of(answer).tryExtend(null);
+            if (hops == null) {
+                return false;
+            }
+            sender = ImportedService.Requester.of(sender, hops, "");
+        }
+        Subject reply = answer.reply();
+        Subject back = reply == null ? null : replyInImporter(reply);
+        Recipient recipient = answer.recipient() == null ? null : Recipient.ofJetStream(Login.FOREIGN, false);
+        Message returned =
+                new Message(path.reply, back, answer.headerBytes(), answer.content(), answer.term(), sender, recipient);
+        return Backpressure.tryExport(() -> here.publishOrQueue(returned));
+    }
+
+    /** Clients read the sequences from the ack subject of a pulled message, so it stays. As with nats-server, acks need an import of their own. */
+    private @Nullable Subject replyInImporter(Subject reply) {
+        if (JetStreamDelivery.isAckSubject(reply)) {
+            return reply;
+        }
+        return opposite == null ? null : opposite.open(reply);
+    }
+
+    private @Nullable Path take(Subject crossing, boolean isLast) {
+        synchronized (lock) {
+            Path path = open.remove(crossing);
+            if (path != null && !isLast) {
+                open.put(crossing, newPath(path.reply));
+            }
+            return path;
+        }
+    }
+
+    @Override
+    public void close() {
+        interest.close();
+        synchronized (lock) {
+            open.reset(null);
+        }
+        if (opposite != null) {
+            opposite.close();
+        }
+    }
+}

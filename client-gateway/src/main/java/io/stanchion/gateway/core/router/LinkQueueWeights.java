@@ -1,0 +1,71 @@
+package io.stanchion.gateway.core.router;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sums of what links have announced for one pattern and queue group. Thousands of leaf nodes may be in one group, and each of them is
+ * told the sum of the others after every change. So the members are added up once, and each link subtracts its own part. Immutable.
+ */
+final class LinkQueueWeights {
+    private static final Hop[] HOPS = Hop.values();
+    static final LinkQueueWeights NONE = new LinkQueueWeights(List.of());
+
+    // Each array has one sum for each hop.
+    private final long[] total = new long[HOPS.length];
+    private final Map<String, long[]> bySpokeCluster = new HashMap<>();
+    /** For the links of this node only. */
+    private final Map<Long, long[]> byLink = new HashMap<>();
+
+    @SuppressWarnings("EnumOrdinal") // an index of HOPS
+    private LinkQueueWeights(List<LinkInterest> members) {
+        for (LinkInterest each : members) {
+            Origin origin = each.origin();
+            int hop = origin.hop().ordinal();
+            total[hop] += each.weight();
+            bySpokeCluster.computeIfAbsent(origin.spokeCluster(), added -> new long[HOPS.length])[hop] += each.weight();
+            if (!origin.isRelayed()) {
+                byLink.computeIfAbsent(origin.link(), added -> new long[HOPS.length])[hop] += each.weight();
+            }
+        }
+    }
+
+    static LinkQueueWeights of(List<LinkInterest> members) {
+        return members.isEmpty() ? NONE : new LinkQueueWeights(members);
+    }
+
+    /** The weight of the members to which {@link ForwardingTable#allows(Origin, Origin)} a message of this link to go. */
+    long reachableFrom(Origin link) {
+        long[] own = link.spokeCluster().isEmpty() ? byLink.get(link.link()) : bySpokeCluster.get(link.spokeCluster());
+        return sum(link, total) - sum(link, own);
+    }
+
+    /**
+     * The part of {@link #reachableFrom(Origin)} that is in one spoke cluster.
+     *
+     * @param spokeCluster empty for the members without one
+     */
+    long reachableFrom(Origin route, String spokeCluster) {
+        return sum(route, bySpokeCluster.get(spokeCluster));
+    }
+
+    Set<String> spokeClusters() {
+        return bySpokeCluster.keySet();
+    }
+
+    /** Whether this link of this node is among the members. */
+    boolean contains(Origin link) {
+        return byLink.containsKey(link.link());
+    }
+
+    private static long sum(Origin link, long @Nullable [] byHop) {
+        long sum = 0;
+        for (int i = 0; byHop != null && i < HOPS.length; i++) {
+            sum += ForwardingTable.row(link.hop()).contains(HOPS[i]) ? byHop[i] : 0;
+        }
+        return sum;
+    }
+}

@@ -1,0 +1,168 @@
+package io.stanchion.gateway.jetstream;
+
+import static io.stanchion.gateway.jetstream.ApiException.refuseIf;
+
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.command.JetStreamSettings;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.ConsumerConfig.AckPolicy;
+import io.stanchion.proto.jetstream.ConsumerConfig.DeliverPolicy;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+/**
+ * Validates the configuration of a consumer and fills in its defaults, with the texts of nats-server. The state machine does what depends
+ * on the stream or the account.
+ */
+final class ConsumerConfigValidator {
+    private static final long ACK_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long HEARTBEAT_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long EXPIRES_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final int MAX_WAITING = 512;
+    private static final int BACKOFFS_MAX = 1024;
+    private static final Pattern PERCENTAGE = Pattern.compile("\\d{1,9}%?");
+
+    private ConsumerConfigValidator() {}
+
+    static ConsumerConfig complete(ConsumerConfig.Builder config, JetStreamSettings settings) throws ApiException {
+        checkName(config.getName());
+        checkName(config.getDurableName());
+        refuseIf(
+                JetStreamNames.bytes(config.getDescription()) > JetStreamNames.DESCRIPTION_BYTES_MAX,
+                JetStreamError.CONSUMER_DESCRIPTION_TOO_LONG,
+                Integer.toString(JetStreamNames.DESCRIPTION_BYTES_MAX));
+        refuseIf(
+                JetStreamNames.bytes(config.getMetadataList()) > JetStreamNames.METADATA_BYTES_MAX,
+                JetStreamError.CONSUMER_METADATA_TOO_LARGE,
+                (JetStreamNames.METADATA_BYTES_MAX >> 10) + "KB");
+        completeRedelivery(config);
+        config.setMaxAckPending(Math.max(-1, config.getMaxAckPending()))
+                .setMaxBytes(Math.max(0, config.getMaxBytes()))
+                .setIdleHeartbeatNanos(JetStreamNames.duration(config.getIdleHeartbeatNanos()))
+                .setInactiveThresholdNanos(JetStreamNames.duration(config.getInactiveThresholdNanos()));
+        if (config.getDeliverSubject().isEmpty()) {
+            completePull(config, settings.getMaxRequestBatch());
+        } else {
+            checkPush(config);
+        }
+        checkFilters(config);
+        checkStart(config);
+        refuseIf(
+                !config.getSampleFreq().isEmpty()
+                        && !PERCENTAGE.matcher(config.getSampleFreq()).matches(),
+                JetStreamError.INVALID_SAMPLING,
+                "expected a percentage");
+        return config.build();
+    }
+
+    private static void checkName(String name) throws ApiException {
+        refuseIf(JetStreamNames.hasPathSeparator(name), JetStreamError.CONSUMER_NAME_HAS_PATH_SEPARATORS);
+        refuseIf(
+                !name.isEmpty() && !JetStreamNames.isName(name),
+                JetStreamError.INVALID_CONFIG,
+                "consumer name can not contain '.', '*', '>', '\\', '/'");
+        refuseIf(
+                JetStreamNames.bytes(name) > JetStreamNames.NAME_BYTES_MAX,
+                JetStreamError.CONSUMER_NAME_TOO_LONG,
+                Integer.toString(JetStreamNames.NAME_BYTES_MAX));
+    }
+
+    private static void completeRedelivery(ConsumerConfig.Builder config) throws ApiException {
+        refuseIf(config.getAckWaitNanos() < 0, JetStreamError.NEGATIVE_ACK_WAIT);
+        if (config.getMaxDeliver() <= 0) {
+            config.setMaxDeliver(-1);
+        }
+        int backoffs = config.getBackoffNanosCount();
+        refuseIf(
+                config.getMaxDeliver() > 0 && backoffs > config.getMaxDeliver(),
+                JetStreamError.BACKOFF_EXCEEDS_MAX_DELIVER);
+        refuseIf(
+                backoffs > BACKOFFS_MAX,
+                JetStreamError.CONSUMER_CREATE_FAILED,
+                "consumer has too many backoff values, maximum allowed is " + BACKOFFS_MAX);
+        for (int i = 0; i < backoffs; i++) {
+            refuseIf(config.getBackoffNanos(i) < 0, JetStreamError.NEGATIVE_BACKOFF);
+            config.setBackoffNanos(i, JetStreamNames.duration(config.getBackoffNanos(i)));
+        }
+        long ackWait = backoffs > 0 ? config.getBackoffNanos(0) : JetStreamNames.duration(config.getAckWaitNanos());
+        config.setAckWaitNanos(ackWait == 0 && config.getAckPolicy() != AckPolicy.ACK_NONE ? ACK_WAIT_NANOS : ackWait);
+    }
+
+    /** @param batchMax the limit of the server; 0 for none */
+    private static void completePull(ConsumerConfig.Builder config, long batchMax) throws ApiException {
+        refuseIf(config.getRateLimitBps() > 0, JetStreamError.PULL_WITH_RATE_LIMIT);
+        refuseIf(config.getMaxWaiting() < 0, JetStreamError.NEGATIVE_MAX_WAITING);
+        refuseIf(config.getIdleHeartbeatNanos() > 0, JetStreamError.PULL_WITH_HEARTBEAT);
+        refuseIf(config.getFlowControl(), JetStreamError.PULL_WITH_FLOW_CONTROL);
+        refuseIf(config.getMaxBatch() < 0, JetStreamError.NEGATIVE_MAX_BATCH);
+        refuseIf(
+                config.getMaxExpiresNanos() != 0 && config.getMaxExpiresNanos() < EXPIRES_NANOS_MIN,
+                JetStreamError.MAX_EXPIRES_TOO_SHORT);
+        refuseIf(
+                batchMax > 0 && config.getMaxBatch() > batchMax,
+                JetStreamError.MAX_BATCH_EXCEEDED,
+                Long.toString(batchMax));
+        if (config.getMaxWaiting() == 0) {
+            config.setMaxWaiting(MAX_WAITING);
+        }
+        if (config.getMaxBatch() == 0) {
+            config.setMaxBatch(batchMax);
+        }
+    }
+
+    private static void checkPush(ConsumerConfig.Builder config) throws ApiException {
+        Subject subject = Subject.of(config.getDeliverSubject());
+        refuseIf(!JetStreamNames.isPattern(config.getDeliverSubject()), JetStreamError.INVALID_DELIVER_SUBJECT);
+        refuseIf(!subject.isLiteral(), JetStreamError.DELIVER_SUBJECT_HAS_WILDCARDS);
+        refuseIf(!SubjectAuthorizer.isDeliverable(subject), JetStreamError.INVALID_DELIVER_SUBJECT);
+        refuseIf(config.getMaxWaiting() != 0, JetStreamError.PUSH_WITH_MAX_WAITING);
+        refuseIf(
+                config.getMaxAckPending() > 0 && config.getAckPolicy() == AckPolicy.ACK_NONE,
+                JetStreamError.MAX_ACK_PENDING_WITHOUT_ACKS);
+        long heartbeat = config.getIdleHeartbeatNanos();
+        refuseIf(heartbeat > 0 && heartbeat < HEARTBEAT_NANOS_MIN, JetStreamError.HEARTBEAT_TOO_SHORT);
+        refuseIf(config.getFlowControl() && heartbeat == 0, JetStreamError.FLOW_CONTROL_WITHOUT_HEARTBEAT);
+    }
+
+    private static void checkFilters(ConsumerConfig.Builder config) throws ApiException {
+        boolean hasSingle = !config.getFilterSubject().isEmpty();
+        refuseIf(hasSingle && config.getFilterSubjectsCount() > 0, JetStreamError.BOTH_FILTER_FIELDS);
+        List<String> filters = hasSingle ? List.of(config.getFilterSubject()) : config.getFilterSubjectsList();
+        refuseIf(
+                JetStreamNames.areTooMany(filters),
+                JetStreamError.CONSUMER_CREATE_FAILED,
+                "consumer has too many subject filters, " + JetStreamNames.SUBJECTS_LIMIT);
+        refuseIf(filters.contains(""), JetStreamError.EMPTY_FILTER);
+        refuseIf(
+                !filters.stream().allMatch(JetStreamNames::isPattern),
+                JetStreamError.INVALID_CONFIG,
+                "invalid subject");
+        refuseIf(!JetStreamNames.findOverlap(filters).isEmpty(), JetStreamError.FILTERS_OVERLAP);
+    }
+
+    private static void checkStart(ConsumerConfig.Builder config) throws ApiException {
+        DeliverPolicy policy = config.getDeliverPolicy();
+        boolean hasSequence = config.getOptStartSeq() > 0;
+        boolean hasTime = config.hasOptStartTimeNanos();
+        boolean hasFilter = !config.getFilterSubject().isEmpty() || config.getFilterSubjectsCount() > 0;
+        mismatchIf(
+                policy == DeliverPolicy.DELIVER_BY_START_SEQUENCE && !hasSequence, policy, "start sequence is not set");
+        mismatchIf(policy == DeliverPolicy.DELIVER_BY_START_TIME && !hasTime, policy, "start time is not set");
+        mismatchIf(
+                policy != DeliverPolicy.DELIVER_BY_START_SEQUENCE && hasSequence, policy, "start sequence is also set");
+        mismatchIf(policy != DeliverPolicy.DELIVER_BY_START_TIME && hasTime, policy, "start time is also set");
+        mismatchIf(policy == DeliverPolicy.DELIVER_LAST_PER_SUBJECT && !hasFilter, policy, "filter subject is not set");
+    }
+
+    private static void mismatchIf(boolean condition, DeliverPolicy policy, String problem) throws ApiException {
+        if (condition) {
+            String words = policy.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+            throw new ApiException(
+                    JetStreamError.INVALID_DELIVER_POLICY,
+                    "consumer delivery policy is " + words + ", but optional " + problem);
+        }
+    }
+}

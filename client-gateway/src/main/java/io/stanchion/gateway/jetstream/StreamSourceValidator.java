@@ -1,0 +1,157 @@
+package io.stanchion.gateway.jetstream;
+
+import static io.stanchion.gateway.jetstream.ApiException.refuseIf;
+
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.proto.GoQuote;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.StreamSources;
+import io.stanchion.proto.Wildcards;
+import io.stanchion.proto.jetstream.Republish;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.StreamSource;
+import io.stanchion.proto.jetstream.SubjectTransform;
+import java.util.List;
+
+/** Validates the mirror, the sources, the subject transform and {@code republish} of a stream, with the texts of nats-server. */
+final class StreamSourceValidator {
+    private static final int DESTINATION_CHARS_MAX = 4096;
+
+    /** The same faults have other codes in a mirror than in a source. */
+    private record Errors(
+            JetStreamError name,
+            JetStreamError bothFilters,
+            JetStreamError filter,
+            JetStreamError transform,
+            JetStreamError overlap) {}
+
+    private static final Errors OF_MIRROR = new Errors(
+            JetStreamError.MIRROR_NAME_INVALID,
+            JetStreamError.MIRROR_WITH_FILTER_AND_TRANSFORMS,
+            JetStreamError.MIRROR_FILTER_INVALID,
+            JetStreamError.MIRROR_TRANSFORM_INVALID,
+            JetStreamError.MIRROR_FILTERS_OVERLAP);
+    private static final Errors OF_SOURCE = new Errors(
+            JetStreamError.SOURCE_NAME_INVALID,
+            JetStreamError.SOURCE_WITH_FILTER_AND_TRANSFORMS,
+            JetStreamError.SOURCE_FILTER_INVALID,
+            JetStreamError.SOURCE_TRANSFORM_INVALID,
+            JetStreamError.SOURCE_FILTERS_OVERLAP);
+
+    private StreamSourceValidator() {}
+
+    /** @param config with its default subjects */
+    static void check(StreamConfig config, Permissions user) throws ApiException {
+        if (config.hasMirror()) {
+            StreamSource mirror = config.getMirror();
+            refuseIf(config.getFirstSeq() > 0, JetStreamError.MIRROR_WITH_FIRST_SEQUENCE);
+            refuseIf(config.getSubjectsCount() > 0, JetStreamError.MIRROR_WITH_SUBJECTS);
+            refuseIf(config.getSourcesCount() > 0, JetStreamError.MIRROR_WITH_SOURCES);
+            refuseIf(
+                    mirror.getOptStartSeq() > 0 && mirror.hasOptStartTimeNanos(),
+                    JetStreamError.MIRROR_WITH_TWO_STARTS);
+        }
+        List<StreamSource> sources = StreamSources.of(config);
+        refuseIf(
+                JetStreamNames.areTooMany(sources.stream()
+                        .flatMap(source -> StreamSources.filtersOf(source).stream())
+                        .toList()),
+                JetStreamError.INVALID_CONFIG,
+                "stream has too many sources and filters, " + JetStreamNames.SUBJECTS_LIMIT);
+        for (StreamSource source : sources) {
+            checkSource(source, config.hasMirror() ? OF_MIRROR : OF_SOURCE);
+            checkAccess(source, config, user);
+        }
+        refuseIf(
+                sources.stream().map(StreamSources::identityOf).distinct().count() < sources.size(),
+                JetStreamError.DUPLICATE_SOURCE);
+        SubjectTransform transform = config.getSubjectTransform();
+        checkTransform(
+                transform.getSrc(),
+                transform.getDest(),
+                JetStreamError.TRANSFORM_SOURCE_INVALID,
+                JetStreamError.TRANSFORM_INVALID);
+        if (config.hasRepublish()) {
+            checkRepublish(config, user);
+        }
+    }
+
+    private static void checkSource(StreamSource source, Errors errors) throws ApiException {
+        refuseIf(
+                !JetStreamNames.isName(source.getName())
+                        || JetStreamNames.bytes(source.getName()) > JetStreamNames.NAME_BYTES_MAX,
+                errors.name);
+        refuseIf(!source.getFilterSubject().isEmpty() && source.getSubjectTransformsCount() > 0, errors.bothFilters);
+        for (SubjectTransform transform : StreamSources.transformsOf(source)) {
+            checkTransform(transform.getSrc(), transform.getDest(), errors.filter, errors.transform);
+        }
+        refuseIf(!JetStreamNames.findOverlap(StreamSources.filtersOf(source)).isEmpty(), errors.overlap);
+    }
+
+    /** A deny list knows a message by its subject, so a user may not give a denied message another one. */
+    private static void checkAccess(StreamSource source, StreamConfig config, Permissions user) throws ApiException {
+        refuseIf(
+                !SubjectAuthorizer.mayConsume(user, source.getName()),
+                JetStreamError.INVALID_CONFIG,
+                "permissions violation for origin " + GoQuote.quote(source.getName())
+                        + "; the user needs the permission to create any consumer on it");
+        for (SubjectTransform transform : StreamSources.transformsOf(source)) {
+            boolean isRenamed = !transform.getDest().isEmpty() || config.hasSubjectTransform() || config.hasRepublish();
+            refuseIf(
+                    isRenamed && user.subscribe().deniesAnyOf(Subject.of(transform.getSrc()), null),
+                    JetStreamError.INVALID_CONFIG,
+                    "permissions violation for filter " + GoQuote.quote(transform.getSrc())
+                            + "; it includes subjects to which the user may not subscribe");
+        }
+    }
+
+    private static StreamSubjectTransform checkTransform(
+            String src, String dest, JetStreamError ofSource, JetStreamError ofDestination) throws ApiException {
+        refuseIf(!src.isEmpty() && !JetStreamNames.isPattern(src), ofSource, "invalid subject " + src);
+        String invalid = "invalid mapping destination: ";
+        refuseIf(
+                dest.length() > DESTINATION_CHARS_MAX
+                        || List.of(dest.split("\\.", -1)).contains("*"),
+                ofDestination,
+                invalid + "invalid subject");
+        StreamSubjectTransform transform;
+        try {
+            transform = StreamSubjectTransform.of(src, dest);
+        } catch (IllegalArgumentException e) {
+            throw new ApiException(ofDestination, invalid + GoQuote.quote(dest) + " " + e.getMessage());
+        }
+        String target = transform.target().toString();
+        refuseIf(
+                !dest.isEmpty() && target.contains("{{"),
+                JetStreamError.NOT_SUPPORTED,
+                "a mapping function other than wildcard");
+        refuseIf(!JetStreamNames.isPattern(target), ofDestination, invalid + "invalid subject");
+        return transform;
+    }
+
+    private static void checkRepublish(StreamConfig config, Permissions user) throws ApiException {
+        Republish republish = config.getRepublish();
+        Subject target = checkTransform(
+                        republish.getSrc(),
+                        republish.getDest(),
+                        JetStreamError.INVALID_CONFIG,
+                        JetStreamError.INVALID_CONFIG)
+                .target();
+        String text = target.toString();
+        refuseIf(
+                config.getSubjectsList().stream().anyMatch(subject -> Wildcards.overlap(subject, text)),
+                JetStreamError.INVALID_CONFIG,
+                "stream configuration for republish destination forms a cycle");
+        refuseIf(
+                !SubjectAuthorizer.isDeliverable(target),
+                JetStreamError.INVALID_CONFIG,
+                "republish destination " + GoQuote.quote(text)
+                        + " is reserved for requests, NATS Streaming or other servers; choose another subject");
+        refuseIf(
+                !user.publish().permits(target) || user.publish().deniesAnyOf(target, null),
+                JetStreamError.INVALID_CONFIG,
+                "permissions violation for republish destination " + GoQuote.quote(text)
+                        + "; the user needs the permission to publish to it");
+    }
+}

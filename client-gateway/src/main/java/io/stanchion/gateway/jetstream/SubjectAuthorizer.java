@@ -1,0 +1,81 @@
+package io.stanchion.gateway.jetstream;
+
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.proto.Login;
+import io.stanchion.proto.Recipient;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Keeps JetStream from being a way around the permissions of a user, or around the privacy of NATS Streaming. A stream reads the subjects that
+ * its creator names, and a consumer or a reply writes to them.
+ */
+final class SubjectAuthorizer {
+    /** Inboxes, NATS Streaming, and the traffic between servers. No stream stores these subjects. */
+    private static final List<Subject> INTERNAL = prefixes("_INBOX.", "_STAN.", "_R_.", "_GR_.", "$NRG.", "$LDS.");
+
+    /** Only streams serve these subjects, so their publishers need no permission to subscribe. */
+    private static final List<Subject> BUCKETS = prefixes("$KV.", "$O.");
+
+    /** Other servers would take a delivery on these subjects for a request, or for traffic between servers. */
+    private static final List<Subject> NO_DELIVERIES =
+            prefixes("$JS.", "$JSC.", "$SYS.", "_STAN.", "_R_.", "_GR_.", "$NRG.", "$LDS.");
+
+    private SubjectAuthorizer() {}
+
+    private static List<Subject> prefixes(String... texts) {
+        return Stream.of(texts).map(Subject::of).toList();
+    }
+
+    private static boolean startsWithAny(Subject subject, List<Subject> prefixes) {
+        for (int i = 0; i < prefixes.size(); i++) { // without C2, each iterator is allocated
+            if (subject.startsWith(prefixes.get(i))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    static boolean isInternal(Subject subject) {
+        return startsWithAny(subject, INTERNAL);
+    }
+
+    static boolean isDeliverable(Subject subject) {
+        return !startsWithAny(subject, NO_DELIVERIES);
+    }
+
+    /** A client of another account may do whatever the exported API allows. */
+    static Permissions permissionsOf(Sender sender) {
+        return sender.login().equals(Login.FOREIGN) ? Permissions.ALL : sender.permissions();
+    }
+
+    /** Whether a user may make a stream store the messages that match this pattern. */
+    static boolean mayCapture(Permissions user, Subject pattern) {
+        boolean isOwnBucket = startsWithAny(pattern, BUCKETS) && user.publish().permits(pattern);
+        return (isOwnBucket || user.subscribe().permits(pattern))
+                && !user.subscribe().deniesAnyOf(pattern, null);
+    }
+
+    /** Whether a user may create a consumer with any filter on this stream. A mirror or a source reads no more than that. */
+    static boolean mayConsume(Permissions user, String stream) {
+        String create = "$JS.API.CONSUMER.CREATE." + stream;
+        SubjectRules publish = user.publish();
+        return (publish.permits(Subject.of(create)) || publish.permits(Subject.of(create + ".*")))
+                && !publish.denies(Subject.of(create), null)
+                && !publish.deniesAnyOf(Subject.of(create + ".>"), null);
+    }
+
+    /**
+     * The recipient of the messages that JetStream sends to a subject that this user has named. A link to a hub has deny lists, but no user of
+     * its own. So nobody receives what it has sent to a denied subject.
+     */
+    static Recipient recipient(Login login, Permissions user, Subject subject) {
+        if (user.areAll() || user.publish().permits(subject)) {
+            return Recipient.ofJetStream(login, false);
+        }
+        return Recipient.ofJetStream(login.isRestricted() ? login : Login.FOREIGN, true);
+    }
+}

@@ -1,0 +1,241 @@
+package io.stanchion.gateway.link;
+
+import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.core.SlowImporterLimit;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Receiver;
+import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.account.AccountLink;
+import io.stanchion.gateway.core.flow.Backpressure;
+import io.stanchion.gateway.core.flow.TaskQueue;
+import io.stanchion.gateway.core.flow.TimeShare;
+import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.core.router.InterestFilter;
+import io.stanchion.gateway.core.router.LinkPeer;
+import io.stanchion.gateway.core.router.SendWindows;
+import io.stanchion.gateway.core.router.SubjectMatch;
+import io.stanchion.gateway.link.status.LinkStatus;
+import io.stanchion.gateway.link.wire.InterestLine;
+import io.stanchion.gateway.link.wire.MessageFrame;
+import io.stanchion.proto.Login;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Joins a link to the router of one account, in both directions. The interest that the other server announces is charged to the link.
+ *
+ * <p>The link's event loop passes input in. Any thread may call the other methods.
+ */
+public final class LinkAccountBinding {
+    /** An upper bound for the objects that join a link to one account. The cost of a leaf link includes its only binding. */
+    private static final int BINDING_BYTES = 2 << 10;
+
+    /** A longer name is not cached, because nobody is charged for it. */
+    private static final int CACHED_NAME_BYTES_MAX = 256;
+
+    private final Link link;
+    private final Predicate<Message> accepts;
+    private final AccountLink accountLink;
+    private final SendWindows.OfAccount windows;
+
+    /** Null on a leaf link. */
+    private final @Nullable Subject nameOnWire;
+
+    private volatile Sender sender;
+    private volatile Consumer<Message> beforeSend = message -> {};
+    private volatile boolean namesSpokeClusters;
+    private volatile boolean isClosed;
+
+    // Owned by the link's event loop
+    private long chargedBytes;
+    private Subject lastCluster = Subject.of("");
+    private String lastClusterName = "";
+
+    LinkAccountBinding(Link link, Account account, Hop hop, String spokeCluster, Login login, Predicate<Message> accepts) {
+        this.link = link;
+        this.accepts = accepts;
+        this.windows = link.output().windowsOf(account);
+        this.nameOnWire = link.protocol().namesAccount() ? Subject.of(account.name()) : null;
+        this.sender = new Sender.Remote(login);
+        this.accountLink = account.attach(hop, spokeCluster, login, new Outlet());
+        if (nameOnWire != null) {
+            link.execute(() -> charge(BINDING_BYTES));
+        }
+    }
+
+    /** What the router sees of the link. */
+    private final class Outlet implements LinkPeer, Receiver {
+        @Override
+        public boolean accepts(Message message) {
+            return !link.isClosed()
+                    && !link.input().isSocketLost()
+                    && accepts.test(message)
+                    && link.output().checkSize(message);
+        }
+
+        @Override
+        public void send(Message message, List<Subject> queueGroups, String spokeCluster) {
+            beforeSend.accept(message);
+            link.output().send(windows.windowOf(message), onWire(spokeCluster), nameOnWire, message, queueGroups);
+        }
+
+        @Override
+        public boolean isWritable() {
+            return windows.isWritable() && (nameOnWire != null || link.isWritable());
+        }
+
+        @Override
+        public boolean hasRoomForResponses() {
+            return windows.hasRoomForResponses();
+        }
+
+        @Override
+        public long roundTripNanos() {
+            return link.roundTripNanos();
+        }
+
+        @Override
+        public Receiver receiver() {
+            return this;
+        }
+
+        @Override
+        public SlowImporterLimit probation() {
+            return accountLink.account().importProbation();
+        }
+
+        @Override
+        public void disconnectForFanOut() {
+            link.abort(CloseReason.SLOW_CONSUMER_FAN_OUT);
+        }
+
+        @Override
+        public boolean isDisconnected() {
+            return link.isClosed();
+        }
+    }
+
+    private @Nullable Subject onWire(String spokeCluster) {
+        return spokeCluster.isEmpty() || !namesSpokeClusters ? null : Subject.of(spokeCluster);
+    }
+
+    public AccountLink accountLink() {
+        return accountLink;
+    }
+
+    /** Sets the sender of the messages that come from the link. */
+    public void setSender(Sender changed) {
+        sender = changed;
+    }
+
+    /** Sets a listener that any thread calls for each message that goes to the link. An accepted message may still go elsewhere. */
+    public void beforeEachSend(Consumer<Message> listener) {
+        beforeSend = listener;
+    }
+
+    /** Tells the other server all present and future interest that passes the filter. At most once. */
+    public void announce(InterestFilter filter) {
+        accountLink.announce(filter, this::sendInterest);
+    }
+
+    /** From now on, a message on this route names the cluster of the leaf node from which it comes. */
+    public void sendSpokeClusters() {
+        namesSpokeClusters = true;
+    }
+
+    /** Like {@link #announce}, for a route whose interest and messages name the cluster of the leaf node from which they come. */
+    public void announceBySpoke(InterestFilter filter) {
+        sendSpokeClusters();
+        accountLink.announceBySpoke(filter, this::sendInterest);
+    }
+
+    private void sendInterest(Subject pattern, @Nullable Subject queue, String spokeCluster, int weight) {
+        link.output().send(windows.plain(), new InterestLine(onWire(spokeCluster), nameOnWire, pattern, queue, weight));
+    }
+
+    /** Event loop: records interest of the other server. Closes the link if its interest exceeds its share of the memory. */
+    public void onInterest(InterestLine line) {
+        Subject cluster = line.spokeCluster();
+        long change = cluster == null
+                ? accountLink.onInterest(line.pattern(), line.queue(), line.weight())
+                : accountLink.onInterest(line.pattern(), line.queue(), nameOf(cluster), line.weight());
+        charge(change);
+    }
+
+    private void charge(long change) {
+        if (change < 0) {
+            long released = Math.min(-change, chargedBytes);
+            chargedBytes -= released;
+            link.release(released);
+        } else if (link.tryCharge(change)) {
+            chargedBytes += change;
+        }
+    }
+
+    /** Event loop: the subscribers of a subject. Valid until the next match on this loop. */
+    public SubjectMatch match(Subject subject) {
+        return link.loopContext()
+                .matchCache()
+                .find(accountLink.account().router(), subject.array(), 0, subject.length());
+    }
+
+    /** Event loop: publishes a message from the other server. */
+    public void deliver(MessageFrame frame) {
+        deliver(frame, frame.subject(), frame.reply());
+    }
+
+    /** Event loop: publishes a message from the other server with another subject or reply. */
+    public void deliver(MessageFrame frame, Subject subject, @Nullable Subject reply) {
+        SubjectMatch match = match(subject);
+        Subject cluster = frame.spokeCluster();
+        Message message = new Message(match.subject(), reply, frame.headerBytes(), frame.content(), null, sender);
+        accountLink.deliver(message, match, frame.queues(), cluster == null ? "" : nameOf(cluster));
+    }
+
+    private String nameOf(Subject cluster) {
+        if (cluster.length() > CACHED_NAME_BYTES_MAX) {
+            return cluster.toString();
+        }
+        if (!cluster.equals(lastCluster)) {
+            lastCluster = cluster;
+            lastClusterName = cluster.toString();
+        }
+        return lastClusterName;
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    LinkStatus.AccountInterest status() {
+        return new LinkStatus.AccountInterest(
+                accountLink.account().name(), accountLink.interestCount(), accountLink::interestList);
+    }
+
+    /** Forgets the interest of the other server, and announces no more. Idempotent. */
+    public void close() {
+        isClosed = true;
+        accountLink.close();
+        link.execute(() -> {
+            link.release(chargedBytes);
+            chargedBytes = 0;
+        });
+    }
+
+    /** Event loop: the link has ended. Removing its interest can take seconds, so it runs in the turns of the account. Completes after that. */
+    CompletableFuture<Void> closeInTurns() {
+        isClosed = true;
+        TimeShare share =
+                link.loopContext().account(accountLink.account().name()).cleanup();
+        TaskQueue removals = new TaskQueue(share, Backpressure.Policy.NEVER);
+        accountLink.close(removals::add);
+        CompletableFuture<Void> removed = new CompletableFuture<>();
+        removals.execute(() -> removed.complete(null));
+        return removed;
+    }
+}

@@ -1,0 +1,166 @@
+package io.stanchion.gateway.link.leaf;
+
+import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.core.JetStreamDelivery;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.core.router.RoutedReplyPrefix;
+import io.stanchion.gateway.core.router.SubjectMatch;
+import io.stanchion.gateway.link.Link;
+import io.stanchion.gateway.link.LinkAccountBinding;
+import io.stanchion.gateway.link.LinkContext;
+import io.stanchion.gateway.link.ServedLink;
+import io.stanchion.gateway.link.status.LinkIdentity;
+import io.stanchion.gateway.link.wire.InterestLine;
+import io.stanchion.gateway.link.wire.MessageFrame;
+import io.stanchion.gateway.wire.NatsWriter;
+import org.jspecify.annotations.Nullable;
+
+/** The interest and the messages of an established leaf link, which are the same for a hub and a spoke. Owned by the link's event loop. */
+final class LeafForwarder {
+    /** So that another server cannot fill the disk. */
+    private static final int DROPS_LOGGED_MAX = 20;
+
+    /** Subjects may be this many times {@code max_control_line}, because a JetStream delivery adds a second subject to that of its client. */
+    private static final int SUBJECTS_FACTOR = 2;
+
+    private final LinkContext context;
+    private final Link link;
+    private final LeafRules rules;
+    private final LoopDetector loops;
+    private final LinkAccountBinding binding;
+
+    private final @Nullable Subject ownDomain;
+
+    private int drops;
+
+    /** @param spokeCluster the cluster of the other server if it is the spoke; otherwise empty */
+    LeafForwarder(
+            LinkContext context, Link link, Account account, String spokeCluster, LeafRules rules, LoopDetector loops) {
+        this.context = context;
+        this.link = link;
+        this.rules = rules;
+        this.loops = loops;
+        this.ownDomain = context.jetStreamDomainApi();
+        this.binding =
+                link.bind(account, link.isDialled() ? Hop.HUB : Hop.LEAF, spokeCluster, rules.login(), this::sends);
+    }
+
+    LinkAccountBinding binding() {
+        return binding;
+    }
+
+    /** Announces all interest, and lets the clients behind the link reach the services. */
+    void start(ServedLink served) {
+        announce(loops.marker());
+        binding.announce(this::announces);
+        binding.setSender(served.attach(binding.accountLink(), rules.login(), rules.permissions()));
+    }
+
+    /** Announces interest that no subscription stands for, until the link ends. */
+    void announce(Subject pattern) {
+        link.sendInterest(new InterestLine(null, null, pattern, null, 1));
+    }
+
+    private boolean announces(Subject pattern, @Nullable Subject group) {
+        return LeafSubjectPermissions.isProtocolInterest(pattern)
+                || (!LeafSubjectPermissions.isLocal(pattern) && rules.announces(pattern, group));
+    }
+
+    private boolean sends(Message message) {
+        Subject subject = message.subject();
+        return !LeafSubjectPermissions.isLocal(subject)
+                && (ownDomain == null || !subject.startsWith(ownDomain))
+                && rules.sends(message);
+    }
+
+    /**
+     * Whether this interest shows a loop. Some versions of nats-server send the marker of a spoke to the other servers of its cluster. So the
+     * marker of another node counts only if it comes from a spoke. If a cycle has only links that we have dialled, one node has both its ends.
+     */
+    boolean isLoop(InterestLine line) {
+        Subject pattern = line.pattern();
+        return line.weight() > 0
+                && loops.isOfThisCluster(pattern)
+                && (!link.isDialled() || pattern.equals(loops.marker()));
+    }
+
+    void failAsLoop() {
+        link.fail(loops.error() + "; leaf links must form a tree", loops.error(), CloseReason.LOOP_DETECTED);
+    }
+
+    /** Whether a leaf link carries this interest, whatever its permissions are. */
+    boolean carries(InterestLine line) {
+        Subject pattern = line.pattern();
+        return pattern.isPattern()
+                && !LeafSubjectPermissions.isLocal(pattern)
+                && !loops.isOfThisCluster(pattern)
+                && checkLength(pattern, line.queue());
+    }
+
+    /** Returns false if the rules forbid the subject. They see the subject behind a reply prefix. */
+    boolean tryDeliver(MessageFrame frame) {
+        SubjectMatch match = binding.match(RoutedReplyPrefix.strip(frame.subject()));
+        boolean isRouted = RoutedReplyPrefix.isIn(frame.subject());
+        // A second prefix would hide the subject. And behind a prefix, a streaming request would not reach the service
+        // that checks it.
+        if ((isRouted && (RoutedReplyPrefix.isIn(match.subject()) || match.reachesService()))
+                || LeafSubjectPermissions.isLocal(match.subject())
+                || !rules.takesMessage(match)) {
+            return false;
+        }
+        Subject reply = frame.reply();
+        if (checkLength(frame.subject(), reply) && (reply == null || checkReply(RoutedReplyPrefix.strip(reply)))) {
+            // Other servers would remember the prefix of a spoke, and divert what their clients publish to the reply
+            // subject.
+            binding.deliver(
+                    frame, frame.subject(), reply == null || link.isDialled() ? reply : RoutedReplyPrefix.strip(reply));
+        }
+        return true;
+    }
+
+    /** The reply of a JetStream delivery tells clients another subject, which must be permitted too. */
+    private boolean checkReply(Subject reply) {
+        if (RoutedReplyPrefix.isIn(reply)) {
+            logDropped("Publish Violation by a reply with two prefixes", reply);
+            return false;
+        }
+        for (Subject shown : JetStreamDelivery.shownSubjects(reply)) {
+            if (!rules.permissions().publish().permits(shown)) {
+                logDropped(
+                        "Publish Violation by a JetStream delivery; permit the subjects of the stream on this link",
+                        shown);
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** A line that fills the limit of this link would exceed the limit of the next one, and end it. */
+    private boolean checkLength(Subject subject, @Nullable Subject replyOrGroup) {
+        int bytes = subject.length() + (replyOrGroup == null ? 0 : replyOrGroup.length());
+        if (bytes > (long) SUBJECTS_FACTOR * context.limits().controlLineMaxBytes()) {
+            logDropped("maximum control line exceeded; raise max_control_line", subject);
+            return false;
+        }
+        return true;
+    }
+
+    /** Reports a message or a subscription of the other server that this node ignores. */
+    void logDropped(String reason, Subject subject) {
+        if (drops < DROPS_LOGGED_MAX) {
+            drops++;
+            context.gateway()
+                    .clientErrors()
+                    .write(link + " - " + reason + " - Subject " + quoted(subject)
+                            + (drops == DROPS_LOGGED_MAX ? "; further violations of this link are not logged" : ""));
+        }
+    }
+
+    /** Shortened, for the log or an error. */
+    static String quoted(Subject subject) {
+        return NatsWriter.quoted(LinkIdentity.printable(subject.toString()));
+    }
+}

@@ -1,0 +1,92 @@
+package io.stanchion.node.peer;
+
+import io.stanchion.gateway.core.flow.Backpressure;
+import io.stanchion.gateway.core.flow.TaskQueue;
+import io.stanchion.gateway.core.flow.TimeShare;
+import io.stanchion.proto.peer.Hello;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * What one peer has sent, by account. Each account keeps its order, and has its own share of the thread. So messages with 100 000 subscribers
+ * wait here, and those of other accounts pass them. The receipts wait too, so the windows of the peer bound the memory. Owned by the event loop
+ * of the stream.
+ */
+final class InboundAccountQueues {
+    private final ScheduledExecutorService loop;
+    private final LongSupplier nanoTime;
+    private final Consumer<RuntimeException> onFailure;
+    private final Map<String, TaskQueue> byAccount = new HashMap<>();
+
+    /** The inboxes that have got tasks since the last {@link #run}. */
+    private final List<TaskQueue> filled = new ArrayList<>();
+
+    private boolean mayQueue;
+    private int queuedTasks;
+
+    InboundAccountQueues(ScheduledExecutorService loop, LongSupplier nanoTime, Consumer<RuntimeException> onFailure) {
+        this.loop = loop;
+        this.nanoTime = nanoTime;
+        this.onFailure = onFailure;
+    }
+
+    /** A peer of an earlier version does not wait for receipts, so its tasks must run at once. */
+    void onHello(Hello hello) {
+        mayQueue = hello.getUsesReceipts();
+    }
+
+    boolean isEmpty() {
+        return queuedTasks == 0;
+    }
+
+    /** @param account empty for the global one */
+    void add(String account, Runnable task) {
+        if (!mayQueue) {
+            task.run();
+            return;
+        }
+        TaskQueue inbox = byAccount.computeIfAbsent(
+                RoutedMessageEncoder.accountName(account),
+                name -> new TaskQueue(new TimeShare(loop, nanoTime), Backpressure.Policy.SERVER));
+        if (inbox.isEmpty()) {
+            filled.add(inbox);
+        }
+        queuedTasks++;
+        inbox.add(() -> runTask(task));
+    }
+
+    private void runTask(Runnable task) {
+        queuedTasks--;
+        try {
+            task.run();
+        } catch (RuntimeException e) {
+            onFailure.accept(e);
+        }
+    }
+
+    /** Runs a task after the present tasks of all accounts. */
+    void addToAll(Runnable task) {
+        List<TaskQueue> busy =
+                byAccount.values().stream().filter(inbox -> !inbox.isEmpty()).toList();
+        AtomicInteger left = new AtomicInteger(busy.size() + 1);
+        Runnable countDown = () -> {
+            if (left.decrementAndGet() == 0) {
+                task.run();
+            }
+        };
+        busy.forEach(inbox -> inbox.add(countDown));
+        countDown.run();
+    }
+
+    /** To be called after each frame. */
+    void run() {
+        filled.forEach(TaskQueue::run);
+        filled.clear();
+    }
+}

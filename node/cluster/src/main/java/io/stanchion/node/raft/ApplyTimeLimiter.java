@@ -1,0 +1,109 @@
+package io.stanchion.node.raft;
+
+import io.stanchion.gateway.service.StreamPublication;
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.StreamCommand;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Limits the apply time that one account has in flight from this node. Entries are applied in order, so that is how long the account can delay all
+ * others. The rest of its work waits in the {@link ProposalQueue}, where others pass it.
+ *
+ * <p>The leader measures each command, and an item is expected to take as long as those of the last answered batch. For example, 10 000 messages of
+ * 5 µs fit into the window, but only two of 30 ms. A measurement comes too late for a burst that follows cheap work. So an item whose cost depends
+ * on the stored state is charged at least a fixed amount. An empty window takes any item: a wrong measurement, as after a pause of the garbage
+ * collector, costs a few round trips and stops nobody. Owned by the thread that works for {@link BatchingProposer}.
+ */
+final class ApplyTimeLimiter {
+    static final long NANOS_MAX = 50_000_000L;
+
+    /** The expected time rises at once, and falls by at most this factor with each answer. */
+    private static final int DECAY = 4;
+
+    /** A configuration is compared with the others of its account or stream, subject by subject. */
+    private static final long CONFIG_NANOS = NANOS_MAX / 16;
+
+    private static final long CONFIG_BYTE_NANOS = 10_000;
+
+    /** A search among stored messages or subscriptions. */
+    private static final long SEARCH_NANOS = NANOS_MAX / 256;
+
+    /** A member that leaves a queue group may hold all pending ranges of the group, and passes them to the next member that leaves. */
+    private static final long CLOSE_NANOS = NANOS_MAX / 32;
+
+    private static final long COPIED_MESSAGE_NANOS = 10_000;
+
+    private long itemNanos;
+    private long inFlightNanos;
+
+    /** What one batch has taken from the windows. */
+    static final class Charges {
+        private final IdentityHashMap<ApplyTimeLimiter, Charge> byWindow = new IdentityHashMap<>(2);
+        private final List<Charge> byCommand = new ArrayList<>();
+
+        /** @param commands how many the batch has with this item. The messages of a run share one */
+        void add(ApplyTimeLimiter window, ProposalItem item, int commands) {
+            Charge charge = byWindow.computeIfAbsent(window, first -> new Charge());
+            long nanos = Math.max(window.itemNanos, nanosMinOf(item));
+            window.inFlightNanos += nanos;
+            charge.expectedNanos += nanos;
+            charge.items++;
+            if (byCommand.size() < commands) {
+                byCommand.add(charge);
+            }
+        }
+
+        /** @param applyMicros for each command; empty if they were not measured */
+        void release(List<Integer> applyMicros) {
+            for (int i = 0; i < applyMicros.size(); i++) {
+                byCommand.get(i).measuredNanos += TimeUnit.MICROSECONDS.toNanos(applyMicros.get(i));
+            }
+            byWindow.forEach(ApplyTimeLimiter::release);
+        }
+    }
+
+    private static final class Charge {
+        private int items;
+        private long expectedNanos;
+        private long measuredNanos;
+    }
+
+    boolean isFull() {
+        return inFlightNanos >= NANOS_MAX;
+    }
+
+    private void release(Charge charge) {
+        inFlightNanos -= charge.expectedNanos;
+        itemNanos = Math.max(itemNanos / DECAY, charge.measuredNanos / charge.items);
+    }
+
+    private static long nanosMinOf(ProposalItem item) {
+        if (item instanceof ProposalItem.Command command) {
+            return nanosMinOf(command.proto());
+        } else if (item instanceof ProposalItem.Publish publish
+                && publish.publication() instanceof StreamPublication message) {
+            PublishConditions.Builder conditions = message.conditions();
+            return conditions == null || conditions.getExpectedSubject().isEmpty() ? 0 : SEARCH_NANOS;
+        }
+        return 0;
+    }
+
+    private static long nanosMinOf(CommandProto command) {
+        StreamCommand stream = command.getStream();
+        if (command.hasPutConsumer() || stream.hasCreate() || stream.hasUpdate()) {
+            return CONFIG_NANOS + CONFIG_BYTE_NANOS * command.getSerializedSize();
+        }
+        return switch (command.getCommandCase()) {
+            case STREAM ->
+                SEARCH_NANOS
+                        + COPIED_MESSAGE_NANOS * stream.getPublish().getCopy().getSequencesCount();
+            case CLOSE_SUBSCRIPTION, CLOSE_SESSION -> CLOSE_NANOS;
+            case SUBSCRIBE, DELETE_CONSUMER -> SEARCH_NANOS;
+            default -> 0;
+        };
+    }
+}

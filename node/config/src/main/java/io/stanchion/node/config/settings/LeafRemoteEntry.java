@@ -1,0 +1,49 @@
+package io.stanchion.node.config.settings;
+
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.link.LinkUrl;
+import io.stanchion.gateway.link.leaf.LeafRemote;
+import io.stanchion.node.config.type.Secret;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One element of {@code leafnodes.remotes}, as it is written.
+ *
+ * @param account empty if it is not set
+ * @param dialTimeout null for that of the block {@code leafnodes}
+ */
+record LeafRemoteEntry(
+        List<LinkUrl> urls,
+        String account,
+        String credentialsFile,
+        Secret seed,
+        @Nullable RemoteTls tls,
+        List<Subject> denyImports,
+        List<Subject> denyExports,
+        boolean noRandomize,
+        boolean ignoresDiscoveredServers,
+        Duration firstInfoTimeout,
+        @Nullable Duration dialTimeout,
+        boolean isDisabled) {
+
+    LeafRemote build(Duration commonDialTimeout) {
+        return new LeafRemote(
+                urls,
+                account.isEmpty() ? Account.GLOBAL : account,
+                credentialsFile,
+                seed.value(),
+                tls == null
+                        ? null
+                        : new LeafRemote.Tls(tls.files(), tls.timeout().toMillis(), tls.isFirst()),
+                denyImports,
+                denyExports,
+                noRandomize,
+                ignoresDiscoveredServers,
+                firstInfoTimeout.toMillis(),
+                Objects.requireNonNullElse(dialTimeout, commonDialTimeout).toMillis());
+    }
+}

@@ -1,0 +1,96 @@
+package io.stanchion.node.config.settings;
+
+import io.stanchion.node.config.settings.PerChannelLimits.Section;
+import io.stanchion.node.config.syntax.ConfigMap.Entry;
+import io.stanchion.node.config.syntax.ConfigValue;
+import io.stanchion.node.config.syntax.ConfigValue.Block;
+import io.stanchion.node.config.syntax.ConfigValue.Unreadable;
+import io.stanchion.node.config.type.InvalidValueException;
+import io.stanchion.node.config.type.InvalidValueException.Fault;
+import io.stanchion.node.config.type.ValueType;
+import io.stanchion.raftsm.model.limits.ChannelPattern;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Reads {@code channels { "orders.*" { max_msgs: 10 } }}. */
+final class PerChannelLimitsType implements ValueType<PerChannelLimits> {
+    @Override
+    public PerChannelLimits read(ConfigValue value) throws InvalidValueException {
+        if (!(value instanceof Block block)) {
+            throw invalidValue(value);
+        }
+        TreeMap<ChannelPattern, Section> byPattern = new TreeMap<>();
+        List<Fault> faults = new ArrayList<>();
+        for (Entry entry : block.map().entries()) {
+            if (ChannelPattern.isValid(entry.key())) {
+                byPattern.put(ChannelPattern.of(entry.key()), section(entry, faults));
+            } else {
+                faults.add(new Fault(entry.location(), "invalid channel name \"" + entry.key() + '"'));
+            }
+        }
+        InvalidValueException.throwIfAny(faults);
+        return new PerChannelLimits(byPattern);
+    }
+
+    private Section section(Entry channel, List<Fault> faults) {
+        String name = '"' + channel.key() + "\": ";
+        Map<String, Long> own = new LinkedHashMap<>();
+        if (channel.value() instanceof Block block) {
+            for (Entry entry : block.map().entries()) {
+                readLimit(name, entry, own, faults);
+            }
+        } else if (!(channel.value() instanceof Unreadable)) {
+            faults.add(new Fault(
+                    channel.value().location(),
+                    name + invalidValue(channel.value()).getMessage()));
+        }
+        return new Section(channel.location(), own);
+    }
+
+    private static void readLimit(String name, Entry entry, Map<String, Long> own, List<Fault> faults) {
+        String key = entry.key().toLowerCase(Locale.ROOT);
+        Optional<Setting<?>> limit = PerChannelLimits.LIMITS.stream()
+                .filter(setting -> setting.names().contains(key))
+                .findFirst();
+        if (limit.isEmpty()) {
+            faults.add(new Fault(entry.location(), name + unknown(entry.key())));
+        } else if (!(entry.value() instanceof Unreadable)) {
+            try {
+                own.put(limit.get().name(), read(limit.get(), entry.value()));
+            } catch (InvalidValueException e) {
+                faults.add(
+                        new Fault(entry.value().location(), name + limit.get().name() + ": " + e.getMessage()));
+            }
+        }
+    }
+
+    private static String unknown(String key) {
+        return "unknown field \"" + key + "\"; a channel can have "
+                + PerChannelLimits.LIMITS.stream().map(Setting::name).collect(Collectors.joining(", "));
+    }
+
+    private static long read(Setting<?> limit, ConfigValue value) throws InvalidValueException {
+        return limit.type() instanceof LimitType<?> kind ? PerChannelLimits.asLong(kind.readOfChannel(value)) : 0;
+    }
+
+    @Override
+    public PerChannelLimits parse(String text) throws InvalidValueException {
+        throw invalidValue(text);
+    }
+
+    @Override
+    public String show(PerChannelLimits value) {
+        return value.show();
+    }
+
+    @Override
+    public String expected() {
+        return "a block in { }";
+    }
+}

@@ -1,0 +1,74 @@
+package io.stanchion.node.server;
+
+import io.stanchion.node.cluster.ClusterPeers;
+import io.stanchion.node.cluster.Quarantine;
+import io.stanchion.node.digest.ReplicaComparison;
+import io.stanchion.node.lifecycle.NodeEvents;
+import io.stanchion.node.raft.LostCommitsException;
+import io.stanchion.node.storage.CorruptDataException;
+import io.stanchion.raftsm.model.ReplicaEvent;
+import java.io.IOException;
+import java.util.concurrent.Executor;
+
+/**
+ * Acts on what the state machine reports about the data of this replica.
+ *
+ * @param timers runs the reactions to membership changes, one at a time
+ */
+record ReplicaDataObserver(
+        boolean isStandalone,
+        LocalReplica replica,
+        ClusterPeers links,
+        Quarantine quarantine,
+        ReplicaComparison comparison,
+        NodeEvents events,
+        Executor timers)
+        implements ReplicaEventDispatcher.DataObserver {
+    @Override
+    public void onOpened(long index, boolean isInstalled) throws IOException {
+        replica.raft().compareWithLog(index, isInstalled);
+    }
+
+    @Override
+    public void onReplicaEvent(ReplicaEvent replicaEvent) {
+        comparison.observe(replicaEvent);
+    }
+
+    @Override
+    public void onMembersChanged() {
+        timers.execute(() -> links.follow(replica.raft().members()));
+    }
+
+    @Override
+    public void onSnapshotDue() {
+        replica.raft().takeSnapshot();
+    }
+
+    @Override
+    public void onCorruption(String what, Throwable cause) {
+        quarantine.quarantineNow(what, cause);
+    }
+
+    @Override
+    public void onFault(String what, Throwable cause) {
+        if (cause instanceof LostCommitsException loss) {
+            quarantine.onLostBatches(loss);
+        } else {
+            events.onFault(what, cause);
+        }
+    }
+
+    /**
+     * The leader's work has failed on this node. The replica itself may be intact, so a node that can read the affected data should lead.
+     */
+    void onLeaderFault(String what, Throwable cause) {
+        String corruption = CorruptDataException.reasonIn(cause);
+        if (corruption.isEmpty()) {
+            events.onFault(what, cause);
+        } else if (isStandalone) {
+            quarantine.quarantineNow(corruption, cause);
+        } else {
+            quarantine.quarantine(corruption);
+        }
+    }
+}

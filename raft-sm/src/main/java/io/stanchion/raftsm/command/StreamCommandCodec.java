@@ -1,0 +1,63 @@
+package io.stanchion.raftsm.command;
+
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.stream.PublishProto;
+import io.stanchion.proto.stream.StreamCommand;
+import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.model.Streams;
+
+/** Checks and decodes the commands of streams. */
+final class StreamCommandCodec {
+    private StreamCommandCodec() {}
+
+    static String check(StreamCommand command) {
+        if (command.getAccount().indexOf('/') >= 0 || command.getName().isEmpty()) {
+            return "a stream without a name, or of an invalid account";
+        }
+        return switch (command.getActionCase()) {
+            case PUBLISH ->
+                command.getPublish().hasCopy()
+                        ? CopyMessages.check(command.getPublish())
+                        : StreamAppend.check(command.getPublish());
+            case CREATE -> check(command.getName(), command.getCreate());
+            case UPDATE -> check(command.getName(), command.getUpdate());
+            case DELETE, PURGE, DELETE_MESSAGE, MOVE_CONSUMER -> "";
+            case ACTION_NOT_SET -> "a command for a stream that this version does not know";
+        };
+    }
+
+    private static String check(String name, StreamConfig config) {
+        return config.getName().equals(name) ? "" : "the configuration of another stream";
+    }
+
+    static Command decode(CommandProto proto) {
+        StreamCommand command = proto.getStream();
+        String account = command.getAccount();
+        String name = command.getName();
+        return switch (command.getActionCase()) {
+            case PUBLISH -> {
+                PublishProto run = command.getPublish();
+                yield CommandCodec.withUpload(
+                        proto,
+                        run.hasCopy()
+                                ? new CopyMessages(account, name, run, run.getRecords())
+                                : new StreamAppend(
+                                        account, name, ownerOf(command), run.getRecords(), run.getConditionsList()));
+            }
+            case CREATE -> new CreateStream(account, command.getCreate(), ownerOf(command));
+            case UPDATE -> new UpdateStream(account, command.getUpdate());
+            case DELETE -> new DeleteStream(account, name);
+            case PURGE -> new PurgeStream(account, name, command.getPurge());
+            case DELETE_MESSAGE -> new DeleteMessage(account, name, command.getDeleteMessage());
+            case MOVE_CONSUMER -> new MoveConsumer(account, name, command.getMoveConsumer());
+            case ACTION_NOT_SET ->
+                throw new IllegalStateException("a command for a stream that this version does not know");
+        };
+    }
+
+    private static BudgetOwner ownerOf(StreamCommand command) {
+        return BudgetOwner.of(
+                Streams.channelName(command.getAccount(), command.getName()), command.getUser(), command.getSource());
+    }
+}

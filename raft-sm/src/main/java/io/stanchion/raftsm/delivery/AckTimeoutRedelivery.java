@@ -1,0 +1,102 @@
+package io.stanchion.raftsm.delivery;
+
+import io.stanchion.raftsm.budget.PendingCharge;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Redelivers the messages of a subscriber whose ack deadline has passed, or that may not have arrived. */
+final class AckTimeoutRedelivery {
+    /** Each range looks at all members. So a queue group of 1 000 members redelivers about 1 000 ranges in a turn. */
+    private static final int TURN_STEPS_MAX = 1 << 20;
+
+    private AckTimeoutRedelivery() {}
+
+    /** For a caller that visits all members at once. In a large queue group, each member gets a turn of its own. */
+    static void redeliverOrDefer(Member holder, long nowNanos, DeliverySink sink) {
+        if (rangesPerTurn(holder.consumer) >= PendingCharge.RANGES_MAX) {
+            redeliver(holder, nowNanos, sink);
+        } else {
+            sink.armTimer(holder.id(), nowNanos);
+        }
+    }
+
+    private static int rangesPerTurn(Dispatcher consumer) {
+        return Math.max(1, TURN_STEPS_MAX / consumer.members().size());
+    }
+
+    /** Each message goes to the best member, which may be its current holder. The timer continues with what exceeds this turn. */
+    static void redeliver(Member holder, long nowNanos, DeliverySink sink) {
+        Dispatcher consumer = holder.consumer;
+        if (holder.hasFailedHeartbeat() && consumer.group == null) {
+            return; // a plain subscription waits for the next heartbeat; a group tries any member
+        }
+        List<PendingMessages.Range> due = holder.index.due(nowNanos, rangesPerTurn(consumer));
+        List<PendingMessages.Range> overdue = consumer.attempts.countEnded(holder, due);
+        if (consumer.group != null && !overdue.isEmpty()) {
+            consumer.group.recall(holder);
+        }
+        long run = consumer.rangeLimits.runLengthOfPending(overdue);
+        for (PendingMessages.Range range : overdue) {
+            if (consumer.attempts.areExhausted(range)) {
+                holder.pending.remove(range.first(), range.last());
+                consumer.exhausted.add(holder, range);
+                continue;
+            }
+            long next = range.first();
+            while (next <= range.last()) {
+                MemberSelection selection = MemberSelection.among(consumer.members());
+                Member member = selection.best != null ? selection.best : selection.first;
+                if (member == null) {
+                    throw new IllegalStateException(
+                            "consumer " + consumer.id() + " has no started member, but " + holder.id());
+                }
+                PendingMessages.Range part = range.take(next, selection.started == 1 ? range.size() : run);
+                consumer.rotate(member);
+                holder.pending.remove(part.first(), part.last());
+                consumer.redeliverWithinLimit(member, part);
+                next = range.after(part.last());
+            }
+        }
+        if (due.size() == rangesPerTurn(consumer)) {
+            sink.armTimer(holder.id(), nowNanos);
+        }
+    }
+
+    /** Redelivers the messages that may have been in flight when the member's connection was lost at {@code lostNanos}. */
+    static void redeliverInFlight(Member member, long lostNanos) {
+        redeliverMatching(member, range -> range.term() == 0 || isInFlight(member, range, lostNanos));
+    }
+
+    /** Redelivers the messages that may have been in flight when an earlier leader was lost at {@code lostNanos}. */
+    static void redeliverAfterFailover(Member member, long lostNanos) {
+        redeliverMatching(
+                member,
+                range -> range.term() == 0
+                        || (range.term() != member.consumer.term && isInFlight(member, range, lostNanos)));
+    }
+
+    private static boolean isInFlight(Member member, PendingMessages.Range range, long lostNanos) {
+        return range.deadlineNanos() - member.state.ackWaitNanos() >= lostNanos - PendingMessages.IN_FLIGHT_NANOS;
+    }
+
+    /** A queue group reassigns messages that were never sent to the member; the member keeps the others. */
+    static void redeliverMatching(Member member, Predicate<PendingMessages.Range> which) {
+        Dispatcher consumer = member.consumer;
+        List<PendingMessages.Range> unsent = new ArrayList<>();
+        List<PendingMessages.Range> chosen =
+                member.pending.ranges().stream().filter(which).toList();
+        for (PendingMessages.Range range : consumer.attempts.countEnded(member, chosen)) {
+            member.pending.remove(range.first(), range.last());
+            if (range.term() == 0 && consumer.group != null) {
+                unsent.add(range);
+            } else {
+                consumer.redeliverWithinLimit(member, range);
+            }
+        }
+        if (!unsent.isEmpty()) {
+            consumer.reassign(unsent, new ReassignmentTargets(consumer.members(), 0));
+        }
+    }
+}

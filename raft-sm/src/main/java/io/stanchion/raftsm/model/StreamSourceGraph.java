@@ -1,0 +1,191 @@
+package io.stanchion.raftsm.model;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.QualifiedName;
+import io.stanchion.proto.StreamSources;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.StreamSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** Which streams copy from which. It follows from their configurations, and has no cycle. Owned by the apply thread. */
+final class StreamSourceGraph {
+    /** Of all mirrors and sources of one origin. Apply matches each new subject of the origin against them. */
+    private static final int FILTERS_MAX = 1_024;
+
+    /**
+     * Of one message, in all streams together. Sources multiply: in a chain of 20 streams that each have the previous one as a source ten times, one
+     * publish would cause more copies than a cluster can ever store.
+     */
+    private static final int COPIES_MAX = 100_000;
+
+    private final Streams streams;
+    private final Map<QualifiedName, List<CopySource>> byOrigin = new LinkedHashMap<>();
+
+    StreamSourceGraph(Streams streams) {
+        this.streams = streams;
+    }
+
+    private List<CopySource> readersOf(String account, String name) {
+        return byOrigin.isEmpty() ? List.of() : byOrigin.getOrDefault(new QualifiedName(account, name), List.of());
+    }
+
+    private List<CopySource> readersOf(Stream stream) {
+        return readersOf(stream.account(), stream.config().getName());
+    }
+
+    void add(Stream target) {
+        for (CopySource origin : target.origins().all()) {
+            byOrigin.computeIfAbsent(
+                            new QualifiedName(target.account(), origin.source.getName()), name -> new ArrayList<>())
+                    .add(origin);
+        }
+    }
+
+    /** Leaves it to a sweep to remove the messages that the origins have kept only for this stream. */
+    void remove(Stream target) {
+        for (CopySource origin : target.origins().all()) {
+            byOrigin.computeIfPresent(new QualifiedName(target.account(), origin.source.getName()), (name, readers) -> {
+                readers.remove(origin);
+                return readers.isEmpty() ? null : readers;
+            });
+            Stream from = streams.get(target.account(), origin.source.getName());
+            if (from != null && from.config().getRetention() != StreamConfig.Retention.LIMITS) {
+                from.sweepLater(origin.next(from), from.content().last());
+            }
+        }
+    }
+
+    /** The filters of the streams that copy from this one. */
+    int filterCount(Stream stream) {
+        return readersOf(stream).stream()
+                .mapToInt(reader -> reader.filter.patterns().size())
+                .sum();
+    }
+
+    /** The IDs of the streams that copy from this one. */
+    List<Long> targetsOf(Stream stream) {
+        List<CopySource> readers = readersOf(stream);
+        return readers.isEmpty()
+                ? List.of()
+                : readers.stream()
+                        .map(reader -> reader.target.channel().id())
+                        .distinct()
+                        .toList();
+    }
+
+    /**
+     * Which messages of a subject the retention policy keeps. A message stays until each copy has it. In a work queue, a copy also takes the
+     * message from the consumers.
+     */
+    LongPredicate neededOf(Stream from, ByteString subject) {
+        LongPredicate byConsumers = from.consumers().neededOf(subject);
+        List<CopySource> readers = readersOf(from);
+        if (readers.isEmpty()) {
+            return byConsumers;
+        }
+        long firstUncopied = Long.MAX_VALUE;
+        long firstTaken = Long.MAX_VALUE;
+        for (CopySource reader : readers) {
+            if (!reader.target.config().getSealed() && reader.filter.matches(subject)) {
+                firstUncopied = Math.min(firstUncopied, reader.next(from));
+                if (from.config().getRetention() == StreamConfig.Retention.WORKQUEUE && reader.firstCopied(from) != 0) {
+                    firstTaken = Math.min(firstTaken, reader.firstCopied(from));
+                }
+            }
+        }
+        long uncopied = firstUncopied;
+        long taken = firstTaken;
+        return sequence -> sequence >= uncopied || (sequence < taken && byConsumers.test(sequence));
+    }
+
+    /** Returns why a stream cannot copy from these origins, or null if it can. */
+    @Nullable
+    ApiError check(String account, StreamConfig wanted) {
+        Map<String, Integer> filters = new LinkedHashMap<>();
+        StreamSources.of(wanted)
+                .forEach(source -> filters.merge(
+                        source.getName(), StreamSources.filtersOf(source).size(), Integer::sum));
+        for (Map.Entry<String, Integer> origin : filters.entrySet()) {
+            Stream from = streams.get(account, origin.getKey());
+            if (from instanceof ChannelStream) {
+                return CopySource.IS_CHANNEL;
+            } else if (from != null
+                    && wanted.getMaxMsgSize() > 0
+                    && wanted.getMaxMsgSize() < from.config().getMaxMsgSize()) {
+                return (wanted.hasMirror()
+                                ? JetStreamError.MIRROR_MESSAGE_SIZE_TOO_SMALL
+                                : JetStreamError.SOURCE_MESSAGE_SIZE_TOO_SMALL)
+                        .toProto();
+            }
+            int ofOthers = readersOf(account, origin.getKey()).stream()
+                    .filter(reader -> !reader.target.config().getName().equals(wanted.getName()))
+                    .mapToInt(reader -> reader.filter.patterns().size())
+                    .sum();
+            if (ofOthers + origin.getValue() > FILTERS_MAX) {
+                return JetStreamError.INVALID_CONFIG.with("stream " + origin.getKey()
+                        + " has too many mirrors and sources, maximum allowed is " + FILTERS_MAX + " filters in total");
+            }
+        }
+        if (leadsTo(account, filters.keySet(), wanted.getName())) {
+            return JetStreamError.INVALID_CONFIG.with("detected cycle");
+        }
+        Stream present = streams.get(account, wanted.getName());
+        boolean keepsSources = present != null
+                && new LinkedHashSet<>(StreamSources.of(present.config())).containsAll(StreamSources.of(wanted));
+        return streams.hasWorkShares() && !filters.isEmpty() && !keepsSources ? checkCopies(account, wanted) : null;
+    }
+
+    /** Counts the paths that begin at each stream, whatever their filters are. A stream is counted after all that copy from it. */
+    private @Nullable ApiError checkCopies(String account, StreamConfig wanted) {
+        Map<String, List<StreamSource>> sources = new LinkedHashMap<>();
+        streams.of(account)
+                .forEach(stream -> sources.put(stream.config().getName(), StreamSources.of(stream.config())));
+        sources.put(wanted.getName(), StreamSources.of(wanted));
+        Map<String, Integer> uncountedReaders = new LinkedHashMap<>();
+        sources.values()
+                .forEach(own -> own.forEach(source -> uncountedReaders.merge(source.getName(), 1, Integer::sum)));
+        ArrayDeque<String> counted = new ArrayDeque<>(sources.keySet());
+        counted.removeIf(uncountedReaders::containsKey);
+        Map<String, Integer> copies = new LinkedHashMap<>();
+        while (!counted.isEmpty()) {
+            String target = counted.remove();
+            for (StreamSource source : sources.getOrDefault(target, List.of())) {
+                String origin = source.getName();
+                if (copies.merge(origin, 1 + copies.getOrDefault(target, 0), Integer::sum) > COPIES_MAX) {
+                    return JetStreamError.INVALID_CONFIG.with(
+                            "a message of stream " + origin + " could be copied more than " + COPIES_MAX
+                                    + " times; use fewer sources, with several subject transforms each");
+                } else if (uncountedReaders.merge(origin, -1, Integer::sum) == 0) {
+                    counted.add(origin);
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Whether a stream is among these origins, or among those from which they copy in turn. */
+    private boolean leadsTo(String account, Set<String> origins, String name) {
+        Set<String> seen = new LinkedHashSet<>(origins);
+        ArrayDeque<String> open = new ArrayDeque<>(origins);
+        while (!open.isEmpty() && !seen.contains(name)) {
+            Stream stream = streams.get(account, open.remove());
+            if (stream != null) {
+                StreamSources.of(stream.config()).stream()
+                        .map(StreamSource::getName)
+                        .filter(seen::add)
+                        .forEach(open::add);
+            }
+        }
+        return seen.contains(name);
+    }
+}

@@ -1,0 +1,122 @@
+package io.stanchion.raftsm.model.row;
+
+import io.stanchion.raftsm.budget.MemoryBudget;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * The rows that changed since the last drain, each once. A row that replaces a deleted one under the same key was created later and is
+ * listed later, so writing them in this order ends with the right one.
+ */
+public final class DirtyRows {
+    private final List<StoredRow> listed = new ArrayList<>();
+    private final List<ChannelRuns> appended = new ArrayList<>();
+    private final List<ChannelRuns> shrunk = new ArrayList<>();
+    private final Fingerprint fingerprint = new Fingerprint();
+    private final RollingDigest digest = new RollingDigest(fingerprint);
+    private final MemoryBudget budget = new MemoryBudget();
+    private final LargeMessages largeMessages = new LargeMessages(this);
+    private final List<ChangeSet.PutRun> chunks = new ArrayList<>();
+
+    private final Index index;
+    private final TreeMap<Long, SequenceRanges> deleted = new TreeMap<>();
+    private Consumer<StoredRow> observer = row -> {};
+
+    public DirtyRows(IndexStore store) {
+        index = new Index(store, fingerprint);
+    }
+
+    /** The rows of streams that are not on the heap. */
+    public Index index() {
+        return index;
+    }
+
+    /** Reports each change from now on, as {@link StoredRow#aggregate} of its row. There is one observer. */
+    public void observe(Consumer<StoredRow> newObserver) {
+        observer = newObserver;
+    }
+
+    void onChanged(StoredRow row) {
+        observer.accept(row.aggregate());
+    }
+
+    /** Every row is charged to it. */
+    public MemoryBudget budget() {
+        return budget;
+    }
+
+    public LargeMessages largeMessages() {
+        return largeMessages;
+    }
+
+    void list(ChangeSet.PutRun chunk) {
+        chunks.add(chunk);
+    }
+
+    void listDeleted(long channelId, SequenceRanges all) {
+        deleted.put(channelId, all);
+    }
+
+    /** Passes on the ID and {@link ChannelMessages#deleted} of each channel that has deleted a message since the last call. */
+    public void drainDeleted(BiConsumer<Long, SequenceRanges> store) {
+        while (!deleted.isEmpty()) {
+            Map.Entry<Long, SequenceRanges> next = deleted.pollFirstEntry();
+            store.accept(next.getKey(), next.getValue());
+        }
+    }
+
+    void list(StoredRow row) {
+        listed.add(row);
+    }
+
+    void list(ChannelRuns runs) {
+        appended.add(runs);
+    }
+
+    void listHoles(ChannelRuns runs) {
+        shrunk.add(runs);
+    }
+
+    Fingerprint fingerprint() {
+        return fingerprint;
+    }
+
+    public RollingDigest digest() {
+        return digest;
+    }
+
+    /** Adds the changed rows to the digest. The next drain still lists them. */
+    public void count() {
+        index.commit();
+        listed.forEach(StoredRow::count);
+    }
+
+    public ChangeSet drain() {
+        List<ChangeSet.PutRun> runs = drainRuns();
+        Index.Writes indexWrites = index.drain(); // first, because the rows of streams have the digests of the index
+        List<ChangeSet.Holes> holes = new ArrayList<>();
+        shrunk.forEach(channel -> channel.drainHolesTo(holes));
+        shrunk.clear();
+        List<ChangeSet.Trim> trims = new ArrayList<>();
+        List<ChangeSet.Row> rows = new ArrayList<>(listed.size());
+        for (StoredRow row : listed) {
+            row.drainTo(trims, rows);
+        }
+        listed.clear();
+        return new ChangeSet(runs, holes, trims, rows, indexWrites);
+    }
+
+    /** Only the messages; their channels' rows stay listed. */
+    public List<ChangeSet.PutRun> drainRuns() {
+        List<ChangeSet.PutRun> runs = new ArrayList<>(chunks);
+        chunks.clear();
+        appended.forEach(channel -> channel.drainTo(runs));
+        appended.clear();
+        return runs;
+    }
+}
