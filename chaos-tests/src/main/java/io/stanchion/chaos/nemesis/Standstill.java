@@ -23,6 +23,12 @@ record Standstill(String name, boolean includesNodes) implements Nemesis {
     /** Between the returns of two clients, so that some members of a queue group run while others stand still. */
     private static final long STAGGER_MILLIS_MAX = 2_000;
 
+    /**
+     * A client that resumes drops its connection, and with it a streaming ping. The next fault waits for the following ping, 5 s later. Otherwise
+     * a frozen node could swallow two more, and the library gives up a session after three.
+     */
+    private static final long NEXT_PING_MILLIS = 5_500;
+
     static List<Nemesis> variants() {
         return List.of(new Standstill("stall-clients", false), new Standstill("stall-all", true));
     }
@@ -51,5 +57,6 @@ record Standstill(String name, boolean includesNodes) implements Nemesis {
             HostCommand.signal("CONT", pids);
             faults.record("SIGCONT " + targets);
         }
+        FaultDuration.millis(NEXT_PING_MILLIS);
     }
 }
