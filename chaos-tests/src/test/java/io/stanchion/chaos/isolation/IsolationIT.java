@@ -88,6 +88,9 @@ class IsolationIT {
         Outcome outcome = new Outcome(attack, probes.takeLongest());
         System.out.println(outcome);
         for (NodeProcess node : cluster.nodes()) {
+            if (outcome.longest.millis() > WAIT_MILLIS_MAX) {
+                System.out.println("log of node " + node.id() + ": " + node.logTail());
+            }
             assertThat(node.isAlive())
                     .as(() -> attack + " has stopped a node:\n" + node.logTail())
                     .isTrue();

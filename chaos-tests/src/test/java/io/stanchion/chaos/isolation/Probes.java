@@ -47,7 +47,7 @@ final class Probes {
      * The time of one round trip. An error counts as an endless wait.
      *
      * @param millis without the time in which this process could not run
-     * @param wallMillis with that time
+     * @param wallMillis with that time; for an error, the time until it occurred
      */
     record Wait(String operation, long millis, long wallMillis) {
         static final Wait NONE = new Wait("none", 0, 0);
@@ -97,10 +97,11 @@ final class Probes {
         threads.add(thread);
         AtomicInteger turn = new AtomicInteger();
         Runnable once = () -> {
+            long start = System.nanoTime();
             try {
                 probe.run(sessions.get(turn.getAndIncrement() % sessions.size()));
             } catch (Exception e) {
-                add(new Wait(e.toString(), Long.MAX_VALUE, Long.MAX_VALUE));
+                add(new Wait(e.toString(), Long.MAX_VALUE, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start)));
             }
         };
         var unused = thread.scheduleWithFixedDelay(once, 0, REST_MILLIS, TimeUnit.MILLISECONDS);
