@@ -10,13 +10,16 @@ import java.util.function.LongSupplier;
  * here too, and a node refuses its own clients when the cluster as a whole has too many. Thread-safe.
  *
  * <p>Large connections have dynamic thresholds: a connection may hold as much as remains free, a user twice as much, and an account four
- * times as much. Small connections need only free memory. The last eighth is a reserve for small connections, with a fixed share for each
- * user and account. The subscriptions of other nodes do not reduce the reserve, because this node does not know their owners.
+ * times as much. Small connections need only free memory. The last eighth is a reserve for small connections. A user may hold an eighth of it,
+ * and an account half. Queues fill within a second, so for queued items an account may hold only as much as remains free of it.
+ *
+ * <p>The subscriptions of other nodes do not reduce the reserve, because this node does not know their owners.
  */
 public final class ClientMemoryQuota {
     private static final FairShare CONNECTION_SHARE = new FairShare(1);
     private static final FairShare USER_SHARE = new FairShare(2);
     private static final FairShare ACCOUNT_SHARE = new FairShare(4);
+    private static final FairShare RESERVE_SHARE = new FairShare(1);
     private static final FairShare QUEUED_ITEMS_SHARE = new FairShare(2);
 
     /** Links are few, so their shares are this many times those of clients. */
@@ -147,8 +150,9 @@ public final class ClientMemoryQuota {
     }
 
     private boolean tryTakeFromReserve(Owner owner, long bytes) {
-        boolean isEnough = takenFromReserve.total() + bytes <= reserveBytes
-                && takenFromReserve.ofAccount(owner) + bytes <= reserveBytes / 2
+        long free = reserveBytes - takenFromReserve.total() - bytes;
+        long ofAccount = takenFromReserve.ofAccount(owner) + bytes;
+ boolean isEnough = free >= 0 && (accountLimit == AccountLimit.LARGE_HOLDERS ? ofAccount <= reserveBytes / 2 : RESERVE_SHARE.allows(ofAccount, free))
                 && takenFromReserve.ofUser(owner) + bytes <= reserveBytes / 8;
         if (isEnough) {
             takenFromReserve.add(owner, bytes);

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.core.memory;
 
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
@@ -16,5 +17,15 @@ class ClientMemoryQuotaTest {
         }
 
         assertThat(memory.tryTake(Owner.of("ann", "user", 0), 1 << 20, 0)).isTrue();
+    }
+
+    @Test
+    void shouldLeaveRoomForASmallItemWhenSeveralAccountsHaveFilledTheirQueues() {
+        ClientMemoryQuota memory = ClientMemoryQuota.forQueuedItems(8 << 20);
+        for (int i = 0; i < 50_000; i++) {
+            memory.tryTake(Owner.of("eve" + i / 10_000, "user" + i % 20, 0), 1_000, 0);
+        }
+
+        assertThat(memory.tryTake(Owner.of("ann", "user", 0), 1_000, 0)).isTrue();
     }
 }
