@@ -47,8 +47,9 @@ public final class ExposedNames {
 
     /** The name of a channel's stream: {@code orders.eu} becomes {@code orders:eu}. */
     public static String streamOf(String channel) {
-        String name =
-                Arrays.stream(channel.split("\\.", -1)).map(ExposedNames::escape).collect(Collectors.joining(SEPARATOR));
+        String name = Arrays.stream(channel.split("\\.", -1))
+                .map(ExposedNames::escape)
+                .collect(Collectors.joining(SEPARATOR));
         return name.length() <= LENGTH_MAX ? name : HASHED + hash(channel);
     }
 

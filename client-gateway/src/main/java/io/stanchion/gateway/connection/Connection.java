@@ -2,9 +2,9 @@ package io.stanchion.gateway.connection;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.stanchion.gateway.connection.status.ClientSubscriptionStatus;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
-import io.stanchion.gateway.connection.status.ClientSubscriptionStatus;
 import io.stanchion.gateway.connection.status.SingleWriterCounter;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;

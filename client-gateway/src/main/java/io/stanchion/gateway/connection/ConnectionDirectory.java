@@ -1,9 +1,9 @@
 package io.stanchion.gateway.connection;
 
 import io.stanchion.gateway.connection.status.AccountStatus;
+import io.stanchion.gateway.connection.status.ClientSubscriptionStatus;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
-import io.stanchion.gateway.connection.status.ClientSubscriptionStatus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -42,7 +42,10 @@ public final class NatsSocketHandler extends ChannelInboundHandlerAdapter {
      * @param slot the slot of the client, if it already has one
      */
     public NatsSocketHandler(
-            GatewayState gateway, ClientPortSettings port, UpgradeRequest upgradeRequest, ConnectionSlots.@Nullable Slot slot) {
+            GatewayState gateway,
+            ClientPortSettings port,
+            UpgradeRequest upgradeRequest,
+            ConnectionSlots.@Nullable Slot slot) {
         this.slot = slot;
         this.gateway = gateway;
         this.port = port;

@@ -49,7 +49,11 @@ public final class PingTimer {
     }
 
     private record Client(
-            GatewayState gateway, ClientPortSettings port, ClientWriter writer, ReadThrottle readThrottle, Runnable close)
+            GatewayState gateway,
+            ClientPortSettings port,
+            ClientWriter writer,
+            ReadThrottle readThrottle,
+            Runnable close)
             implements Target {
         @Override
         public long pingIntervalMillis() {
@@ -79,7 +83,11 @@ public final class PingTimer {
 
     /** @param onStale ends the connection */
     static PingTimer ofClient(
-            GatewayState gateway, ClientPortSettings port, ClientWriter writer, ReadThrottle readThrottle, Runnable onStale) {
+            GatewayState gateway,
+            ClientPortSettings port,
+            ClientWriter writer,
+            ReadThrottle readThrottle,
+            Runnable onStale) {
         return new PingTimer(
                 gateway, writer.loopContext().loop(), new Client(gateway, port, writer, readThrottle, onStale));
     }

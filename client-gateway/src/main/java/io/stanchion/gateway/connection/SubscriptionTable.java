@@ -1,12 +1,12 @@
 package io.stanchion.gateway.connection;
 
-import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.connection.status.ClientSubscriptionStatus;
-import io.stanchion.gateway.core.SlowImporterLimit;
+import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Receiver;
 import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.SlowImporterLimit;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionScope;

@@ -118,7 +118,8 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
     }
 
     /** For a server that requires TLS although none is configured. Uses the JVM's default trust store. */
-    private static ExternalNats connectSecured(ExternalNatsConfig config, ExternalNatsListener events, MemoryPlan memory)
+    private static ExternalNats connectSecured(
+            ExternalNatsConfig config, ExternalNatsListener events, MemoryPlan memory)
             throws IOException, InterruptedException {
         Options options = options(config, events, true);
         try {

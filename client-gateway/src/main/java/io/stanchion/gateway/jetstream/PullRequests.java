@@ -73,7 +73,8 @@ final class PullRequests {
                 .setConsumer(ConsumerRequest.newBuilder()
                         .setStream(stream)
                         .setConsumer(consumer)
-                        .setRestrictedUser(ChannelAuthorizer.restrictedUser(sender.login(), sender.permissions(), consumer))
+                        .setRestrictedUser(
+                                ChannelAuthorizer.restrictedUser(sender.login(), sender.permissions(), consumer))
                         .setPull(pull))
                 .build();
         Subject subject = request.subject();

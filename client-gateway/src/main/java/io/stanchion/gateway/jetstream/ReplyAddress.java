@@ -16,7 +16,8 @@ public record ReplyAddress(Subject subject, Recipient recipient) {
         return reply == null || sender == null
                 ? null
                 : new ReplyAddress(
-                        reply, SubjectAuthorizer.recipient(sender.login(), SubjectAuthorizer.permissionsOf(sender), reply));
+                        reply,
+                        SubjectAuthorizer.recipient(sender.login(), SubjectAuthorizer.permissionsOf(sender), reply));
     }
 
     /** The message has no sender, so no service and no stream takes it for a request. */

@@ -60,7 +60,8 @@ final class StreamApi {
 
     private static StreamConfigValidator rules(ApiCall call) {
         JetStreamContext service = call.context().service();
-        return new StreamConfigValidator(service.settings().get(), service.cluster().get(), call.permissions());
+        return new StreamConfigValidator(
+                service.settings().get(), service.cluster().get(), call.permissions());
     }
 
     private static void advise(ApiCall call, Advisory.Kind kind) {

@@ -76,7 +76,8 @@ final class StreamPublishRequests implements Subscriber {
     @Override
     public boolean deliver(Message message) {
         Subject subject = message.subject();
-        if (SubjectAuthorizer.isInternal(subject) || context.router().streaming().isRequest(subject)) {
+        if (SubjectAuthorizer.isInternal(subject)
+                || context.router().streaming().isRequest(subject)) {
             return false;
         }
         if (hasChangedSubjects && isRepeated(message)) {

@@ -282,7 +282,8 @@ public final class Link {
      *
      * @param accepts whether the other server may get a message; called on any thread
      */
-    public LinkAccountBinding bind(Account account, Hop hop, String spokeCluster, Login user, Predicate<Message> accepts) {
+    public LinkAccountBinding bind(
+            Account account, Hop hop, String spokeCluster, Login user, Predicate<Message> accepts) {
         LinkAccountBinding binding = new LinkAccountBinding(this, account, hop, spokeCluster, user, accepts);
         LinkAccountBinding replaced = bindings.put(Subject.of(account.name()), binding);
         if (replaced != null) {

@@ -1,10 +1,10 @@
 package io.stanchion.gateway.link;
 
 import io.stanchion.gateway.connection.status.CloseReason;
-import io.stanchion.gateway.core.SlowImporterLimit;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Receiver;
 import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.SlowImporterLimit;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLink;
@@ -56,7 +56,8 @@ public final class LinkAccountBinding {
     private Subject lastCluster = Subject.of("");
     private String lastClusterName = "";
 
-    LinkAccountBinding(Link link, Account account, Hop hop, String spokeCluster, Login login, Predicate<Message> accepts) {
+    LinkAccountBinding(
+            Link link, Account account, Hop hop, String spokeCluster, Login login, Predicate<Message> accepts) {
         this.link = link;
         this.accepts = accepts;
         this.windows = link.output().windowsOf(account);

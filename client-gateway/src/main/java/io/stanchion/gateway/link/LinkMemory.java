@@ -1,7 +1,7 @@
 package io.stanchion.gateway.link;
 
-import io.stanchion.gateway.connection.EvictableSocket;
 import io.stanchion.gateway.connection.ConnectionHeapCost;
+import io.stanchion.gateway.connection.EvictableSocket;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;

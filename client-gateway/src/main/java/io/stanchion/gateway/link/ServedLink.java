@@ -137,7 +137,8 @@ public final class ServedLink {
             return State.RIVAL;
         }
         boolean isServed = !group.hasServingNode()
-                || attachments.values().stream().anyMatch(each -> each.accountLink.serviceMode() == LinkServingMode.SERVED);
+                || attachments.values().stream()
+                        .anyMatch(each -> each.accountLink.serviceMode() == LinkServingMode.SERVED);
         return isServed ? State.SERVED : State.STANDBY;
     }
 

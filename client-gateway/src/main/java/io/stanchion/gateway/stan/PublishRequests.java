@@ -9,10 +9,10 @@ import io.stanchion.gateway.core.PublishOrder;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
-import io.stanchion.gateway.service.DecodedNameCache;
 import io.stanchion.gateway.service.Caller;
-import io.stanchion.gateway.service.ReplySender;
+import io.stanchion.gateway.service.DecodedNameCache;
 import io.stanchion.gateway.service.ProtobufFieldReader;
+import io.stanchion.gateway.service.ReplySender;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.QualifiedName;
@@ -59,8 +59,8 @@ final class PublishRequests implements Subscriber {
         this.refusals = refusals;
         this.channels = new DecodedNameCache<>(NAMES, bytes -> Channel.of(account, subjectPrefix, bytes));
         this.clients = new DecodedNameCache<>(NAMES, bytes -> Client.of(account, bytes));
-        this.connIds =
-                new DecodedNameCache<>(NAMES, bytes -> AccountScopedLog.fullConnId(account, ByteString.copyFrom(bytes)));
+        this.connIds = new DecodedNameCache<>(
+                NAMES, bytes -> AccountScopedLog.fullConnId(account, ByteString.copyFrom(bytes)));
     }
 
     @Override

@@ -209,7 +209,8 @@ class SubscriptionMemoryTest {
         try (client) {
             client.write("CONNECT {}\r\nCONNECT {}\r\n");
 
-            assertThat(client.gateway().connectionMemory().takenBytes()).isEqualTo(ConnectionHeapCost.of(client.port()));
+            assertThat(client.gateway().connectionMemory().takenBytes())
+                    .isEqualTo(ConnectionHeapCost.of(client.port()));
         }
         assertThat(client.gateway().connectionMemory().takenBytes()).isZero();
     }

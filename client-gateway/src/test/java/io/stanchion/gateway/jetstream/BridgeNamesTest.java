@@ -2,9 +2,9 @@ package io.stanchion.gateway.jetstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.proto.ChannelExposure;
 import io.stanchion.proto.ExposedNames;
 import io.stanchion.proto.ExposedNames.Durable;
-import io.stanchion.proto.ChannelExposure;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.command.JetStreamSettings;
 import java.util.List;

@@ -62,7 +62,8 @@ record DeadLetter(long term, List<Letter> letters) implements Command {
         return CommandResult.of(ReplyProto.newBuilder().setDeadLetters(replies).build(), out);
     }
 
-    private static DeadLetterReply apply(Letter letter, EntryMetadata context, MachineState state, EffectCollector out) {
+    private static DeadLetterReply apply(
+            Letter letter, EntryMetadata context, MachineState state, EffectCollector out) {
         DeadLetterReply.Builder reply = DeadLetterReply.newBuilder();
         Consumer consumer = state.consumer(letter.consumer);
         LargeRecord large = LargeRecord.tryParseRun(letter.record);

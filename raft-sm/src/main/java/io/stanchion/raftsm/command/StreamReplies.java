@@ -6,10 +6,10 @@ import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.proto.stream.StreamReply;
-import io.stanchion.raftsm.model.StreamConfigMapper;
 import io.stanchion.raftsm.model.ChannelStream;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.Stream;
+import io.stanchion.raftsm.model.StreamConfigMapper;
 
 /** The outcomes of the commands of streams. */
 final class StreamReplies {

@@ -2,8 +2,8 @@ package io.stanchion.raftsm.model;
 
 import io.stanchion.raftsm.model.ReplicaEvent.DigestReported;
 import io.stanchion.raftsm.model.ReplicaEvent.DigestTaken;
-import io.stanchion.raftsm.model.row.DirtyRows;
 import io.stanchion.raftsm.model.row.Digest;
+import io.stanchion.raftsm.model.row.DirtyRows;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,8 +2,8 @@ package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.record.GatewayRecord;
-import io.stanchion.raftsm.model.row.DirtyRows;
 import io.stanchion.raftsm.model.row.ChangeSet;
+import io.stanchion.raftsm.model.row.DirtyRows;
 import io.stanchion.raftsm.model.row.StoredRow;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -144,8 +144,8 @@ public final class ProtocolBridge {
     private void expose(Channel channel, EffectCollector out) {
         QualifiedName name = QualifiedName.of(channel.name());
         String account = exposure().accountOf(name);
-        StreamConfig config =
-                StreamConfigMapper.initial(name.name(), state.settings().jetStream().settings());
+        StreamConfig config = StreamConfigMapper.initial(
+                name.name(), state.settings().jetStream().settings());
         if (state.streams().get(account, config.getName()) == null) {
             state.streams().expose(account, channel, config, out);
             channel.consumers().forEach(consumer -> SharedDurables.share(state, consumer, out));
@@ -234,7 +234,10 @@ public final class ProtocolBridge {
     public void update(ChannelStream stream, StreamConfig wanted, EffectCollector out) {
         Channel channel = stream.channel();
         state.streams()
-                .update(stream, StreamConfigMapper.stored(wanted, stream.config().getChannel()), out);
+                .update(
+                        stream,
+                        StreamConfigMapper.stored(wanted, stream.config().getChannel()),
+                        out);
         state.limit(
                 channel,
                 channel.ownLimits().toBuilder()

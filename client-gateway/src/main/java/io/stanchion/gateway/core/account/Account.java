@@ -1,7 +1,7 @@
 package io.stanchion.gateway.core.account;
 
-import io.stanchion.gateway.core.SlowImporterLimit;
 import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SlowImporterLimit;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;

@@ -39,7 +39,8 @@ final class ImportReplyRouter implements AutoCloseable {
     private final Object lock = new Object();
 
     /** Ordered by expiry. Guarded by the lock, like the next two fields. */
-    private final MemoryBoundedMap<Path> open = new MemoryBoundedMap<>(OPEN_MAX, path -> PATH_BYTES + path.reply.heapBytes());
+    private final MemoryBoundedMap<Path> open =
+            new MemoryBoundedMap<>(OPEN_MAX, path -> PATH_BYTES + path.reply.heapBytes());
 
     private long number;
 

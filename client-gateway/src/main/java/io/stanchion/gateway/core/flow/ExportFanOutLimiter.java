@@ -1,8 +1,8 @@
 package io.stanchion.gateway.core.flow;
 
 import io.netty.util.concurrent.FastThreadLocal;
-import io.stanchion.gateway.core.SlowImporterLimit;
 import io.stanchion.gateway.core.Receiver;
+import io.stanchion.gateway.core.SlowImporterLimit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -47,7 +47,8 @@ public final class ExportFanOutLimiter {
      */
     public static void onExported(Object exported, @Nullable Receiver receiver, int subscriptions) {
         ResumableJob job = ResumableJob.running();
-        ExportFanOutLimiter guard = job == null ? RUNNING.getIfExists() : job.share().exports();
+        ExportFanOutLimiter guard =
+                job == null ? RUNNING.getIfExists() : job.share().exports();
         if (guard != null && receiver != null) {
             guard.onMatches(exported, receiver, subscriptions);
         }

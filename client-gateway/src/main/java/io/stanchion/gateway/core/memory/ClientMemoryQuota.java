@@ -152,7 +152,10 @@ public final class ClientMemoryQuota {
     private boolean tryTakeFromReserve(Owner owner, long bytes) {
         long free = reserveBytes - takenFromReserve.total() - bytes;
         long ofAccount = takenFromReserve.ofAccount(owner) + bytes;
- boolean isEnough = free >= 0 && (accountLimit == AccountLimit.LARGE_HOLDERS ? ofAccount <= reserveBytes / 2 : RESERVE_SHARE.allows(ofAccount, free))
+        boolean isEnough = free >= 0
+                && (accountLimit == AccountLimit.LARGE_HOLDERS
+                        ? ofAccount <= reserveBytes / 2
+                        : RESERVE_SHARE.allows(ofAccount, free))
                 && takenFromReserve.ofUser(owner) + bytes <= reserveBytes / 8;
         if (isEnough) {
             takenFromReserve.add(owner, bytes);

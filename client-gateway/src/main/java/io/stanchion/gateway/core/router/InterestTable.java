@@ -77,8 +77,8 @@ final class InterestTable {
                 mesh.set(pattern, group, changed.login(), changed.origin(), changed.weight());
             }
             if (changed.next() instanceof Peer peer && wasKnown != changed.weight() > 0) {
-                long bytes =
-                        SubscriptionHeapCost.link(pattern, group, changed.origin().spokeCluster(), changed.login());
+                long bytes = SubscriptionHeapCost.link(
+                        pattern, group, changed.origin().spokeCluster(), changed.login());
                 charge(peer, wasKnown ? -bytes : bytes);
             }
         });

@@ -23,7 +23,11 @@ final class LinkInterestView {
 
     /** @param isBySpoke whether each spoke cluster has a sum of its own */
     LinkInterestView(
-            Origin link, boolean isBySpoke, LinkInterestListener listener, InterestFilter filter, LinkServingMode mode) {
+            Origin link,
+            boolean isBySpoke,
+            LinkInterestListener listener,
+            InterestFilter filter,
+            LinkServingMode mode) {
         this.link = link;
         this.isBySpoke = isBySpoke;
         this.listener = listener;

@@ -18,7 +18,8 @@ final class QueueGroupTree {
     private final @Nullable QueueGroupTree left;
     private final @Nullable QueueGroupTree right;
 
-    private QueueGroupTree(Subject name, List<LinkInterest> members, @Nullable QueueGroupTree left, @Nullable QueueGroupTree right) {
+    private QueueGroupTree(
+            Subject name, List<LinkInterest> members, @Nullable QueueGroupTree left, @Nullable QueueGroupTree right) {
         this.name = name;
         this.members = members;
         this.left = left;

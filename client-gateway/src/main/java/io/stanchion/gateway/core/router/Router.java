@@ -64,7 +64,8 @@ public final class Router implements MessageBus {
         this(
                 bytes -> {},
                 new MemoryCharge(
-                        ClientMemoryQuota.forEvictableEntries(MemoryPlan.ofWholeHeap()), ClientMemoryQuota.Owner.of("", "", 0)),
+                        ClientMemoryQuota.forEvictableEntries(MemoryPlan.ofWholeHeap()),
+                        ClientMemoryQuota.Owner.of("", "", 0)),
                 System::nanoTime);
     }
 
@@ -200,7 +201,8 @@ public final class Router implements MessageBus {
     }
 
     /** Delivers a message of a peer or a link. */
-    void receive(Message message, Interests interests, List<Subject> queueGroups, Origin origin, LinkServingMode services) {
+    void receive(
+            Message message, Interests interests, List<Subject> queueGroups, Origin origin, LinkServingMode services) {
         if (!RoutedReplyPrefix.isIn(message.subject())) {
             deliver(message, interests, queueGroups, origin, services);
             return;

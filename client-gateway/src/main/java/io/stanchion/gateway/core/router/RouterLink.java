@@ -224,7 +224,8 @@ public final class RouterLink implements AutoCloseable {
          * partition would take it as a request of the link, with the link's rights.
          */
         private boolean wouldActAsRequest(Message message) {
-            return message.recipient() != null && router.streaming().isRequest(RoutedReplyPrefix.strip(message.subject()));
+            return message.recipient() != null
+                    && router.streaming().isRequest(RoutedReplyPrefix.strip(message.subject()));
         }
 
         /** Other servers know no recipients, so they would pass the message to any subscriber. */

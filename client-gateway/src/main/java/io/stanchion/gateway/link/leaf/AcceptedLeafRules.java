@@ -106,7 +106,8 @@ final class AcceptedLeafRules implements LeafRules {
     /** What a restricted spoke is told in place of single inboxes, whose names it must not learn. */
     List<Subject> inboxWildcards() {
         return Stream.of(INBOXES, PUBLISH_ACKS)
-                .filter(inboxes -> isRestricted && LeafSubjectPermissions.permitsInterest(advertised.exports(), inboxes, null))
+                .filter(inboxes ->
+                        isRestricted && LeafSubjectPermissions.permitsInterest(advertised.exports(), inboxes, null))
                 .toList();
     }
 

@@ -63,7 +63,8 @@ final class DialledLeafRules implements LeafRules {
 
     /** Whether interest of the hub counts. The hub does not know {@code deny_exports}, so it also announces other interest. */
     boolean takesInterest(Subject pattern) {
-        return LeafSubjectPermissions.isProtocolInterest(pattern) || LeafSubjectPermissions.permitsInterest(exports, pattern, null);
+        return LeafSubjectPermissions.isProtocolInterest(pattern)
+                || LeafSubjectPermissions.permitsInterest(exports, pattern, null);
     }
 
     @Override

@@ -52,7 +52,8 @@ class ImportReplyRouterTest {
         Subject reply = Subject.of("x".repeat(REPLY_BYTES));
         here.subscribe(reply, null, SubscriptionScope.CLUSTER, message -> true);
         for (int i = 0; i < 3; i++) {
-            ImportReplyRouter ofImport = new ImportReplyRouter(there, here, Import.Responses.DEFAULT, this::newCharge, () -> nanos);
+            ImportReplyRouter ofImport =
+                    new ImportReplyRouter(there, here, Import.Responses.DEFAULT, this::newCharge, () -> nanos);
             List<Subject> crossings = new ArrayList<>();
             for (int j = 0; j < MEMORY_BYTES / 2 / REPLY_BYTES; j++) {
                 crossings.add(ofImport.open(reply));
@@ -94,7 +95,8 @@ class ImportReplyRouterTest {
         Import.Responses endless = new Import.Responses(true, Long.MAX_VALUE / 1_000_000, false);
         Subject reply = Subject.of("inbox");
         here.subscribe(reply, null, SubscriptionScope.CLUSTER, message -> true);
-        try (ImportReplyRouter unlimited = new ImportReplyRouter(there, here, endless, this::newCharge, () -> Long.MAX_VALUE / 2)) {
+        try (ImportReplyRouter unlimited =
+                new ImportReplyRouter(there, here, endless, this::newCharge, () -> Long.MAX_VALUE / 2)) {
             Subject first = unlimited.open(reply);
             unlimited.removeExpired();
 

@@ -200,6 +200,7 @@ class ImportedServiceTest {
 
     private static MemoryCharge newCharge() {
         return new MemoryCharge(
-                ClientMemoryQuota.forEvictableEntries(MemoryPlan.ofWholeHeap()), ClientMemoryQuota.Owner.of("SHOP", "", 0));
+                ClientMemoryQuota.forEvictableEntries(MemoryPlan.ofWholeHeap()),
+                ClientMemoryQuota.Owner.of("SHOP", "", 0));
     }
 }

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.stanchion.gateway.core.SlowImporterLimit;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Receiver;
+import io.stanchion.gateway.core.SlowImporterLimit;
 import io.stanchion.gateway.core.Subject;
 import java.util.ArrayList;
 import java.util.HashMap;

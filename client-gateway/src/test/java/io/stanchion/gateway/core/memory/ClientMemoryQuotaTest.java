@@ -1,9 +1,9 @@
 package io.stanchion.gateway.core.memory;
 
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 

@@ -40,7 +40,8 @@ class RoutedRepliesTest {
     @Test
     void shouldHashNamesAsNatsServerDoes() {
         assertThat(RoutedReplyPrefix.of("G", "S")).hasToString("_GR_.p0AUd5.HctA3H.");
-        assertThat(RoutedReplyPrefix.strip(Subject.of("_GR_.p0AUd5.HctA3H.a.b"))).hasToString("a.b");
+        assertThat(RoutedReplyPrefix.strip(Subject.of("_GR_.p0AUd5.HctA3H.a.b")))
+                .hasToString("a.b");
         assertThat(Stream.of("_GR_.p0AUd5.HctA3H.", "_GR_.clients", "_GR_.p0AUd5HctA3H.a.b.c"))
                 .noneMatch(subject -> RoutedReplyPrefix.isIn(Subject.of(subject)));
     }
@@ -76,7 +77,8 @@ class RoutedRepliesTest {
     @EnumSource(names = {"SUPER_CLUSTER", "HUB"})
     void shouldHideThePrefixAndAnswerWithoutInterest(Hop kind) {
         RecordingLink monitor = link(Hop.SUPER_CLUSTER, Subject.of(">"));
-        RecordingLink far = link(kind, kind == Hop.HUB ? RoutedReplyPrefix.ANY : RoutedReplyPrefix.patternOfCluster("G"));
+        RecordingLink far =
+                link(kind, kind == Hop.HUB ? RoutedReplyPrefix.ANY : RoutedReplyPrefix.patternOfCluster("G"));
         subscribe(router, "service", SubscriptionScope.CLUSTER);
 
         far.request("service", FAR + "inbox");

@@ -48,8 +48,9 @@ class PartitionPatternsTest {
         for (OverlapCheckMessage request : OverlapCheckMessage.requests("me", channels, true, 1_000)) {
             byte[] sent = request.toByteArray();
             assertThat(sent.length).isLessThanOrEqualTo(1_000);
-            received.addAll(OverlapCheckMessage.parse(new Message(Subject.of("s"), null, 0, Unpooled.wrappedBuffer(sent)))
-                    .patterns());
+            received.addAll(
+                    OverlapCheckMessage.parse(new Message(Subject.of("s"), null, 0, Unpooled.wrappedBuffer(sent)))
+                            .patterns());
         }
 
         assertThat(received).isEqualTo(channels.patterns());

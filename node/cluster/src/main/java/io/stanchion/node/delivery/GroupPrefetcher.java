@@ -106,8 +106,9 @@ final class GroupPrefetcher {
                 return first - 1;
             }
             page.load(member, first, Math.min(inMemory, first + pageMessages - 1));
-            boolean isUsable =
-                    page.count() > 0 && page.sequence(0) == first && page.bytes(1) <= RemotePrefetchBuffers.FRAME_BYTES_MAX;
+            boolean isUsable = page.count() > 0
+                    && page.sequence(0) == first
+                    && page.bytes(1) <= RemotePrefetchBuffers.FRAME_BYTES_MAX;
             // Another node may have been elected while the page was read.
             if (!isUsable || !runner.maySendAtOnce(member.subscription())) {
                 pageMessages = 1;
@@ -126,7 +127,8 @@ final class GroupPrefetcher {
                 held.add(new Held(page.sequence(i), page.bytes(i + 1) - page.bytes(i)));
             }
             pageMessages = Math.max(1, RemotePrefetchBuffers.FRAME_BYTES_MAX / (page.bytes(messages) / messages));
-            to.resize(to.size() + page.bytes(messages) + (long) messages * RemotePrefetchBuffers.MESSAGE_OVERHEAD_BYTES);
+            to.resize(
+                    to.size() + page.bytes(messages) + (long) messages * RemotePrefetchBuffers.MESSAGE_OVERHEAD_BYTES);
             to.send(frame);
             return page.sequence(messages - 1);
         }

@@ -74,7 +74,8 @@ final class InboxMonitor {
     }
 
     /** @param isAwaited whether anything is pending at a subscription; others are not watched any longer */
-    InboxMonitor(Clocks clocks, TimeSlicedQueue<Runnable> turns, RemotePrefetchBuffers buffers, LongPredicate isAwaited) {
+    InboxMonitor(
+            Clocks clocks, TimeSlicedQueue<Runnable> turns, RemotePrefetchBuffers buffers, LongPredicate isAwaited) {
         this.buffers = buffers;
         this.turns = turns;
         this.clocks = clocks;

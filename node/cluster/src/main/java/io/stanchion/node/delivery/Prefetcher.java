@@ -127,7 +127,8 @@ final class Prefetcher {
     }
 
     private @Nullable PrefetchState begin(Delivery delivery, Delivery.Prefetch prefetch) {
-        RemotePrefetchBuffers.Buffer buffer = prefetch.until() > delivery.last() ? buffers.tryOpen(delivery, prefetch) : null;
+        RemotePrefetchBuffers.Buffer buffer =
+                prefetch.until() > delivery.last() ? buffers.tryOpen(delivery, prefetch) : null;
         if (buffer == null) {
             return null;
         }
@@ -174,8 +175,8 @@ final class Prefetcher {
         if (messages > 0) {
             prefetchState.pageMessages =
                     Math.max(1, Math.min(MESSAGES_LOW, RemotePrefetchBuffers.FRAME_BYTES_MAX / (size / messages)));
-            prefetchState.buffer.resize(
-                    (prefetchState.sentUntil - last) * (size / messages + RemotePrefetchBuffers.MESSAGE_OVERHEAD_BYTES));
+            prefetchState.buffer.resize((prefetchState.sentUntil - last)
+                    * (size / messages + RemotePrefetchBuffers.MESSAGE_OVERHEAD_BYTES));
         }
         prefetchState.sentNanos = nanoTime.getAsLong();
         prefetchState.buffer.send(frame.setDeliverUntil(last));

@@ -180,8 +180,8 @@ final class OutboundMeshStream implements AutoCloseable {
     void forward(String account, Message message, List<Subject> queueGroups, Origin origin) {
         MeshQueue open = queue;
         if (open != null && ChunkedBuffer.isChunked(message.content())) {
-            RoutedMessage header =
-                    RoutedMessageEncoder.header(account, message, queueGroups, origin).build();
+            RoutedMessage header = RoutedMessageEncoder.header(account, message, queueGroups, origin)
+                    .build();
             ByteBuf content = ChunkedBuffer.retainForTransfer(message.content());
             sent.addLarge(content.readableBytes());
             run(() -> offer(open, header, content));

@@ -1,8 +1,8 @@
 package io.stanchion.node.raft;
 
 import io.stanchion.gateway.core.EventLoopIteration;
-import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.AppendableMessage;
+import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.node.raft.BatchSubmitter.Answer;

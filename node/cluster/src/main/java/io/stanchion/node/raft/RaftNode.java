@@ -114,8 +114,8 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
                         .toList()
                 : List.of();
         RaftProperties properties = RatisProperties.of(settings, machine.logBudget(), data.raft());
-        TransportSettings transport =
-                tls.forRaft(settings.bindHost(), settings.listenPort()).guardedBy(new LostCommitGuard(data.marks(), onLoss));
+        TransportSettings transport = tls.forRaft(settings.bindHost(), settings.listenPort())
+                .guardedBy(new LostCommitGuard(data.marks(), onLoss));
         if (settings.isLasting()) {
             data.log().storeMarks();
         }

@@ -126,7 +126,8 @@ public final class LogSalvage {
         Directories.sync(target);
     }
 
-    private void keep(LogSegmentScanner bytes, LogSegmentScanner.Frame entry, ByteArrayOutputStream kept) throws IOException {
+    private void keep(LogSegmentScanner bytes, LogSegmentScanner.Frame entry, ByteArrayOutputStream kept)
+            throws IOException {
         LogPosition position = entry.position();
         highestTerm = Math.max(highestTerm, position.term());
         if (position.index() == end.index() + 1 && position.fitsWith(end)) {

@@ -168,7 +168,8 @@ class PrefetcherTest {
     void shouldSendTheMessagesAgainThatTheGatewayMayHaveDropped() {
         store(6, 10);
         long[] now = {0};
-        Prefetcher prefetcher = new Prefetcher(new RemotePrefetchBuffers(LeaderFixture.TERM, leader), () -> true, () -> now[0]);
+        Prefetcher prefetcher =
+                new Prefetcher(new RemotePrefetchBuffers(LeaderFixture.TERM, leader), () -> true, () -> now[0]);
         DeliveryPage page = new DeliveryPage(leader);
         Delivery.Prefetch prefetch = new Delivery.Prefetch("ack", 1, 6);
         prefetcher.send(new Delivery(1, "inbox", 9, "orders", 1, 1, 0, prefetch), 1, page, Math::max);

@@ -71,8 +71,7 @@ public record DryRun(String effect, Optional<AdminRequest> request) {
                 .formatted(deleted, count(channel.getMessages(), "message"), channel.getName());
     }
 
-    private static String deleteChannel(DeleteChannelRequest.Builder delete, DryRunQueries queries)
-            throws IOException {
+    private static String deleteChannel(DeleteChannelRequest.Builder delete, DryRunQueries queries) throws IOException {
         ChannelInfo channel = queries.channel(delete.getChannel());
         requireUnused(channel.getOnline(), delete.getForce(), "channel " + channel.getName());
         delete.setChannelId(channel.getChannelId());
@@ -83,8 +82,7 @@ public record DryRun(String effect, Optional<AdminRequest> request) {
                         count(channel.getSubscriptions(), "subscription"));
     }
 
-    private static String deleteDurable(DeleteDurableRequest.Builder delete, DryRunQueries queries)
-            throws IOException {
+    private static String deleteDurable(DeleteDurableRequest.Builder delete, DryRunQueries queries) throws IOException {
         ConsumerInfo consumer = queries.consumer(delete.getChannel(), delete.getName(), delete.getClientId());
         long online =
                 consumer.getMembersList().stream().filter(MemberInfo::getOnline).count();

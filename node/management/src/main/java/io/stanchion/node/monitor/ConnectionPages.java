@@ -1,8 +1,8 @@
 package io.stanchion.node.monitor;
 
+import io.stanchion.gateway.connection.status.ClientSubscriptionStatus;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
-import io.stanchion.gateway.connection.status.ClientSubscriptionStatus;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.node.monitor.ConnectionJson.AccountInterest;
 import io.stanchion.node.monitor.ConnectionJson.Connection;

@@ -2,8 +2,8 @@ package io.stanchion.node.resolver;
 
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.security.JwtException;
-import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.AccountDeleteRequest;
+import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.TrustedOperators;
 import io.stanchion.node.storage.DurableFile;
 import java.io.IOException;

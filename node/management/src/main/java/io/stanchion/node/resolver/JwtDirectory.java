@@ -1,9 +1,9 @@
 package io.stanchion.node.resolver;
 
 import io.stanchion.gateway.security.JwtException;
+import io.stanchion.gateway.security.jwt.AccountDeleteRequest;
 import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.AccountJwtCache;
-import io.stanchion.gateway.security.jwt.AccountDeleteRequest;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import io.stanchion.node.config.ResolverConfig;
 import io.stanchion.node.config.ResolverConfig.Deletion;

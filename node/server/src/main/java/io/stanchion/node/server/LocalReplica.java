@@ -2,8 +2,8 @@ package io.stanchion.node.server;
 
 import io.stanchion.node.admin.ImportWait;
 import io.stanchion.node.cluster.ClusterPeers;
-import io.stanchion.node.cluster.MajorityClock;
 import io.stanchion.node.cluster.GuardedCheckpoints;
+import io.stanchion.node.cluster.MajorityClock;
 import io.stanchion.node.cluster.RaftAdmin;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.raft.BatchSubmitter;
@@ -40,7 +40,11 @@ record LocalReplica(
 
     /** Builds all components without starting them. */
     static LocalReplica build(
-            NodeConfig config, NodeStorage storage, ClusterPeers links, ReplicaEventDispatcher reports, CloseStack closeStack) {
+            NodeConfig config,
+            NodeStorage storage,
+            ClusterPeers links,
+            ReplicaEventDispatcher reports,
+            CloseStack closeStack) {
 
         LogBudget allowed = new LogBudget(
                         config.streaming().log().diskBytes(), SNAPSHOT_ENTRIES_MAX, SNAPSHOT_INTERVAL_NANOS)

@@ -12,7 +12,10 @@ import java.util.List;
 
 /** Drops the pending and exhausted messages of a JetStream member when the stream deletes them. Owned by the leader's thread. */
 record DeletedMessages(
-        PullMember member, PendingMessages exhausted, FirstDeliverySequences firstDeliveries, ConsumerAdvisories advisories) {
+        PullMember member,
+        PendingMessages exhausted,
+        FirstDeliverySequences firstDeliveries,
+        ConsumerAdvisories advisories) {
 
     void onStreamChanged(StreamChange change) {
         if (!member.pending().isEmpty()) {

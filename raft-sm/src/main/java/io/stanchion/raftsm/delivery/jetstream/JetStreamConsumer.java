@@ -93,7 +93,8 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         }
         filteredSince = member.position();
         sequences = new ConsumerSequences(state.record().getProgress(), isCreated);
-        firstDeliveries = new FirstDeliverySequences(state.record().getProgress().getFloorConsumerSeq());
+        firstDeliveries =
+                new FirstDeliverySequences(state.record().getProgress().getFloorConsumerSeq());
         redeliveries = new Redeliveries(member, state, advisories, term);
         acks = new Acknowledgements(member, state.config(), redeliveries, firstDeliveries, advisories);
         deleted = new DeletedMessages(member, redeliveries.exhausted(), firstDeliveries, advisories);

@@ -80,8 +80,8 @@ public final class JetStreamConsumers {
             return;
         }
         PullMember member = new PullMember(dispatchers, consumer, state.id(), state.pending());
-        StreamChangeFanOut ofChannel =
-                followers.computeIfAbsent(consumer.channelId(), id -> new StreamChangeFanOut(sink, state.streamVersion()));
+        StreamChangeFanOut ofChannel = followers.computeIfAbsent(
+                consumer.channelId(), id -> new StreamChangeFanOut(sink, state.streamVersion()));
         JetStreamConsumer demand = new JetStreamConsumer(member, state, isCreated, ofChannel, term, logNanos, sink);
         NavigableMap<String, JetStreamConsumer> ofStream =
                 byChannel.computeIfAbsent(consumer.channelId(), id -> new TreeMap<>());

@@ -66,7 +66,8 @@ public final class BackupVerifier {
      *
      * @throws IOException if that is not possible
      */
-    public OfflineDatabaseReader.Content open(Manifest backup, Encryption encryption) throws IOException, InterruptedException {
+    public OfflineDatabaseReader.Content open(Manifest backup, Encryption encryption)
+            throws IOException, InterruptedException {
         try (TempDatabase tempDatabase = new TempDatabase(directory, backup.files())) {
             OfflineDatabaseReader.Content content = OfflineDatabaseReader.inspect(tempDatabase.directory(), encryption);
             OfflineDatabaseReader.readAll(tempDatabase.directory(), encryption);

@@ -9,8 +9,8 @@ import io.stanchion.proto.peer.Member;
 import io.stanchion.proto.peer.StatusReply;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
-import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import io.stanchion.raftsm.store.LogPosition;
+import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -166,7 +166,8 @@ public final class ClusterBackup {
     private Manifest.Totals verifyCopy(List<StoredFile> files, LogPosition position, boolean isEncrypted)
             throws IOException {
         try (TempDatabase tempDatabase = new TempDatabase(directory, files)) {
-            OfflineDatabaseReader.Content content = OfflineDatabaseReader.inspect(tempDatabase.directory(), Encryption.off());
+            OfflineDatabaseReader.Content content =
+                    OfflineDatabaseReader.inspect(tempDatabase.directory(), Encryption.off());
             if (!content.position().equals(position)) {
                 throw new IOException("the copy ends at " + content.position() + ", and the node said " + position);
             }

@@ -1,8 +1,8 @@
 package io.stanchion.node.cli.backup;
 
 import io.stanchion.platform.Platform;
-import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import io.stanchion.raftsm.store.LogPosition;
+import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;

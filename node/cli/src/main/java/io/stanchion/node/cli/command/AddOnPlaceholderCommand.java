@@ -13,7 +13,8 @@ final class AddOnPlaceholderCommand extends BaseCommand implements Callable<Inte
     static void addTo(CommandLine root) {
         for (String name : NAMES) {
             if (!root.getSubcommands().containsKey(name)) {
-                root.addSubcommand(name, new CommandLine(new AddOnPlaceholderCommand()).setUnmatchedArgumentsAllowed(true));
+                root.addSubcommand(
+                        name, new CommandLine(new AddOnPlaceholderCommand()).setUnmatchedArgumentsAllowed(true));
             }
         }
     }

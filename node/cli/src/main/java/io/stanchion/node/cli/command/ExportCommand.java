@@ -229,8 +229,8 @@ final class ExportCommand extends BaseCommand implements Callable<Integer> {
         }
         if (streams.streams() > 0) {
             err().println("left out, because nats-streaming-server has no JetStream: "
-                            + BackupCommand.content(streams)
-                            + ", with their consumers; \"stanchion backup\" copies everything");
+                    + BackupCommand.content(streams)
+                    + ", with their consumers; \"stanchion backup\" copies everything");
         }
     }
 

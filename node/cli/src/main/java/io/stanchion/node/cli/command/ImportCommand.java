@@ -1,7 +1,6 @@
 package io.stanchion.node.cli.command;
 
 import io.stanchion.gateway.security.tls.NativeCryptography;
-import io.stanchion.node.cli.importer.TargetLogAppender;
 import io.stanchion.node.cli.importer.ImportVerifier;
 import io.stanchion.node.cli.importer.LiveImport;
 import io.stanchion.node.cli.importer.LiveSourceServer;
@@ -10,6 +9,7 @@ import io.stanchion.node.cli.importer.OldStore;
 import io.stanchion.node.cli.importer.ReadOptions;
 import io.stanchion.node.cli.importer.StoreImporter;
 import io.stanchion.node.cli.importer.TargetLimits;
+import io.stanchion.node.cli.importer.TargetLogAppender;
 import io.stanchion.node.cli.importer.TargetReader;
 import io.stanchion.node.sql.SqlSource;
 import io.stanchion.proto.admin.AdminReply;
@@ -122,9 +122,7 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
     public Integer call() throws InterruptedException {
         source.check(commandLine());
         try {
-            return (source.isGiven() ? moveFromServer() : move())
-                    ? CommandLine.ExitCode.OK
-                    : STATUS_REFUSED;
+            return (source.isGiven() ? moveFromServer() : move()) ? CommandLine.ExitCode.OK : STATUS_REFUSED;
         } catch (IOException e) {
             err().println(e.getMessage());
             return STATUS_REFUSED;
@@ -182,8 +180,7 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
                         ? required::add
                         : reason -> notes.accept("the limits of Stanchion are not checked: " + reason));
         required.check();
-        ImportPrinter table =
-                new ImportPrinter(out(), err(), store);
+        ImportPrinter table = new ImportPrinter(out(), err(), store);
         if (isCheck) {
             boolean isComplete = table.print(StoreImporter.check(store, options, table), true);
             if (target.isPresent()) {
@@ -255,8 +252,7 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
 
     /** Returns whether the move has ended, or whether the comparison has found no difference. */
     private boolean moveFromServer() throws IOException, InterruptedException {
-        LiveImportPrinter table =
-                new LiveImportPrinter(out(), err());
+        LiveImportPrinter table = new LiveImportPrinter(out(), err());
         try (InterruptOnExit interrupt = new InterruptOnExit();
                 LiveSourceServer server = source.connect(commandLine())) {
             if (isCheck) {

@@ -124,7 +124,9 @@ public final class LiveImport {
                 boolean isIdle =
                         end != End.NEVER && System.nanoTime() - usedNanos > TimeUnit.SECONDS.toNanos(end.idleSeconds);
                 if (isIdle && isConfirmed) {
-                    return copies.values().stream().map(LiveChannelImporter::result).toList();
+                    return copies.values().stream()
+                            .map(LiveChannelImporter::result)
+                            .toList();
                 }
                 boolean hasMore = copy(isIdle);
                 isConfirmed = isIdle && copies.values().stream().allMatch(LiveChannelImporter::isSettled);
@@ -156,8 +158,8 @@ public final class LiveImport {
 
     private void list(End end) throws SourceException, InterruptedException {
         clients = server.clients(); // first, so that the list has all that a client did before it left
-        Map<String, SourceChannel> listed =
-                server.channels(existing().stream().map(LiveChannelImporter::channel).toList());
+        Map<String, SourceChannel> listed = server.channels(
+                existing().stream().map(LiveChannelImporter::channel).toList());
         boolean isUsed = end == End.WITHOUT_CLIENTS && !clients.isEmpty();
         for (SourceChannel channel : listed.values()) {
             isUsed |= !copies.containsKey(channel.name());
@@ -203,7 +205,9 @@ public final class LiveImport {
         }
         importBatcher.flush();
         listener.onProgress(
-                channels.size(), channels.stream().mapToLong(LiveChannelImporter::lag).sum(), clients);
+                channels.size(),
+                channels.stream().mapToLong(LiveChannelImporter::lag).sum(),
+                clients);
         boolean hasMore = false;
         for (LiveChannelImporter copy : channels) {
             hasMore |= copy.copyMessages();

@@ -25,7 +25,8 @@ public final class LiveSourceServer implements AutoCloseable {
     private String clusterId = "";
     private @Nullable Connection connection;
 
-    private record Connection(SourceMonitoringClient monitor, SourceMonitoringClient.Status status, SourceSession session) {}
+    private record Connection(
+            SourceMonitoringClient monitor, SourceMonitoringClient.Status status, SourceSession session) {}
 
     private interface Call<T> {
         T on(Connection connection) throws SourceException, InterruptedException;

@@ -102,7 +102,8 @@ final class OldChannelMessages implements Closeable {
         }
         OldMessageReader oldest = null;
         long start = 0;
-        for (Map.Entry<Long, List<OldMessageReader>> entry : byFirst.descendingMap().entrySet()) {
+        for (Map.Entry<Long, List<OldMessageReader>> entry :
+                byFirst.descendingMap().entrySet()) {
             for (OldMessageReader copy : entry.getValue()) {
                 boolean isBetter = entry.getKey() == start ? !copy.beginsCorrupt() : copy.lastIndexed() >= start - 1;
                 if (oldest == null || isBetter) {

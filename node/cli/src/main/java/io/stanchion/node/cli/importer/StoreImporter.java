@@ -63,7 +63,12 @@ public final class StoreImporter {
      * @throws IOException if the cluster does not answer, or the directory cannot be read
      */
     public static List<ChannelReport> move(
-            OldStore store, ReadOptions options, String account, TargetLogAppender log, TargetLimits limits, Progress progress)
+            OldStore store,
+            ReadOptions options,
+            String account,
+            TargetLogAppender log,
+            TargetLimits limits,
+            Progress progress)
             throws IOException, InterruptedException {
         try (ImportBatcher importBatcher = new ImportBatcher(log)) {
             return new StoreImporter(store, options, account, importBatcher, limits, progress).run();

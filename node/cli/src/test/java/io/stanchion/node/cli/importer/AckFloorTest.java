@@ -33,7 +33,8 @@ class AckFloorTest {
 
         assertThat(floor.position(5, 100).lastSent()).isEqualTo(4);
         assertThat(floor.position(5, 100).pending().size()).isZero();
-        assertThat(LiveDurableImporter.repetition(floor, 5)).contains("messages 5 to 70 again, without the redelivered flag");
+        assertThat(LiveDurableImporter.repetition(floor, 5))
+                .contains("messages 5 to 70 again, without the redelivered flag");
     }
 
     @Test

@@ -58,7 +58,8 @@ final class FaultToleranceSettings {
 
     /** Whether the members probe each other at their route ports. With an external NATS server they use that server. */
     static boolean usesRoutes(SettingValues values) {
-        return hasStandbys(values) && values.get(ExternalNatsSettings.NATS_SERVER).isEmpty();
+        return hasStandbys(values)
+                && values.get(ExternalNatsSettings.NATS_SERVER).isEmpty();
     }
 
     static void check(SettingValues values, ConfigErrors errors) {

@@ -200,7 +200,12 @@ public final class Settings {
     public static final Setting<String> DIR =
             streaming("dir datastore", ValueTypes.TEXT, "", "directory for all data", "dir");
     public static final Setting<String> STORE = streaming(
-            "store store_type storetype st", ValueTypes.STORE, ServerModeValidator.FILE, "FILE, MEMORY or SQL", "st", "store");
+            "store store_type storetype st",
+            ValueTypes.STORE,
+            ServerModeValidator.FILE,
+            "FILE, MEMORY or SQL",
+            "st",
+            "store");
     public static final Setting<String> DISCOVER_PREFIX =
             streaming("discover_prefix", ValueTypes.TEXT, "_STAN.discover", "subject of connect requests");
     static final Setting<Duration> HB_INTERVAL = streaming(

@@ -2,8 +2,8 @@ package io.stanchion.node.server.jetstream;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.service.ExposedChannels;
-import io.stanchion.proto.ExposedNames;
 import io.stanchion.proto.ChannelExposure;
+import io.stanchion.proto.ExposedNames;
 import io.stanchion.proto.jetstream.StreamConfig;
 import java.util.List;
 import java.util.function.Supplier;

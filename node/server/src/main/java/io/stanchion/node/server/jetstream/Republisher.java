@@ -67,7 +67,8 @@ final class Republisher implements AutoCloseable {
                 .mapToInt(message -> OVERHEAD_BYTES + message.run().size())
                 .sum();
         MemoryCharge charge = new MemoryCharge(
-                memory, ClientMemoryQuota.Owner.of(stored.account(), stored.config().getName(), 0));
+                memory,
+                ClientMemoryQuota.Owner.of(stored.account(), stored.config().getName(), 0));
         if (!charge.tryResize(bytes)) {
             onDropped(stored);
             return;
