@@ -33,6 +33,12 @@ final class MeshQueue implements NextHop.Path {
 
     private static final int FRAMES_PART = 16;
 
+    /**
+     * The objects of one queue group name. The windows also bound the decoded messages that wait at the peer, and a message for 15 000 groups
+     * has 120 KB on the wire, but almost 1 MB on the heap.
+     */
+    private static final int GROUP_BYTES = 64;
+
     private static final String ANY_IMPORTER = "*";
 
     /** Peers send a keep-alive every second. gRPC takes ten seconds to close the connection to one that is frozen or cut off. */
@@ -71,7 +77,8 @@ final class MeshQueue implements NextHop.Path {
     }
 
     private static int bytesOf(MessageLite item) {
-        return item.getSerializedSize() + SendWindows.ITEM_BYTES;
+        int groups = item instanceof RoutedMessage message ? message.getQueueGroupsCount() : 0;
+        return item.getSerializedSize() + SendWindows.ITEM_BYTES + groups * GROUP_BYTES;
     }
 
     /** Returns false, and drops the message, if its account has used up its share. */

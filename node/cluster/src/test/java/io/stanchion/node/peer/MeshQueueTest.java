@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.peer.Interest;
 import io.stanchion.proto.peer.RoutedMessage;
+import java.util.Collections;
 import org.junit.jupiter.api.Test;
 
 class MeshQueueTest {
@@ -47,5 +48,15 @@ class MeshQueueTest {
                 .build());
 
         assertThat(queue.windowsOf("NEWS").plain().isCongested()).isFalse();
+    }
+
+    @Test
+    void shouldCountQueueGroupsByTheHeapThatTheyTakeAtThePeer() {
+        queue.offer(RoutedMessage.newBuilder()
+                .setAccount("NEWS")
+                .addAllQueueGroups(Collections.nCopies(1_000, ByteString.copyFromUtf8("g"))) // 3 KB on the wire
+                .build());
+
+        assertThat(queue.windowsOf("NEWS").plain().isCongested()).isTrue();
     }
 }
