@@ -58,6 +58,7 @@ class IsolationIT {
                 INTEREST/DEEP_SUBJECTS/PULL_CONSUMERS/DEEP_UNMATCHED/PUBLISH/ONE_AT_FOLLOWER
                 SOURCED/FEW/NONE/ALL/PUBLISH/ONE_AT_LEADER
                 LIMITS/FEW/SUBSCRIPTIONS/ALL/PUBLISH/ONE_AT_FOLLOWER
+                EXPIRING/PURGED_SUBJECTS/QUEUE_GROUPS/ALL/PURGE/MANY_AT_EACH_NODE
                 LIMITS/LARGE_MESSAGES/SUBSCRIPTIONS/MANY_UNMATCHED/PUBLISH/MANY_AT_EACH_NODE
                 """;
         return System.getProperty("attack", known).replace(',', '\n').lines().map(Attack::parse);
