@@ -39,6 +39,7 @@ final class NettyLogAppender extends CorrectedLogAppender {
 
     private final RaftLink link;
     private final LogReader reader;
+    private final Confirmations confirmations;
 
     /** Any thread. */
     private final AtomicLong nextCallId = new AtomicLong();
@@ -59,10 +60,16 @@ final class NettyLogAppender extends CorrectedLogAppender {
     private long timerAt;
 
     NettyLogAppender(
-            RaftServer.Division server, LeaderState leader, FollowerInfo follower, RaftLink link, LogReader reader) {
+            RaftServer.Division server,
+            LeaderState leader,
+            FollowerInfo follower,
+            RaftLink link,
+            LogReader reader,
+            Confirmations confirmations) {
         super(server, leader, follower);
         this.link = link;
         this.reader = reader;
+        this.confirmations = confirmations;
     }
 
     // What Ratis calls, on any thread
@@ -245,6 +252,7 @@ final class NettyLogAppender extends CorrectedLogAppender {
         progress.onAnswered();
         getFollower().updateLastRespondedAppendEntriesSendTime(sent.time());
         getFollower().updateLastRpcResponseTime();
+        confirmations.onReply(getFollowerId(), reply.getResult(), sent.time());
         if (takeReply(sent, reply)) {
             getLeaderState().onAppendEntriesReply(this, reply);
             runIteration();

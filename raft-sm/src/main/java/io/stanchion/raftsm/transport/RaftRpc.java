@@ -103,6 +103,7 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
     private final Bootstrap connections;
     private final RaftRequestHandler raftRequestHandler;
     private final Map<RaftPeerId, RaftLink> links = new ConcurrentHashMap<>();
+    private final Confirmations confirmations = new Confirmations();
 
     /** All open connections. After it was closed, it closes new ones at once. */
     private final ChannelGroup connected = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
@@ -181,6 +182,10 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
 
     RaftLink link(RaftPeer peer) {
         return links.computeIfAbsent(peer.getId(), id -> open(peer));
+    }
+
+    Confirmations confirmations() {
+        return confirmations;
     }
 
     LogReader newReader(RaftLog log) {

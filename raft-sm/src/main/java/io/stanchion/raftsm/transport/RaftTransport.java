@@ -10,12 +10,14 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.ServerFactory;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /** Makes Ratis use this package. Ratis creates an instance by the name of this class. */
@@ -47,6 +49,16 @@ public final class RaftTransport implements RpcType {
         return ((RaftRpc) server.getServerRpc()).submit(request);
     }
 
+    /** Whether a majority of the voters has accepted this leader in requests that were sent after the given {@link System#nanoTime}. */
+    public static boolean isConfirmedAfter(RaftServer.Division leader, long nanos) {
+        Confirmations replies = ((RaftRpc) leader.getRaftServer().getServerRpc()).confirmations();
+        RaftConfiguration group = leader.getRaftConf();
+        Timestamp after = Timestamp.valueOf(nanos);
+        return replies.hasMajority(leader.getId(), group.getCurrentPeers(), after)
+                && (group.getPreviousPeers().isEmpty()
+                        || replies.hasMajority(leader.getId(), group.getPreviousPeers(), after));
+    }
+
     @Override
     public String name() {
         return RaftTransport.class.getName();
@@ -75,7 +87,12 @@ public final class RaftTransport implements RpcType {
         public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
             RaftRpc rpc = (RaftRpc) server.getRaftServer().getServerRpc();
             return new NettyLogAppender(
-                    server, leader, follower, rpc.link(follower.getPeer()), rpc.newReader(server.getRaftLog()));
+                    server,
+                    leader,
+                    follower,
+                    rpc.link(follower.getPeer()),
+                    rpc.newReader(server.getRaftLog()),
+                    rpc.confirmations());
         }
     }
 }

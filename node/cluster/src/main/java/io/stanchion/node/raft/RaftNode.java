@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -235,8 +236,8 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
     }
 
     /**
-     * Whether this node leads, and a majority has answered within three quarters of the shortest election timeout. So no other node can
-     * have been elected, unless this one has transferred leadership.
+     * Whether this node leads, and a majority has answered within three quarters of the shortest election timeout. After a pause of this
+     * process, those answers may be stale; see {@link #heldLeaseAt}.
      */
     public boolean isHeardByMajority() {
         long withinMillis = settings.elections().minMillis() * 3 / 4;
@@ -250,6 +251,13 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
                 .filter(follower -> follower.getLastRpcElapsedTimeMs() <= withinMillis)
                 .count();
         return 2 * (heard + 1) > followers.size() + 1;
+    }
+
+    /** Whether this node leads, and no other can have been elected by the given {@link System#nanoTime}, except by a transfer. */
+    public boolean heldLeaseAt(long nanos) {
+        long leaseNanos = TimeUnit.MILLISECONDS.toNanos(settings.elections().minMillis()) * 3 / 4;
+        RaftServer.Division running = division;
+        return running != null && isLeader() && RaftTransport.isConfirmedAfter(running, nanos - leaseNanos);
     }
 
     /** Whether there is a leader that hears a majority, as far as this node knows. Without one, nothing can be stored. */

@@ -90,7 +90,7 @@ final class ExternalStanFrontend implements StanFrontend {
         this.claim = claim;
         this.mustProbe = probesLate(config);
         this.newService = newService;
-        this.admission = new RequestAdmission(() -> !raftLog.isSaturated(), this::stillLeads, System::nanoTime);
+        this.admission = new RequestAdmission(() -> !raftLog.isSaturated(), this::ledAt, System::nanoTime);
     }
 
     /**
@@ -289,9 +289,9 @@ final class ExternalStanFrontend implements StanFrontend {
         onNotLeader();
     }
 
-    private boolean stillLeads() {
+    private boolean ledAt(long nanos) {
         try {
-            return config.cluster().isStandalone() || raft.isHeardByMajority();
+            return config.cluster().isStandalone() || raft.heldLeaseAt(nanos);
         } catch (RuntimeException e) { // Ratis fails to answer for a moment while it changes roles
             log.debug("the role of this node is unknown", e);
             return false;

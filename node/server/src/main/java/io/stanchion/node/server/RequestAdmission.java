@@ -4,6 +4,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
@@ -18,7 +19,7 @@ final class RequestAdmission {
     static final long CONFIRMATION_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final BooleanSupplier hasRoom;
-    private final BooleanSupplier stillLeads;
+    private final LongPredicate ledAt;
     private final LongSupplier nanoTime;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -29,11 +30,11 @@ final class RequestAdmission {
      * Call {@link #wakeWaiters} when one of the two conditions may have become true.
      *
      * @param hasRoom whether the log takes requests at once
-     * @param stillLeads whether no other node can have been elected
+     * @param ledAt whether no other node can have been elected by the given time
      */
-    RequestAdmission(BooleanSupplier hasRoom, BooleanSupplier stillLeads, LongSupplier nanoTime) {
+    RequestAdmission(BooleanSupplier hasRoom, LongPredicate ledAt, LongSupplier nanoTime) {
         this.hasRoom = hasRoom;
-        this.stillLeads = stillLeads;
+        this.ledAt = ledAt;
         this.nanoTime = nanoTime;
         this.confirmedUntilNanos = nanoTime.getAsLong();
     }
@@ -64,12 +65,13 @@ final class RequestAdmission {
 
     /** Blocks until a request may go to the log; false if it must be dropped. */
     boolean await() {
-        if (open && isClear()) {
+        long arrival = nanoTime.getAsLong(); // a leader that is elected later does not receive this request
+        if (open && isClear(arrival)) {
             return true;
         }
         lock.lock();
         try {
-            while (open && !isClear()) {
+            while (open && !isClear(arrival)) {
                 var unused = changed.await(1, TimeUnit.SECONDS);
             }
             return open;
@@ -81,13 +83,12 @@ final class RequestAdmission {
         }
     }
 
-    private boolean isClear() {
-        long now = nanoTime.getAsLong();
-        if (now - confirmedUntilNanos >= 0) {
-            if (!stillLeads.getAsBoolean()) {
+    private boolean isClear(long arrival) {
+        if (arrival - confirmedUntilNanos >= 0) {
+            if (!ledAt.test(arrival)) {
                 return false;
             }
-            confirmedUntilNanos = now + CONFIRMATION_NANOS;
+            confirmedUntilNanos = arrival + CONFIRMATION_NANOS;
         }
         return hasRoom.getAsBoolean();
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class RequestAdmissionTest {
     private final AtomicBoolean clear = new AtomicBoolean(true);
     private final AtomicLong nanos = new AtomicLong();
-    private final RequestAdmission admission = new RequestAdmission(clear::get, this::stillLeads, nanos::get);
+    private final RequestAdmission admission = new RequestAdmission(clear::get, arrival -> stillLeads(), nanos::get);
     private boolean isDeposed;
 
     private boolean stillLeads() {
@@ -64,5 +64,21 @@ class RequestAdmissionTest {
         admission.close();
 
         assertThat(waiting.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isFalse();
+    }
+
+    @Test
+    void aWaitingRequestNeedsTheLeaseOnlyForItsArrival() {
+        AtomicLong firstAsked = new AtomicLong(-1);
+        AtomicLong lastAsked = new AtomicLong(-1);
+        RequestAdmission slow = new RequestAdmission(
+                () -> true,
+                time -> {
+                    lastAsked.set(time);
+                    return !firstAsked.compareAndSet(-1, time);
+                },
+                nanos::incrementAndGet);
+        slow.open();
+        assertThat(slow.await()).isTrue();
+        assertThat(lastAsked.get()).isEqualTo(firstAsked.get());
     }
 }
