@@ -43,6 +43,7 @@ class LauncherTest {
         }
         write("pom.xml", "");
         write("node/src/main/Main.java", "");
+        program("getconf", "[ $1 = PAGESIZE ] && echo 4096 || echo 16777216");
         program("nproc", "echo 64");
         program("java", "echo \"$@\"");
         program("mvn", """
@@ -54,8 +55,8 @@ class LauncherTest {
 
     @ParameterizedTest
     @CsvSource({
-        "max, max, -XX:TieredStopAtLevel=4, 1024m, 512m",
-        "400000, 8589934592, -XX:TieredStopAtLevel=4, 1024m, 512m",
+        "max, max, -XX:TieredStopAtLevel=4, 5120m, 512m",
+        "400000, 8589934592, -Xms1024m -XX:MaxNewSize=128m -XX:TieredStopAtLevel=4, 2048m, 512m",
         "300000, 1073741824, -XX:TieredStopAtLevel=1 -Xms160m, 256m, 256m",
         "50000, 536870912, -XX:TieredStopAtLevel=1 -Xms128m, 128m, 128m"
     })

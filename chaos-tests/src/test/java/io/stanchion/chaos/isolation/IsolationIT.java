@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** No input of one account may delay another account by more than a second. Three packaged nodes with the default heap. */
+/** No input of one account may delay another account by more than a second. Three packaged nodes with a heap of 1 GB. */
 @InSuite(Suite.RESOURCES)
 class IsolationIT {
     private static final long WAIT_MILLIS_MAX = 1000;

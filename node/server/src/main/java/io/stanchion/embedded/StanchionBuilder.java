@@ -24,7 +24,7 @@ public final class StanchionBuilder {
     private static final String DIRECTORY_FLAG = "-dir";
     private static final Path TEXT_NAME = Path.of("config");
 
-    /** The default heap of the executable. */
+    /** The default heap of the executable on a small machine. */
     private static final long DEFAULT_MEMORY_BYTES = 1L << 30;
 
     private static final long MEMORY_BYTES_MIN = 16L << 20;

@@ -124,12 +124,11 @@ final class NodeProcess implements NodeSupervisor.Host {
                 config.streaming().clusterId(),
                 ProgramName.VERSION);
         log.info(
-                "Java {} profile={} cpus={} heap={}MB peak_need={}MB",
+                "Java {} profile={} cpus={} heap={}MB",
                 Runtime.version(),
                 System.getProperty("stanchion.jvm.profile", "none"),
                 Runtime.getRuntime().availableProcessors(),
-                config.memory().totalBytes() >> 20,
-                HeapRequirement.peakBytes(config) >> 20);
+                config.memory().totalBytes() >> 20);
         HeapRequirement.warning(config, config.memory().totalBytes()).ifPresent(warning -> log.warn("{}", warning));
         config.report().warnings().forEach(warning -> log.warn("{}", warning));
         config.report().effective().forEach(line -> log.debug("config: {}", line));

@@ -21,14 +21,15 @@ public final class HeapRequirement {
 
     private HeapRequirement() {}
 
-    /** Returns a warning with the size that is needed; empty if a heap of {@code heapBytes}, as the JVM reports it, holds all base pools at once. */
+    /** Returns a warning with the size that is needed; empty if a heap of {@code heapBytes}, as the JVM reports it, holds all pools at once. */
     public static Optional<String> warning(NodeConfig config, long heapBytes) {
-        if (isEnough(config, heapBytes)) {
+        LongPredicate holdsAll = bytes -> sum(config, new MemoryPlan(bytes), pool -> true) <= USABLE_PART * bytes;
+        if (holdsAll.test(heapBytes)) {
             return Optional.empty();
         }
         return Optional.of(
                 "the heap of " + heapBytes / MIB + " MB is too small for clients that reach all memory limits at once;"
-                        + remedy(config, bytes -> isEnough(config, bytes)));
+                        + remedy(config, holdsAll));
     }
 
     /** Checks {@code max_payload} against the memory of the node, see {@link #check(NodeConfig, long)}. */
@@ -55,6 +56,9 @@ public final class HeapRequirement {
         long optionBytes = STEP_BYTES;
         while (optionBytes < OPTION_BYTES_MAX && !isEnough.test((long) (optionBytes / MemoryPlan.XMX_FACTOR))) {
             optionBytes += STEP_BYTES;
+        }
+        if (optionBytes == OPTION_BYTES_MAX) {
+            return " set a lower max_memory, and raise STANCHION_HEAP";
         }
         if (config.memory().totalBytes() < MemoryPlan.ofWholeHeap().totalBytes()) {
             return " give the embedded node at least " + optionBytes / MIB
@@ -87,11 +91,6 @@ public final class HeapRequirement {
     private static long bytesLeftForBudget(NodeConfig config, long heapBytes) {
         return (long) (USABLE_PART * heapBytes)
                 - sum(config, new MemoryPlan(heapBytes), pool -> pool.isBase() && pool != MemoryPool.REPLICATED_STATE);
-    }
-
-    /** The heap that the node takes if all its pools are full at once, and not only the base pools. */
-    public static long peakBytes(NodeConfig config) {
-        return (long) (sum(config, config.memory(), pool -> true) / USABLE_PART);
     }
 
     static long sum(NodeConfig config, MemoryPlan plan, Predicate<MemoryPool> isIncluded) {

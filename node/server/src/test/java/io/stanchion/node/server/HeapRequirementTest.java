@@ -34,8 +34,8 @@ class HeapRequirementTest {
     @Test
     void shouldNameAHeapThatIsEnough() throws Exception {
         assertThat(HeapRequirement.warning(config(""), 455 * MIB).orElseThrow())
-                .contains("the heap of 455 MB", "set STANCHION_HEAP to at least 704m");
-        assertThat(HeapRequirement.warning(config(""), 704 * MIB * 8 / 9)).isEmpty();
+                .contains("the heap of 455 MB", "set STANCHION_HEAP to at least 896m");
+        assertThat(HeapRequirement.warning(config(""), 896 * MIB * 8 / 9)).isEmpty();
     }
 
     @Test
@@ -86,8 +86,8 @@ class HeapRequirementTest {
     void shouldCountLinksOnlyIfThereAreSome() throws Exception {
         NodeConfig hub = load("leafnodes { port: 7422 }");
 
-        assertThat(HeapRequirement.warning(config(""), 620 * MIB)).isEmpty();
-        assertThat(HeapRequirement.warning(hub, 620 * MIB)).isPresent();
+        assertThat(HeapRequirement.warning(config(""), 800 * MIB)).isEmpty();
+        assertThat(HeapRequirement.warning(hub, 800 * MIB)).isPresent();
         assertThat(HeapRequirement.warning(hub, 910 * MIB)).isEmpty();
     }
 
@@ -95,7 +95,7 @@ class HeapRequirementTest {
     void shouldCountTheConfiguredLimits() throws Exception {
         assertThat(HeapRequirement.warning(config("parked_bytes: 256MB"), 910 * MIB))
                 .isPresent();
-        assertThat(HeapRequirement.warning(config("max_memory: 32MB"), 455 * MIB))
+        assertThat(HeapRequirement.warning(config("max_memory: 32MB"), 512 * MIB))
                 .isEmpty();
     }
 }

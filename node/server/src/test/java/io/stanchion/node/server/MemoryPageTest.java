@@ -50,13 +50,15 @@ class MemoryPageTest {
                 "-cluster_node_id=a",
                 "-cluster_peers=a=127.0.0.1:7000,b=127.0.0.1:7010,c=127.0.0.1:7020");
 
+        assertThat(HeapRequirement.warning(member, 4096L << 20)).isPresent();
+        assertThat(HeapRequirement.warning(member, 4300L << 20)).isEmpty();
         assertThat(Documents.text(PAGE).replace('\n', ' '))
                 .contains(
                         (HeapRequirement.sum(single, PLAN, MemoryPool::isBase) >> 20) + " MB of a heap of 1 GB",
                         (HeapRequirement.sum(single, new MemoryPlan(512L << 20), MemoryPool::isBase) >> 20)
                                 + " MB of a heap of 512 MB",
-                        (HeapRequirement.peakBytes(single) >> 20) + " MB for a single node",
-                        (HeapRequirement.peakBytes(member) >> 20)
+                        (HeapRequirement.sum(single, PLAN, pool -> true) >> 20) + " MB for a single node",
+                        (HeapRequirement.sum(member, PLAN, pool -> true) >> 20)
                                 + " MB for one of three nodes with JetStream and monitoring");
     }
 

@@ -1,7 +1,9 @@
 package io.stanchion.node.cli.launcher;
 
+import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,6 +22,8 @@ public final class JvmOptions {
     private static final Pattern SIZE = Pattern.compile("([1-9]\\d{0,11})([kKmMgG]?)");
     private static final int LARGE_CPUS_MIN = 4;
     private static final long INITIAL_HEAP_MB = 160;
+    private static final long HEAP_MB_MIN = 1024;
+    private static final long HEAP_MB_MAX = 5120;
 
     private final Map<String, String> environment;
     private final int release;
@@ -62,7 +66,7 @@ public final class JvmOptions {
         if (!isNode && firstArgument.equals("prepare")) {
             throw new IllegalArgumentException("nodes on Windows use no startup cache, so there is nothing to prepare");
         }
-        String heap = variable("STANCHION_HEAP", "1024m");
+        String heap = variable("STANCHION_HEAP", (isNode ? defaultHeapMegabytes() : HEAP_MB_MIN) + "m");
         String initialHeap = Math.min(megabytesOf(heap), INITIAL_HEAP_MB) + "m";
         String profile = profile();
         List<String> options = new ArrayList<>(List.of("-Xmx" + heap));
@@ -80,8 +84,14 @@ public final class JvmOptions {
                 .map(line -> line.equals("$STANCHION_JAVA_OPTS") ? variable("STANCHION_JAVA_OPTS", "") : line)
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .map(line -> line.replace("$INITIAL_HEAP", initialHeap).replace("$HEAP", heap))
+                .map(line -> line.replace("$LARGE_INITIAL_HEAP", variable("STANCHION_HEAP", HEAP_MB_MIN + "m")))
                 .forEach(options::add);
         return options;
+    }
+
+    private static long defaultHeapMegabytes() {
+        OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+        return Math.max(HEAP_MB_MIN, Math.min(HEAP_MB_MAX, (system.getTotalMemorySize() >> 20) / 4));
     }
 
     /** Empty if a condition of the line does not hold. */
