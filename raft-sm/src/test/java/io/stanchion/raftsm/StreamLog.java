@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.proto.Records;
-import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.CommandProto;
@@ -129,7 +129,7 @@ public final class StreamLog {
                 .map(subject -> new Stored(
                         subject,
                         nowNanos,
-                        StreamRecords.of(
+                        StreamRecordCursor.of(
                                 ByteString.copyFromUtf8(subject), ByteString.EMPTY, ByteString.copyFromUtf8("data"))))
                 .toList();
         ByteString records = ByteString.copyFrom(

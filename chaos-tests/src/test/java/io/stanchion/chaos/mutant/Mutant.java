@@ -113,7 +113,7 @@ enum Mutant {
             300,
             "lost-messages|replicas-agree|node"),
     ROLLED_BACK_VOTER(
-            "io.stanchion.node.cluster.RollbackDetector",
+            "io.stanchion.node.cluster.DataLossDetector",
             "compare",
             LogMutations.ForgetPromises.class,
             "rolled-back-voter",
@@ -121,7 +121,7 @@ enum Mutant {
             300,
             "lost-messages|replicas-agree|node"),
     TRUNCATED_VOTER(
-            "io.stanchion.node.storage.LogMarks",
+            "io.stanchion.node.storage.RaftLogWatermarks",
             "write",
             LogMutations.SkipMarks.class,
             "lagging-and-short-log",
@@ -129,7 +129,7 @@ enum Mutant {
             300,
             "lost-messages|replicas-agree"),
     READ_FROM_REPLICA(
-            "io.stanchion.node.calls.CallForwarder",
+            "io.stanchion.node.calls.LeaderCallForwarder",
             "call",
             JetStreamMutations.ReadOwnReplica.class,
             "pause-follower",
@@ -145,7 +145,7 @@ enum Mutant {
             300,
             "kv-linearizability"),
     MESSAGE_ID_FORGOTTEN(
-            "io.stanchion.raftsm.model.MessageIds",
+            "io.stanchion.raftsm.model.MessageDeduplicationIndex",
             "find",
             JetStreamMutations.ForgetIds.class,
             "kill-leader",
@@ -153,7 +153,7 @@ enum Mutant {
             300,
             "stream-deduplication"),
     VIEW_STORES_TWICE(
-            "io.stanchion.proto.StreamRecords",
+            "io.stanchion.proto.StreamRecordCursor",
             "withSubject",
             JetStreamMutations.RepeatRun.class,
             "kill-leader",

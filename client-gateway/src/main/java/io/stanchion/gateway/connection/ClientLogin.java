@@ -8,8 +8,8 @@ import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
+import io.stanchion.gateway.security.AddressLimitKey;
 import io.stanchion.gateway.security.Authenticator;
-import io.stanchion.gateway.security.ClientNetwork;
 import io.stanchion.gateway.security.JwtPrincipal;
 import io.stanchion.gateway.security.JwtVerifier;
 import io.stanchion.gateway.security.Nkey;
@@ -17,7 +17,7 @@ import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.wire.Credentials;
-import io.stanchion.gateway.wire.NatsWriter;
+import io.stanchion.gateway.wire.NatsLineEncoder;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -44,9 +44,9 @@ final class ClientLogin {
     private static final int VIOLATIONS_LOGGED_MAX = 100;
 
     private final Connection connection;
-    private final ConnectionName name;
+    private final ConnectionIdentity name;
     private final long network;
-    private final GatewayState gateway;
+    private final GatewayContext gateway;
     private final ClientPortSettings port;
     private final EventLoopContext loopContext;
     private final ClientAuthorizer authorizer;
@@ -89,15 +89,15 @@ final class ClientLogin {
     /** @param upgradeCredentials credentials received before CONNECT */
     ClientLogin(
             Connection connection,
-            ConnectionName name,
-            GatewayState gateway,
+            ConnectionIdentity name,
+            GatewayContext gateway,
             ClientPortSettings port,
             Credentials upgradeCredentials,
             EventLoopContext loopContext,
             ClientAuthorizer authorizer) {
         this.connection = connection;
         this.name = name;
-        this.network = ClientNetwork.of(name.ip());
+        this.network = AddressLimitKey.of(name.ip());
         this.authorizer = authorizer;
         this.gateway = gateway;
         this.port = port;
@@ -372,7 +372,7 @@ final class ClientLogin {
             }
         }
         connection.fail(
-                "maximum connections exceeded - User " + NatsWriter.quoted(present.name())
+                "maximum connections exceeded - User " + NatsLineEncoder.quoted(present.name())
                         + ", its share of the memory for connections and subscriptions is used up; close connections, or raise STANCHION_HEAP",
                 "maximum connections exceeded",
                 CloseReason.CONNECTIONS_EXCEEDED);
@@ -410,12 +410,13 @@ final class ClientLogin {
         if (!refusal.isEmpty()) {
             claimed = " - " + refusal;
         } else if (!shown.nkey().isEmpty()) {
-            claimed = " - Nkey " + NatsWriter.quoted(shown.nkey());
+            claimed = " - Nkey " + NatsLineEncoder.quoted(shown.nkey());
         } else if (certificate != null && isCertificateLogin()) {
             claimed = " - Certificate "
-                    + NatsWriter.quoted(certificate.getSubjectX500Principal().getName());
+                    + NatsLineEncoder.quoted(
+                            certificate.getSubjectX500Principal().getName());
         } else if (!shown.user().isEmpty()) {
-            claimed = " - User " + NatsWriter.quoted(shown.user());
+            claimed = " - User " + NatsLineEncoder.quoted(shown.user());
         }
         String line = name + " - authentication error" + claimed + remark;
         if (shown.isEmpty() && certificate == null) {
@@ -465,7 +466,7 @@ final class ClientLogin {
      */
     private void closeAsRemoved(User before) {
         String logged =
-                "authentication error - User " + NatsWriter.quoted(before.name()) + " may no longer be connected";
+                "authentication error - User " + NatsLineEncoder.quoted(before.name()) + " may no longer be connected";
         connection.close(logged, CloseReason.CLIENT_CLOSED);
     }
 
@@ -484,7 +485,7 @@ final class ClientLogin {
         if (++violations <= VIOLATIONS_LOGGED_MAX) {
             gateway.clientErrors()
                     .write(name + " - " + what + " - User "
-                            + NatsWriter.quoted(present == null ? "" : present.name()) + ", " + details
+                            + NatsLineEncoder.quoted(present == null ? "" : present.name()) + ", " + details
                             + (violations == VIOLATIONS_LOGGED_MAX
                                     ? "; further violations of this connection are not logged"
                                     : ""));

@@ -5,15 +5,15 @@ import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.NoResponders;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.PublishOrder;
+import io.stanchion.gateway.core.PublishOrderBarrier;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.SubjectMatch;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.wire.ConnectOptions;
+import io.stanchion.gateway.wire.NatsLineEncoder;
 import io.stanchion.gateway.wire.NatsParser;
 import io.stanchion.gateway.wire.NatsSink;
-import io.stanchion.gateway.wire.NatsWriter;
 import io.stanchion.gateway.wire.ProtocolViolation;
 import io.stanchion.gateway.wire.PublishFrame;
 import io.stanchion.proto.Login;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientProtocolHandler implements NatsSink {
     private final Connection connection;
-    private final GatewayState gateway;
+    private final GatewayContext gateway;
     private final NatsParser parser;
     private final ClientWriter writer;
     private final ConnectOptions options;
@@ -55,7 +55,7 @@ final class ClientProtocolHandler implements NatsSink {
      */
     ClientProtocolHandler(
             Connection connection,
-            GatewayState gateway,
+            GatewayContext gateway,
             NatsParser parser,
             ClientWriter writer,
             SubscriptionTable subscriptions,
@@ -212,7 +212,7 @@ final class ClientProtocolHandler implements NatsSink {
             return true;
         }
         if (ReservedSubjects.isReserved(subject) || !authorizer.mayPublish(match)) {
-            String quoted = NatsWriter.quoted(subject.toString());
+            String quoted = NatsLineEncoder.quoted(subject.toString());
             login.logViolation("Publish Violation", "Subject " + quoted);
             writer.writeError("Permissions Violation for Publish to " + quoted);
             return true;
@@ -235,8 +235,9 @@ final class ClientProtocolHandler implements NatsSink {
     }
 
     private void writeReplyViolation(Subject reply) {
-        login.logViolation("Publish Violation", "Reply " + NatsWriter.quoted(reply.toString()));
-        writer.writeError("Permissions Violation for Publish with Reply of " + NatsWriter.quoted(reply.toString()));
+        login.logViolation("Publish Violation", "Reply " + NatsLineEncoder.quoted(reply.toString()));
+        writer.writeError(
+                "Permissions Violation for Publish with Reply of " + NatsLineEncoder.quoted(reply.toString()));
     }
 
     private void publish(Message message, SubjectMatch match) {
@@ -272,7 +273,7 @@ final class ClientProtocolHandler implements NatsSink {
         Subject group = queueGroup == null ? null : Subject.ofBytes(queueGroup);
         String refusal = subscriptions.refusalOf(pattern, group);
         if (refusal != null) {
-            login.logViolation("Subscription Violation", "Subject " + NatsWriter.quoted(pattern.toString()));
+            login.logViolation("Subscription Violation", "Subject " + NatsLineEncoder.quoted(pattern.toString()));
             writer.writeError(refusal);
             return;
         }
@@ -308,7 +309,7 @@ final class ClientProtocolHandler implements NatsSink {
     public void onPing() {
         onOperation();
         writer.outbound().appendQueued();
-        writer.write(NatsWriter.pong());
+        writer.write(NatsLineEncoder.pong());
         if (connected && !firstPongSent) {
             firstPongSent = true;
             if (options.protocol() >= 1) {
@@ -362,7 +363,7 @@ final class ClientProtocolHandler implements NatsSink {
         }
 
         @Override
-        public PublishOrder publishOrder() {
+        public PublishOrderBarrier publishOrder() {
             return order;
         }
 

@@ -1,12 +1,12 @@
 package io.stanchion.gateway.connection;
 
 import io.stanchion.gateway.core.JetStreamDelivery;
-import io.stanchion.gateway.core.JetStreamPage;
+import io.stanchion.gateway.core.JetStreamPageFormat;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.wire.ConnectOptions;
 import io.stanchion.gateway.wire.MessageLine;
-import io.stanchion.gateway.wire.NatsWriter;
+import io.stanchion.gateway.wire.NatsLineEncoder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class ClientWriter {
     private static final Logger log = LoggerFactory.getLogger(ClientWriter.class);
 
-    private final ConnectionName name;
+    private final ConnectionIdentity name;
     private final ConnectOptions options;
     private final EventLoopContext loopContext;
     private final OutboundBuffer outbound;
@@ -25,7 +25,7 @@ final class ClientWriter {
     private final ProtocolTrace trace;
 
     ClientWriter(
-            ConnectionName name,
+            ConnectionIdentity name,
             ConnectOptions options,
             EventLoopContext loopContext,
             OutboundBuffer outbound,
@@ -60,13 +60,13 @@ final class ClientWriter {
 
     void writeError(String text) {
         log.debug("{} - error to the client: {}", name, text);
-        write(NatsWriter.error(text));
+        write(NatsLineEncoder.error(text));
     }
 
     /** Writes {@code +OK} if the client is in verbose mode. */
     void acknowledge() {
         if (options.verbose()) {
-            write(NatsWriter.ok());
+            write(NatsLineEncoder.ok());
         }
     }
 
@@ -89,7 +89,7 @@ final class ClientWriter {
             return;
         }
         loopContext.traffic().outMessages.add(page.count());
-        int bytes = page.isOfJetStream() ? JetStreamPage.contentBytes(page, options.headers()) : page.length();
+        int bytes = page.isOfJetStream() ? JetStreamPageFormat.contentBytes(page, options.headers()) : page.length();
         loopContext.traffic().outBytes.add(bytes);
         stats.onSent(page.count(), bytes);
         outbound.append(

@@ -11,14 +11,14 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.flow.AccountTimeShares;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
-import io.stanchion.gateway.security.ClientNetwork;
+import io.stanchion.gateway.security.AddressLimitKey;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.tls.TlsErrors;
-import io.stanchion.gateway.websocket.UpgradeRequest;
+import io.stanchion.gateway.websocket.UpgradeClientInfo;
 import io.stanchion.gateway.wire.ConnectOptions;
+import io.stanchion.gateway.wire.NatsLineEncoder;
 import io.stanchion.gateway.wire.NatsParser;
 import io.stanchion.gateway.wire.NatsSink;
-import io.stanchion.gateway.wire.NatsWriter;
 import io.stanchion.gateway.wire.ServerInfo;
 import java.math.BigDecimal;
 import java.security.cert.CertificateException;
@@ -43,8 +43,8 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
     private static final Logger log = LoggerFactory.getLogger(Connection.class);
     private static final long SETTLE_MILLIS = 10;
 
-    private final ConnectionName name;
-    private final GatewayState gateway;
+    private final ConnectionIdentity name;
+    private final GatewayContext gateway;
     private final ClientPortSettings port;
     private final ConnectionLimits limits;
     private final EventLoopContext loopContext;
@@ -84,14 +84,14 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
 
     /** @param upgradeRequest what the WebSocket handshake revealed about the client */
     Connection(
-            GatewayState gateway,
+            GatewayContext gateway,
             ClientPortSettings port,
             Channel socket,
             String clientIp,
             int clientPort,
-            UpgradeRequest upgradeRequest) {
-        this.name =
-                new ConnectionName(gateway.newId(), port.type(), clientIp, clientPort, upgradeRequest.forwardedFor());
+            UpgradeClientInfo upgradeRequest) {
+        this.name = new ConnectionIdentity(
+                gateway.newId(), port.type(), clientIp, clientPort, upgradeRequest.forwardedFor());
         this.gateway = gateway;
         this.port = port;
         this.limits = gateway.limits();
@@ -133,9 +133,9 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
         return !closed && operations.acceptsAsyncInfo();
     }
 
-    /** See {@link ClientNetwork}. */
+    /** See {@link AddressLimitKey}. */
     long network() {
-        return ClientNetwork.of(name.ip());
+        return AddressLimitKey.of(name.ip());
     }
 
     /** Any thread: bytes not yet written to the client. */
@@ -171,7 +171,7 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
 
     /** See {@link Sender#describe}. */
     String describe(boolean detailed) {
-        return ClientDescription.of(status(), detailed ? port.info() : null);
+        return ClientInfoJson.of(status(), detailed ? port.info() : null);
     }
 
     /** Any thread: the client's subscriptions, read asynchronously on its event loop. */
@@ -388,7 +388,7 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
     private void logEndedSubscription(Subject pattern) {
         login.logViolation(
                 SubscriptionTable.TOO_MANY,
-                "Subject " + NatsWriter.quoted(pattern.toString())
+                "Subject " + NatsLineEncoder.quoted(pattern.toString())
                         + " was unsubscribed, because new imports exceed its share of the memory for subscriptions");
     }
 

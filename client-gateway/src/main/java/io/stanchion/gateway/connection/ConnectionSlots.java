@@ -101,7 +101,7 @@ public final class ConnectionSlots {
     /**
      * Acquires a slot for a new connection. Returns null if none is available.
      *
-     * @param network see {@link io.stanchion.gateway.security.ClientNetwork}
+     * @param network see {@link io.stanchion.gateway.security.AddressLimitKey}
      * @param onLost called on any thread when the client is evicted; must close the connection and not block
      */
     public @Nullable Slot tryAcquire(long network, ClientPortSettings port, Runnable onLost) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The statistics of one connection, for monitoring. Written by its event loop, without locks; any thread may read them. */
 final class ConnectionStats {
-    private final ConnectionName connection;
+    private final ConnectionIdentity connection;
     private final Instant start = Instant.now();
     private final long startNanos;
     private final SingleWriterCounter inMessages = new SingleWriterCounter();
@@ -25,7 +25,7 @@ final class ConnectionStats {
 
     private record ClientInfo(String name, String lang, String version) {}
 
-    ConnectionStats(ConnectionName connection, long nowNanos) {
+    ConnectionStats(ConnectionIdentity connection, long nowNanos) {
         this.connection = connection;
         this.startNanos = nowNanos;
     }

@@ -38,7 +38,7 @@ public final class EventLoopContext {
     /** In the order in which they began to wait, so that each gets its turn. */
     private final Set<Connection> waitingForService = new LinkedHashSet<>();
 
-    EventLoopContext(EventLoop loop, GatewayState gateway) {
+    EventLoopContext(EventLoop loop, GatewayContext gateway) {
         this.loop = loop;
         this.matchCache = new MatchCache(ROUTES);
         gateway.metrics().add(traffic);

@@ -23,8 +23,8 @@ final class JwtLogin {
     private static final Logger log = LoggerFactory.getLogger(JwtLogin.class);
 
     private final Connection connection;
-    private final ConnectionName name;
-    private final GatewayState gateway;
+    private final ConnectionIdentity name;
+    private final GatewayContext gateway;
     private final ClientPortSettings port;
     private final EventLoopContext loopContext;
 
@@ -43,8 +43,8 @@ final class JwtLogin {
 
     JwtLogin(
             Connection connection,
-            ConnectionName name,
-            GatewayState gateway,
+            ConnectionIdentity name,
+            GatewayContext gateway,
             ClientPortSettings port,
             EventLoopContext loopContext) {
         this.connection = connection;

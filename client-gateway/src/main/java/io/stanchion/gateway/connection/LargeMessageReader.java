@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LargeMessageReader implements LargePayloadCollector {
     private final Source connection;
-    private final GatewayState gateway;
+    private final GatewayContext gateway;
     private final EventLoopContext loopContext;
 
     /** The message that is being read; null between messages. */
@@ -53,7 +53,7 @@ public final class LargeMessageReader implements LargePayloadCollector {
         void failAsStale(String logged);
     }
 
-    public LargeMessageReader(Source connection, GatewayState gateway, EventLoopContext loopContext) {
+    public LargeMessageReader(Source connection, GatewayContext gateway, EventLoopContext loopContext) {
         this.connection = connection;
         this.gateway = gateway;
         this.loopContext = loopContext;

@@ -13,7 +13,7 @@ import io.stanchion.gateway.security.tls.TlsErrors;
 import io.stanchion.gateway.websocket.FrameReader;
 import io.stanchion.gateway.websocket.FrameViolation;
 import io.stanchion.gateway.websocket.InflationBurstEvent;
-import io.stanchion.gateway.websocket.UpgradeRequest;
+import io.stanchion.gateway.websocket.UpgradeClientInfo;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -26,14 +26,14 @@ import org.slf4j.LoggerFactory;
 public final class NatsSocketHandler extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(NatsSocketHandler.class);
 
-    private final GatewayState gateway;
+    private final GatewayContext gateway;
     private final ClientPortSettings port;
     private final ConnectionSlots.@Nullable Slot slot;
-    private UpgradeRequest upgradeRequest;
+    private UpgradeClientInfo upgradeRequest;
     private @Nullable Connection connection;
 
     /** For a client that acquires its connection slot when the socket becomes active. */
-    public NatsSocketHandler(GatewayState gateway, ClientPortSettings port, UpgradeRequest upgradeRequest) {
+    public NatsSocketHandler(GatewayContext gateway, ClientPortSettings port, UpgradeClientInfo upgradeRequest) {
         this(gateway, port, upgradeRequest, null);
     }
 
@@ -42,9 +42,9 @@ public final class NatsSocketHandler extends ChannelInboundHandlerAdapter {
      * @param slot the slot of the client, if it already has one
      */
     public NatsSocketHandler(
-            GatewayState gateway,
+            GatewayContext gateway,
             ClientPortSettings port,
-            UpgradeRequest upgradeRequest,
+            UpgradeClientInfo upgradeRequest,
             ConnectionSlots.@Nullable Slot slot) {
         this.slot = slot;
         this.gateway = gateway;
@@ -61,7 +61,7 @@ public final class NatsSocketHandler extends ChannelInboundHandlerAdapter {
                 ipOf(context.channel().remoteAddress()),
                 portOf(context.channel().remoteAddress()),
                 upgradeRequest);
-        upgradeRequest = UpgradeRequest.UNKNOWN; // may hold a password
+        upgradeRequest = UpgradeClientInfo.UNKNOWN; // may hold a password
         connection.open(slot);
     }
 
@@ -79,7 +79,7 @@ public final class NatsSocketHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         if (connection != null) {
-            TlsHandler tls = context.pipeline().get(TlsHandler.class);
+            MeteredSslHandler tls = context.pipeline().get(MeteredSslHandler.class);
             FrameReader frames = context.pipeline().get(FrameReader.class);
             connection.onReadComplete(
                     (tls == null ? 0 : tls.bufferBytes()) + (frames == null ? 0 : frames.bufferBytes()));

@@ -3,7 +3,7 @@ package io.stanchion.gateway.connection;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.stanchion.gateway.connection.status.SingleWriterCounter;
-import io.stanchion.gateway.wire.NatsWriter;
+import io.stanchion.gateway.wire.NatsLineEncoder;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ public final class PingTimer {
     private static final long FIRST_PING_MILLIS = 2000;
     private static final long ROUND_TRIP_GOOD_FOR_NANOS = TimeUnit.HOURS.toNanos(1);
 
-    private final GatewayState gateway;
+    private final GatewayContext gateway;
     private final EventLoop loop;
     private final Target target;
     private final long openedNanos;
@@ -49,7 +49,7 @@ public final class PingTimer {
     }
 
     private record Client(
-            GatewayState gateway,
+            GatewayContext gateway,
             ClientPortSettings port,
             ClientWriter writer,
             ReadThrottle readThrottle,
@@ -72,7 +72,7 @@ public final class PingTimer {
 
         @Override
         public void sendPing() {
-            writer.write(NatsWriter.ping());
+            writer.write(NatsLineEncoder.ping());
         }
 
         @Override
@@ -83,7 +83,7 @@ public final class PingTimer {
 
     /** @param onStale ends the connection */
     static PingTimer ofClient(
-            GatewayState gateway,
+            GatewayContext gateway,
             ClientPortSettings port,
             ClientWriter writer,
             ReadThrottle readThrottle,
@@ -92,7 +92,7 @@ public final class PingTimer {
                 gateway, writer.loopContext().loop(), new Client(gateway, port, writer, readThrottle, onStale));
     }
 
-    public PingTimer(GatewayState gateway, EventLoop loop, Target target) {
+    public PingTimer(GatewayContext gateway, EventLoop loop, Target target) {
         this.gateway = gateway;
         this.loop = loop;
         this.target = target;

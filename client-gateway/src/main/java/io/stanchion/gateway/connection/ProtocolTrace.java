@@ -24,11 +24,11 @@ final class ProtocolTrace {
     private static final Pattern SECRET =
             Pattern.compile("(?i)(\"(?:pass|auth_token|jwt|sig)\"\\s*:\\s*\")(?:[^\"\\\\]++|\\\\.)*+\"");
 
-    private final ConnectionName who;
+    private final ConnectionIdentity who;
     private final IntSupplier bytesMax;
 
     /** @param bytesMax number of payload bytes that are logged per message; 0 for all */
-    ProtocolTrace(ConnectionName who, IntSupplier bytesMax) {
+    ProtocolTrace(ConnectionIdentity who, IntSupplier bytesMax) {
         this.who = who;
         this.bytesMax = bytesMax;
     }

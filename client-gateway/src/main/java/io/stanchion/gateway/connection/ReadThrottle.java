@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>While the streaming service is saturated, a request is admitted only within the allowance of its connection, user and account. So light
  * publishers, connects and subscribes need not wait for heavy publishers. Any other request stays in the input buffer of its connection until
- * the saturation ends, where {@link MemoryGuard} counts it. Owned by the connection's event loop.
+ * the saturation ends, where {@link BufferMemoryEvictor} counts it. Owned by the connection's event loop.
  */
 final class ReadThrottle {
     private static final Logger log = LoggerFactory.getLogger(ReadThrottle.class);
@@ -38,11 +38,11 @@ final class ReadThrottle {
     private final Connection connection;
     private final Channel socket;
     private final EventLoopContext loopContext;
-    private final GatewayState gateway;
+    private final GatewayContext gateway;
     private final ResumableJob job;
 
     /** Null if the socket has neither TLS nor WebSocket. */
-    private final @Nullable DecodingQueue decoding;
+    private final @Nullable InboundTimeSliceHandler decoding;
 
     private boolean pausedBriefly;
     private boolean waitingForService;
@@ -54,13 +54,13 @@ final class ReadThrottle {
 
     private @Nullable MemoryCharge charge;
 
-    ReadThrottle(Connection connection, Channel socket, EventLoopContext loopContext, GatewayState gateway) {
+    ReadThrottle(Connection connection, Channel socket, EventLoopContext loopContext, GatewayContext gateway) {
         this.connection = connection;
         this.socket = socket;
         this.loopContext = loopContext;
         this.gateway = gateway;
         this.job = new ResumableJob(loopContext.beforeLogin().input(), Backpressure.Policy.CLIENT, this::onTurn);
-        this.decoding = DecodingQueue.takeOver(socket, this::onDecodingChanged);
+        this.decoding = InboundTimeSliceHandler.takeOver(socket, this::onDecodingChanged);
     }
 
     void moveTo(AccountTimeShares account) {

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.connection;
 
 import io.stanchion.gateway.connection.status.CloseReason;
-import io.stanchion.gateway.core.PublishOrder;
+import io.stanchion.gateway.core.PublishOrderBarrier;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * node may still hold its last publishes. So the first publish of a new connection waits until the stopping nodes are drained, and a
  * connection to a stopping node reports when it is drained.
  *
- * <p>Owned by the connection's event loop, except for the methods that {@link PublishOrder} allows on any thread.
+ * <p>Owned by the connection's event loop, except for the methods that {@link PublishOrderBarrier} allows on any thread.
  */
-final class ReconnectOrderGuard implements PublishOrder {
+final class ReconnectOrderGuard implements PublishOrderBarrier {
     private final EventLoopContext loopContext;
     private final ReconnectCoordinator reconnectCoordinator;
     private final DrainingPublishers drainingPublishers;

@@ -2,21 +2,21 @@ package io.stanchion.gateway.connection;
 
 import io.stanchion.gateway.connection.status.ClientSubscriptionStatus;
 import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.core.ImporterResubscribeLimit;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Receiver;
 import io.stanchion.gateway.core.Sender;
-import io.stanchion.gateway.core.SlowImporterLimit;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.flow.AccountTimeShares;
 import io.stanchion.gateway.core.flow.Backpressure;
-import io.stanchion.gateway.core.flow.TaskQueue;
+import io.stanchion.gateway.core.flow.ResumableTaskQueue;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.ShrinkingMap;
 import io.stanchion.gateway.core.router.SubscriptionHeapCost;
-import io.stanchion.gateway.wire.NatsWriter;
+import io.stanchion.gateway.wire.NatsLineEncoder;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,7 +33,7 @@ final class SubscriptionTable implements Receiver {
     /** Clients could fill the memory with long subjects. Inboxes have less than 100 characters. */
     private static final int RESERVED_LENGTH_MAX = 128;
 
-    private final ConnectionName connection;
+    private final ConnectionIdentity connection;
     private final ClientWriter writer;
     private final ConnectionLimits limits;
     private final ConnectionStats stats;
@@ -47,7 +47,7 @@ final class SubscriptionTable implements Receiver {
     private final Map<Subject, ClientSubscription> bySid = new ShrinkingMap<>();
 
     /** Changes the router for many subscriptions, which can take seconds. An ended subscription is charged until it has left the router. */
-    private final TaskQueue cleanup;
+    private final ResumableTaskQueue cleanup;
     /** A publisher names the same inbox for every PubAck. Null after a new subscription, which may be to that inbox. */
     private @Nullable Subject lastReserved;
 
@@ -59,8 +59,8 @@ final class SubscriptionTable implements Receiver {
     private volatile boolean isDisconnected;
 
     SubscriptionTable(
-            ConnectionName connection,
-            GatewayState gateway,
+            ConnectionIdentity connection,
+            GatewayContext gateway,
             ClientWriter writer,
             ConnectionStats stats,
             ClientAuthorizer authorizer) {
@@ -70,7 +70,7 @@ final class SubscriptionTable implements Receiver {
         this.stats = stats;
         this.memory = gateway.clientMemory();
         this.authorizer = authorizer;
-        this.cleanup = new TaskQueue(writer.loopContext().beforeLogin().cleanup(), Backpressure.Policy.NEVER);
+        this.cleanup = new ResumableTaskQueue(writer.loopContext().beforeLogin().cleanup(), Backpressure.Policy.NEVER);
     }
 
     void moveTo(AccountTimeShares account) {
@@ -111,8 +111,8 @@ final class SubscriptionTable implements Receiver {
 
     private static String refused(Subject pattern, @Nullable Subject group) {
         return "Permissions Violation for Subscription to "
-                + NatsWriter.quoted(pattern.toString())
-                + (group == null ? "" : " using queue " + NatsWriter.quoted(group.toString()));
+                + NatsLineEncoder.quoted(pattern.toString())
+                + (group == null ? "" : " using queue " + NatsLineEncoder.quoted(group.toString()));
     }
 
     /** Ends the subscriptions that are no longer permitted, and sends the client an error for each. */
@@ -123,7 +123,7 @@ final class SubscriptionTable implements Receiver {
             } else {
                 remove(subscription);
                 writer.writeError(refused(subscription.pattern(), subscription.queueGroup()) + " (sid "
-                        + NatsWriter.quoted(subscription.sid().toString()) + ")");
+                        + NatsLineEncoder.quoted(subscription.sid().toString()) + ")");
             }
         }
     }
@@ -329,7 +329,7 @@ final class SubscriptionTable implements Receiver {
     }
 
     @Override
-    public SlowImporterLimit probation() {
+    public ImporterResubscribeLimit probation() {
         return authorizer.account().importProbation();
     }
 

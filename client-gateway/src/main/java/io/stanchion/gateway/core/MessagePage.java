@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Several messages that a leader delivers to one subscriber, concatenated in one array. Those of NATS Streaming have neither reply subjects nor
- * headers; for those of JetStream see {@link JetStreamPage}. A page is routed, sent to another node and written to the client as a whole, so a small message costs little more than its
+ * headers; for those of JetStream see {@link JetStreamPageFormat}. A page is routed, sent to another node and written to the client as a whole, so a small message costs little more than its
  * bytes. Immutable.
  */
 public final class MessagePage {
@@ -80,7 +80,7 @@ public final class MessagePage {
     /** The message at an index from 0 to {@code count() - 1}. It shares the array of this page, and needs no release. */
     public Message message(int index) {
         if (isOfJetStream()) {
-            return JetStreamPage.message(this, index);
+            return JetStreamPageFormat.message(this, index);
         }
         int start = start(index);
         return new Message(

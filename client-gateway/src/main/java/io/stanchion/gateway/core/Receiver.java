@@ -3,7 +3,7 @@ package io.stanchion.gateway.core;
 /** The connection of a client or leaf node, as the owner of its subscriptions. Compared by identity. Thread-safe. */
 public interface Receiver {
     /** The same object for all receivers of an account. */
-    SlowImporterLimit probation();
+    ImporterResubscribeLimit probation();
 
     /** Disconnects it as a slow consumer, because its subscriptions to an imported stream hold up the exporter. Idempotent; does not block. */
     void disconnectForFanOut();

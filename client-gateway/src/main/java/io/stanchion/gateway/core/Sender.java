@@ -30,8 +30,8 @@ public interface Sender {
         public void reserve(Subject inbox) {}
 
         @Override
-        public PublishOrder publishOrder() {
-            return PublishOrder.UNKNOWN;
+        public PublishOrderBarrier publishOrder() {
+            return PublishOrderBarrier.UNKNOWN;
         }
 
         @Override
@@ -74,6 +74,6 @@ public interface Sender {
      */
     String describe(boolean detailed);
 
-    /** {@link PublishOrder#UNKNOWN} for a client of another node or account. */
-    PublishOrder publishOrder();
+    /** {@link PublishOrderBarrier#UNKNOWN} for a client of another node or account. */
+    PublishOrderBarrier publishOrder();
 }

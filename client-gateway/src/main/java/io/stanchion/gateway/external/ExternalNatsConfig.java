@@ -44,7 +44,7 @@ public record ExternalNatsConfig(List<ServerUrl> urls, Login login, Tls tls) {
             boolean skipsVerification) {
         /** For other connections to the same server, such as those to its monitoring port. */
         public SSLContext newContext() throws IOException {
-            return ClientTls.contextOf(this);
+            return ExternalNatsTls.contextOf(this);
         }
 
         boolean isOn() {

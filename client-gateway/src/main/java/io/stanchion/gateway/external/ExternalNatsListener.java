@@ -29,7 +29,7 @@ final class ExternalNatsListener implements ErrorListener {
     private volatile String refusal = "";
 
     private volatile String lastProblem = "";
-    private volatile long returnedNanos = System.nanoTime() - ExternalNats.REJOIN_NANOS;
+    private volatile long returnedNanos = System.nanoTime() - ExternalNatsConnection.REJOIN_NANOS;
     private volatile boolean closing;
     private volatile boolean wasConnected;
     private volatile boolean away;

@@ -85,7 +85,7 @@ final class AdvisoryPublisher {
     }
 
     private byte[] json(Advisory advisory, Format format) {
-        ClusterJson cluster = ClusterJson.of(advisory.getCluster());
+        RaftGroupInfoJson cluster = RaftGroupInfoJson.of(advisory.getCluster());
         return ApiJson.write(
                 format.type,
                 new AdvisoryJson(

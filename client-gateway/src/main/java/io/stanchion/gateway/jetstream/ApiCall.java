@@ -168,12 +168,12 @@ final class ApiCall {
     }
 
     /** The fields of a request that may have no body. */
-    RequestFields options() throws ApiException {
-        return RequestFields.isJson(body) ? RequestFields.read(body) : RequestFields.NONE;
+    JsonFieldTypeValidator options() throws ApiException {
+        return JsonFieldTypeValidator.isJson(body) ? JsonFieldTypeValidator.read(body) : JsonFieldTypeValidator.NONE;
     }
 
     void requireEmptyBody() throws ApiException {
-        ApiException.refuseIf(!RequestFields.isEmpty(body), JetStreamError.EMPTY_REQUEST_EXPECTED);
+        ApiException.refuseIf(!JsonFieldTypeValidator.isEmpty(body), JetStreamError.EMPTY_REQUEST_EXPECTED);
     }
 
     /** Asks the leader about the stream in the subject. The next step runs only if the reply has no error. */

@@ -1,13 +1,13 @@
 package io.stanchion.gateway.jetstream;
 
-import io.stanchion.gateway.service.FencedRefusals;
+import io.stanchion.gateway.service.FencedRefusalSender;
 
 /** What the handlers of API requests share in one account. */
 record ApiContext(
         JetStreamContext service,
         String domain,
         Responses responses,
-        FencedRefusals refusals,
+        FencedRefusalSender refusals,
         AdvisoryPublisher advisories,
         ApiCounters counters,
         QueryPacer pacer) {}

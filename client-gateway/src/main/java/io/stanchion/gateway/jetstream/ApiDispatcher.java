@@ -27,14 +27,14 @@ final class ApiDispatcher {
 
     private final ApiContext context;
     private final Router router;
-    private final PullRequests pulls;
-    private final DirectGets directGets;
+    private final PullRequestHandler pulls;
+    private final DirectGetHandler directGets;
 
-    ApiDispatcher(ApiContext context, PullRequests pulls) {
+    ApiDispatcher(ApiContext context, PullRequestHandler pulls) {
         this.context = context;
         this.router = context.service().router();
         this.pulls = pulls;
-        this.directGets = new DirectGets(context.service(), context.responses(), context.pacer());
+        this.directGets = new DirectGetHandler(context.service(), context.responses(), context.pacer());
     }
 
     static Subject patternOf(String prefix) {
@@ -81,7 +81,7 @@ final class ApiDispatcher {
         router.forEachPlain(key, subscribers::add);
         return isPermitted(put, key)
                 && subscribers.stream()
-                        .filter(StreamPublishRequests.class::isInstance)
+                        .filter(StreamPublishHandler.class::isInstance)
                         .anyMatch(stream -> stream.deliver(put.withSubjects(key, put.reply())));
     }
 

@@ -27,7 +27,7 @@ import java.util.Objects;
  * Reads and writes the records of the API. Names are in snake case. Unknown fields are ignored, and absent strings, lists and maps are
  * empty. A component with a zero or empty value is written only if it is marked with {@link JsonInclude}. Thread-safe.
  *
- * <p>The first use builds a mapper, which takes some tenths of a second. So event loops use {@link RequestFields} instead.
+ * <p>The first use builds a mapper, which takes some tenths of a second. So event loops use {@link JsonFieldTypeValidator} instead.
  */
 public final class ApiJson {
     private static final JsonSetter.Value EMPTY_IF_NULL = JsonSetter.Value.construct(Nulls.AS_EMPTY, Nulls.FAIL);
@@ -54,7 +54,7 @@ public final class ApiJson {
         } catch (JsonMappingException e) {
             throw new ApiException(JetStreamError.INVALID_JSON, reasonOf(e));
         } catch (IOException e) {
-            throw RequestFields.invalid(e);
+            throw JsonFieldTypeValidator.invalid(e);
         }
     }
 
@@ -62,7 +62,7 @@ public final class ApiJson {
         try (JsonParser parser = MAPPER.createParser(json)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 if (token == JsonToken.VALUE_STRING || token == JsonToken.FIELD_NAME) {
-                    RequestFields.requireUnicode(parser.getText());
+                    JsonFieldTypeValidator.requireUnicode(parser.getText());
                 }
             }
         }
@@ -71,7 +71,7 @@ public final class ApiJson {
     /** Jackson's own text names Java classes. */
     private static String reasonOf(JsonMappingException e) {
         if (e.getCause() instanceof JsonEOFException) {
-            return RequestFields.TRUNCATED;
+            return JsonFieldTypeValidator.TRUNCATED;
         }
         return e.getPath().stream()
                 .map(JsonMappingException.Reference::getFieldName)

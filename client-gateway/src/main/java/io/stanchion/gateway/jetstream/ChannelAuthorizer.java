@@ -4,7 +4,7 @@ import io.stanchion.gateway.core.ChannelPermissions;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.gateway.service.ExposedChannels;
+import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.proto.ExposedNames;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.jetstream.StreamConfig;
@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  *
  * @param router of the account
  */
-record ChannelAuthorizer(Router router, ExposedChannels exposed) {
+record ChannelAuthorizer(Router router, JetStreamChannelView exposed) {
     boolean mayPublish(Permissions user, String stream) {
         return isAllowed(user, stream, channel -> router.streaming().mayPublish(user, channel));
     }

@@ -35,7 +35,7 @@ final class ClusterApi {
     }
 
     static void stepDown(ApiCall call) throws ApiException {
-        Preference placement = RequestFields.isJson(call.body())
+        Preference placement = JsonFieldTypeValidator.isJson(call.body())
                 ? ApiJson.read(call.body(), StepDownRequest.class).placement()
                 : null;
         ApiException.refuseIf(

@@ -58,18 +58,19 @@ record ConsumerConfigJson(
                 .setDurableName(durableName)
                 .setName(name)
                 .setDescription(description)
-                .setDeliverPolicy(JsonFields.constant(
+                .setDeliverPolicy(ConfigFieldConverter.constant(
                         "deliver_policy", deliverPolicy, ConsumerConfig.DeliverPolicy.values(), DELIVER))
-                .setOptStartSeq(JsonFields.unsigned("opt_start_seq", optStartSeq))
-                .setAckPolicy(JsonFields.constant("ack_policy", ackPolicy, ConsumerConfig.AckPolicy.values(), ACK))
+                .setOptStartSeq(ConfigFieldConverter.unsigned("opt_start_seq", optStartSeq))
+                .setAckPolicy(
+                        ConfigFieldConverter.constant("ack_policy", ackPolicy, ConsumerConfig.AckPolicy.values(), ACK))
                 .setAckWaitNanos(ackWait)
                 .setMaxDeliver(maxDeliver)
                 .addAllBackoffNanos(backoff)
                 .setFilterSubject(filterSubject)
                 .addAllFilterSubjects(filterSubjects)
-                .setReplayPolicy(JsonFields.constant(
+                .setReplayPolicy(ConfigFieldConverter.constant(
                         "replay_policy", replayPolicy, ConsumerConfig.ReplayPolicy.values(), REPLAY))
-                .setRateLimitBps(JsonFields.unsigned("rate_limit_bps", rateLimitBps))
+                .setRateLimitBps(ConfigFieldConverter.unsigned("rate_limit_bps", rateLimitBps))
                 .setSampleFreq(sampleFreq)
                 .setMaxWaiting(maxWaiting)
                 .setMaxAckPending(maxAckPending)
@@ -84,7 +85,7 @@ record ConsumerConfigJson(
                 .setInactiveThresholdNanos(inactiveThreshold)
                 .setNumReplicas(numReplicas)
                 .setMemStorage(memStorage)
-                .addAllMetadata(JsonFields.entries(metadata));
+                .addAllMetadata(ConfigFieldConverter.entries(metadata));
         return optStartTime.isEmpty()
                 ? config
                 : config.setOptStartTimeNanos(JsonTimes.parse("opt_start_time", optStartTime));
@@ -106,16 +107,16 @@ record ConsumerConfigJson(
                 config.getDurableName(),
                 config.getName(),
                 config.getDescription(),
-                JsonFields.word(config.getDeliverPolicy(), DELIVER),
+                ConfigFieldConverter.word(config.getDeliverPolicy(), DELIVER),
                 config.getOptStartSeq(),
                 config.hasOptStartTimeNanos() ? JsonTimes.format(config.getOptStartTimeNanos()) : "",
-                JsonFields.word(config.getAckPolicy(), ACK),
+                ConfigFieldConverter.word(config.getAckPolicy(), ACK),
                 config.getAckWaitNanos(),
                 config.getMaxDeliver(),
                 config.getBackoffNanosList(),
                 config.getFilterSubject(),
                 config.getFilterSubjectsList(),
-                JsonFields.word(config.getReplayPolicy(), REPLAY),
+                ConfigFieldConverter.word(config.getReplayPolicy(), REPLAY),
                 config.getRateLimitBps(),
                 config.getSampleFreq(),
                 config.getMaxWaiting(),
@@ -131,7 +132,7 @@ record ConsumerConfigJson(
                 config.getInactiveThresholdNanos(),
                 config.getNumReplicas(),
                 config.getMemStorage(),
-                JsonFields.metadata(config.getMetadataList()),
+                ConfigFieldConverter.metadata(config.getMetadataList()),
                 "",
                 List.of(),
                 "",

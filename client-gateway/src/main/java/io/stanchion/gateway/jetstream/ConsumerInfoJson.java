@@ -18,7 +18,7 @@ public record ConsumerInfoJson(
         @JsonInclude long numRedelivered,
         @JsonInclude int numWaiting,
         @JsonInclude long numPending,
-        @Nullable ClusterJson cluster,
+        @Nullable RaftGroupInfoJson cluster,
         boolean pushBound,
         String ts) {
 
@@ -44,7 +44,7 @@ public record ConsumerInfoJson(
                 info.getNumRedelivered(),
                 info.getNumWaiting(),
                 info.getNumPending(),
-                cluster.getReplicasCount() == 0 ? null : ClusterJson.of(cluster),
+                cluster.getReplicasCount() == 0 ? null : RaftGroupInfoJson.of(cluster),
                 info.getPushBound(),
                 JsonTimes.now());
     }

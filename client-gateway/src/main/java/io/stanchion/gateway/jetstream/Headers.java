@@ -53,9 +53,9 @@ public final class Headers {
         return bodyOf(message, Integer.MAX_VALUE);
     }
 
-    /** As {@link #bodyOf}, but cut where it is too long for {@link RequestFields}. */
+    /** As {@link #bodyOf}, but cut where it is too long for {@link JsonFieldTypeValidator}. */
     static byte[] smallBodyOf(Message message) {
-        return bodyOf(message, RequestFields.BYTES_MAX + 1);
+        return bodyOf(message, JsonFieldTypeValidator.BYTES_MAX + 1);
     }
 
     private static byte[] bodyOf(Message message, int bytesMax) {

@@ -5,8 +5,8 @@ import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.gateway.service.ExposedChannels;
-import io.stanchion.gateway.service.LeaderCalls;
+import io.stanchion.gateway.service.JetStreamChannelView;
+import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.command.JetStreamSettings;
@@ -23,11 +23,11 @@ public record JetStreamContext(
         String account,
         Router router,
         StreamLog log,
-        LeaderCalls leader,
+        LeaderRpcClient leader,
         Timers timers,
         Supplier<JetStreamSettings> settings,
         Supplier<ClusterInfo> cluster,
-        ExposedChannels exposed,
+        JetStreamChannelView exposed,
         JetStreamResources resources) {
 
     PublisherIds publishers() {

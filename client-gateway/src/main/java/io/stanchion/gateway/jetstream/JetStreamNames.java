@@ -2,7 +2,7 @@ package io.stanchion.gateway.jetstream;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.proto.JetStreamError;
-import io.stanchion.proto.PatternSet;
+import io.stanchion.proto.PatternOverlapIndex;
 import io.stanchion.proto.jetstream.MetadataEntry;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -47,7 +47,7 @@ final class JetStreamNames {
     }
 
     /** The pattern in a field of a request; empty if the field is absent. */
-    static String filterOf(RequestFields request, String field) throws ApiException {
+    static String filterOf(JsonFieldTypeValidator request, String field) throws ApiException {
         String filter = request.text(field);
         ApiException.refuseIf(!filter.isEmpty() && !isPattern(filter), JetStreamError.BAD_REQUEST);
         return filter;
@@ -65,7 +65,7 @@ final class JetStreamNames {
 
     /** Two of these patterns that overlap; empty if there are none. */
     static List<String> findOverlap(List<String> patterns) throws ApiException {
-        PatternSet earlier = new PatternSet();
+        PatternOverlapIndex earlier = new PatternOverlapIndex();
         for (String pattern : patterns) {
             String found = earlier.findOverlap(pattern);
             if (!found.isEmpty()) {

@@ -3,7 +3,7 @@ package io.stanchion.gateway.jetstream;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.gateway.service.FencedRefusals;
+import io.stanchion.gateway.service.FencedRefusalSender;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.StreamConfig;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ public final class JetStreamService implements AutoCloseable {
     private final Responses responses;
     private final AdvisoryPublisher advisories;
     private final ApiDispatcher api;
-    private final PullRequests pulls;
+    private final PullRequestHandler pulls;
     private final PublishContext publishing;
 
     /** Changed under the lock of this object. */
@@ -37,12 +37,12 @@ public final class JetStreamService implements AutoCloseable {
 
     /** The domain is read once, from the settings. */
     public JetStreamService(JetStreamContext context) {
-        FencedRefusals refusals = new FencedRefusals(context.log());
+        FencedRefusalSender refusals = new FencedRefusalSender(context.log());
         this.context = context;
         this.domain = context.settings().get().getDomain();
         this.responses = new Responses(context.router(), context.timers());
         this.advisories = new AdvisoryPublisher(context, domain);
-        this.pulls = new PullRequests(context, responses);
+        this.pulls = new PullRequestHandler(context, responses);
         this.api = new ApiDispatcher(
                 new ApiContext(
                         context, domain, responses, refusals, advisories, new ApiCounters(), new QueryPacer(context)),
@@ -71,10 +71,10 @@ public final class JetStreamService implements AutoCloseable {
 
     public synchronized void start() {
         apiInterests.addAll(api.subscribe());
-        apiInterests.add(LongAckSubjects.subscribe(context.router(), domain, this::acksOf));
+        apiInterests.add(DomainAckHandler.subscribe(context.router(), domain, this::acksOf));
     }
 
-    private @Nullable JetStreamAckRequests acksOf(String stream) {
+    private @Nullable JetStreamAckHandler acksOf(String stream) {
         StreamInterests known = streams.get(stream);
         return known == null ? null : known.acks();
     }
@@ -90,8 +90,8 @@ public final class JetStreamService implements AutoCloseable {
         return new StreamInterests(
                 context.router(),
                 name,
-                new StreamPublishRequests(publishing, name),
-                new JetStreamAckRequests(context, responses, pulls, name));
+                new StreamPublishHandler(publishing, name),
+                new JetStreamAckHandler(context, responses, pulls, name));
     }
 
     public synchronized void onStreamDeleted(String name) {

@@ -20,8 +20,8 @@ final class MessageApi {
     private MessageApi() {}
 
     static void get(ApiCall call) throws ApiException {
-        ApiException.refuseIf(RequestFields.isEmpty(call.body()), JetStreamError.BAD_REQUEST);
-        MessageSelection selection = MessageSelection.of(RequestFields.read(call.body()));
+        ApiException.refuseIf(JsonFieldTypeValidator.isEmpty(call.body()), JetStreamError.BAD_REQUEST);
+        MessageSelection selection = MessageSelection.of(JsonFieldTypeValidator.read(call.body()));
         ApiException.refuseIf(selection.isEmpty(), JetStreamError.BAD_REQUEST);
         call.query(Query.newBuilder().setMessage(selection.query()), reply -> {
             StoredMessage message = reply.getMessage();
@@ -40,13 +40,13 @@ final class MessageApi {
 
     /** The store cannot overwrite a message. Most clients leave out {@code no_erase} in a plain delete, so that cannot be refused. */
     static void delete(ApiCall call) throws ApiException {
-        ApiException.refuseIf(RequestFields.isEmpty(call.body()), JetStreamError.BAD_REQUEST);
-        long sequence = RequestFields.read(call.body()).unsigned("seq");
+        ApiException.refuseIf(JsonFieldTypeValidator.isEmpty(call.body()), JetStreamError.BAD_REQUEST);
+        long sequence = JsonFieldTypeValidator.read(call.body()).unsigned("seq");
         call.append(StreamCommand.newBuilder().setDeleteMessage(sequence), reply -> call.respond(SuccessJson.TRUE));
     }
 
     static void purge(ApiCall call) throws ApiException {
-        RequestFields options = call.options();
+        JsonFieldTypeValidator options = call.options();
         PurgeProto.Builder purge = PurgeProto.newBuilder()
                 .setFilter(JetStreamNames.filterOf(options, "filter"))
                 .setSequence(options.unsigned("seq"))

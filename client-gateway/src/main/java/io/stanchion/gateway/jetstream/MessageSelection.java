@@ -10,7 +10,7 @@ record MessageSelection(MessageQuery query, boolean withHeaders) {
             List.of("batch", "max_bytes", "multi_last", "up_to_seq", "up_to_time");
 
     /** Refuses fields that exclude each other as a bad request. */
-    static MessageSelection of(RequestFields request) throws ApiException {
+    static MessageSelection of(JsonFieldTypeValidator request) throws ApiException {
         request.refuseUnsupported(OF_BATCHES);
         MessageQuery.Builder query = MessageQuery.newBuilder()
                 .setSeq(request.unsigned("seq"))

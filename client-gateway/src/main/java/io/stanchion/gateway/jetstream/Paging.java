@@ -10,7 +10,7 @@ record Paging(long total, int offset, int limit) {
     static final int SUBJECTS_MAX = 100_000;
 
     /** The offset that a request asks for. */
-    static int offsetOf(RequestFields request) throws ApiException {
+    static int offsetOf(JsonFieldTypeValidator request) throws ApiException {
         return (int) Math.max(0, Math.min(request.number("offset"), Integer.MAX_VALUE / 2));
     }
 

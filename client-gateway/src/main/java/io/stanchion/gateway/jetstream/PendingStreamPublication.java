@@ -3,16 +3,16 @@ package io.stanchion.gateway.jetstream;
 import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.PublishOrder;
+import io.stanchion.gateway.core.PublishOrderBarrier;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.service.Caller;
-import io.stanchion.gateway.service.LinkAdmission;
+import io.stanchion.gateway.service.LinkRequestAdmission;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.proto.JetStreamError;
-import io.stanchion.proto.LargeRecord;
-import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.LargeMessageReference;
+import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.Varints;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.jetstream.ApiError;
@@ -31,12 +31,12 @@ final class PendingStreamPublication implements StreamPublication, Runnable {
     /** The tags and lengths of the conditions in the log entry, and their numbers. */
     private static final int CONDITIONS_BYTES = 48;
 
-    private final StreamPublishRequests stream;
+    private final StreamPublishHandler stream;
     private final Subject subject;
     private final @Nullable ReplyAddress ackTo;
     private final PublishConditions.@Nullable Builder conditions;
     private final PublisherIds.Publisher publisher;
-    private final PublishOrder order;
+    private final PublishOrderBarrier order;
     private final @Nullable LinkAsSender link;
     private final long linkEpoch;
     private final StreamCommand command;
@@ -50,14 +50,14 @@ final class PendingStreamPublication implements StreamPublication, Runnable {
 
     /** Must be called during the delivery of the message, on the same thread. */
     PendingStreamPublication(
-            StreamPublishRequests stream,
+            StreamPublishHandler stream,
             Message message,
             @Nullable ReplyAddress ackTo,
             PublishConditions.@Nullable Builder conditions) {
         Sender sender = Objects.requireNonNull(message.sender());
         ByteBuf content = message.content();
         int dataBytes = content.readableBytes() - message.headerBytes();
-        boolean isLarge = dataBytes > LargeRecord.INLINE_BYTES_MAX;
+        boolean isLarge = dataBytes > LargeMessageReference.INLINE_BYTES_MAX;
         this.stream = stream;
         this.subject = message.subject();
         this.ackTo = ackTo;
@@ -85,16 +85,16 @@ final class PendingStreamPublication implements StreamPublication, Runnable {
     private static byte[] recordOf(Message message, Subject subject, int dataBytes) {
         ByteBuf content = message.content();
         int headerBytes = message.headerBytes();
-        byte[] record = new byte[StreamRecords.length(subject.length(), headerBytes, dataBytes)];
+        byte[] record = new byte[StreamRecordCursor.length(subject.length(), headerBytes, dataBytes)];
         int position = 0;
         if (dataBytes > 0) {
-            position = writeHead(StreamRecords.DATA_TAG, dataBytes, record, position);
+            position = writeHead(StreamRecordCursor.DATA_TAG, dataBytes, record, position);
             content.getBytes(content.readerIndex() + headerBytes, record, position, dataBytes);
         }
-        position = writeHead(StreamRecords.SUBJECT_TAG, subject.length(), record, position + dataBytes);
+        position = writeHead(StreamRecordCursor.SUBJECT_TAG, subject.length(), record, position + dataBytes);
         subject.writeTo(record, position);
         if (headerBytes > 0) {
-            position = writeHead(StreamRecords.HEADERS_TAG, headerBytes, record, position + subject.length());
+            position = writeHead(StreamRecordCursor.HEADERS_TAG, headerBytes, record, position + subject.length());
             content.getBytes(content.readerIndex(), record, position, headerBytes);
         }
         return record;
@@ -116,15 +116,15 @@ final class PendingStreamPublication implements StreamPublication, Runnable {
     @Override
     public void run() {
         StreamLog log = stream.context().log();
-        if (link == null || LinkAdmission.admit(link, linkBytes(), log)) {
+        if (link == null || LinkRequestAdmission.admit(link, linkBytes(), log)) {
             log.publish(this);
         } else {
-            onRefused(LinkAdmission.OVERLOADED);
+            onRefused(LinkRequestAdmission.OVERLOADED);
         }
     }
 
     private int linkBytes() {
-        return recordBytes + overheadBytes + LinkAdmission.REQUEST_BYTES;
+        return recordBytes + overheadBytes + LinkRequestAdmission.REQUEST_BYTES;
     }
 
     @Override
@@ -213,7 +213,12 @@ final class PendingStreamPublication implements StreamPublication, Runnable {
         } else if (ackTo != null) {
             stream.context()
                     .refusals()
-                    .send(link, linkEpoch, reason, overheadBytes + LinkAdmission.REQUEST_BYTES, () -> sendError(error));
+                    .send(
+                            link,
+                            linkEpoch,
+                            reason,
+                            overheadBytes + LinkRequestAdmission.REQUEST_BYTES,
+                            () -> sendError(error));
         }
         end();
     }

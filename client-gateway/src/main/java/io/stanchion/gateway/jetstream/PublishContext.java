@@ -1,7 +1,7 @@
 package io.stanchion.gateway.jetstream;
 
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.gateway.service.FencedRefusals;
+import io.stanchion.gateway.service.FencedRefusalSender;
 import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.memory.MemoryPlan;
@@ -16,7 +16,7 @@ record PublishContext(
         String domain,
         Router router,
         StreamLog log,
-        FencedRefusals refusals,
+        FencedRefusalSender refusals,
         Responses responses,
         PublisherIds publishers,
         MessageCounters traffic,

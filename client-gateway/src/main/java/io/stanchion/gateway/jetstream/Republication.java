@@ -88,7 +88,7 @@ public final class Republication {
     /** The sender has no permissions, so an exposed channel of NATS Streaming refuses the message. */
     private void passToStreams(Message message) {
         context.router().forEachPlain(message.subject(), subscriber -> {
-            if (subscriber instanceof StreamPublishRequests stream) {
+            if (subscriber instanceof StreamPublishHandler stream) {
                 stream.deliver(message);
             }
         });

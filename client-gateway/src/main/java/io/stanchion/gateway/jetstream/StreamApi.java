@@ -95,7 +95,7 @@ final class StreamApi {
     }
 
     static void info(ApiCall call) throws ApiException {
-        RequestFields options = call.options();
+        JsonFieldTypeValidator options = call.options();
         String filter = JetStreamNames.filterOf(options, "subjects_filter");
         StreamQuery.Builder query = StreamQuery.newBuilder().setDeletedDetails(options.flag("deleted_details"));
         if (!filter.isEmpty()) {

@@ -140,7 +140,7 @@ record StreamConfigJson(
             refuseIf(consumer != null, NOT_SUPPORTED, "the consumer of a source");
             StreamSource.Builder source = StreamSource.newBuilder()
                     .setName(name)
-                    .setOptStartSeq(JsonFields.unsigned("opt_start_seq", optStartSeq))
+                    .setOptStartSeq(ConfigFieldConverter.unsigned("opt_start_seq", optStartSeq))
                     .setFilterSubject(filterSubject);
             if (!optStartTime.isEmpty()) {
                 source.setOptStartTimeNanos(JsonTimes.parse("opt_start_time", optStartTime));
@@ -162,20 +162,22 @@ record StreamConfigJson(
         return StreamConfig.newBuilder()
                 .setName(name)
                 .setDescription(description)
-                .setRetention(JsonFields.constant("retention", retention, StreamConfig.Retention.values(), ""))
+                .setRetention(
+                        ConfigFieldConverter.constant("retention", retention, StreamConfig.Retention.values(), ""))
                 .setMaxConsumers(maxConsumers)
                 .setMaxMsgs(maxMsgs)
                 .setMaxBytes(maxBytes)
                 .setMaxAgeNanos(maxAge)
                 .setMaxMsgsPerSubject(maxMsgsPerSubject)
                 .setMaxMsgSize(maxMsgSize)
-                .setDiscard(JsonFields.constant("discard", discard, StreamConfig.Discard.values(), ""))
-                .setStorage(JsonFields.constant("storage", storage, StreamConfig.Storage.values(), ""))
+                .setDiscard(ConfigFieldConverter.constant("discard", discard, StreamConfig.Discard.values(), ""))
+                .setStorage(ConfigFieldConverter.constant("storage", storage, StreamConfig.Storage.values(), ""))
                 .setNumReplicas(numReplicas)
                 .setNoAck(noAck)
                 .setDuplicateWindowNanos(duplicateWindow)
-                .setCompression(JsonFields.constant("compression", compression, StreamConfig.Compression.values(), ""))
-                .setFirstSeq(JsonFields.unsigned("first_seq", firstSeq))
+                .setCompression(ConfigFieldConverter.constant(
+                        "compression", compression, StreamConfig.Compression.values(), ""))
+                .setFirstSeq(ConfigFieldConverter.unsigned("first_seq", firstSeq))
                 .setAllowDirect(allowDirect)
                 .setMirrorDirect(mirrorDirect)
                 .setDiscardNewPerSubject(discardNewPerSubject)
@@ -186,7 +188,7 @@ record StreamConfigJson(
     }
 
     private StreamConfig.Builder withObjects(StreamConfig.Builder config) throws ApiException {
-        config.addAllSubjects(subjects).addAllMetadata(JsonFields.entries(metadata));
+        config.addAllSubjects(subjects).addAllMetadata(ConfigFieldConverter.entries(metadata));
         if (placement != null) {
             config.setPlacement(placement.toProto());
         }
@@ -218,22 +220,22 @@ record StreamConfigJson(
                 config.getName(),
                 config.getDescription(),
                 config.getSubjectsList(),
-                JsonFields.word(config.getRetention(), ""),
+                ConfigFieldConverter.word(config.getRetention(), ""),
                 config.getMaxConsumers(),
                 config.getMaxMsgs(),
                 config.getMaxBytes(),
                 config.getMaxAgeNanos(),
                 config.getMaxMsgsPerSubject(),
                 config.getMaxMsgSize(),
-                JsonFields.word(config.getDiscard(), ""),
-                JsonFields.word(config.getStorage(), ""),
+                ConfigFieldConverter.word(config.getDiscard(), ""),
+                ConfigFieldConverter.word(config.getStorage(), ""),
                 config.getNumReplicas(),
                 config.getNoAck(),
                 config.getDuplicateWindowNanos(),
                 config.hasPlacement() ? new PlacementJson(placement.getCluster(), placement.getTagsList(), "") : null,
                 config.hasMirror() ? SourceJson.of(config.getMirror()) : null,
                 config.getSourcesList().stream().map(SourceJson::of).toList(),
-                JsonFields.word(config.getCompression(), ""),
+                ConfigFieldConverter.word(config.getCompression(), ""),
                 config.getFirstSeq(),
                 config.hasSubjectTransform() ? TransformJson.of(config.getSubjectTransform()) : null,
                 config.hasRepublish() ? RepublishJson.of(config.getRepublish()) : null,
@@ -245,6 +247,6 @@ record StreamConfigJson(
                 config.getDenyPurge(),
                 config.getAllowRollup(),
                 new ConsumerLimitsJson(limits.getInactiveThresholdNanos(), limits.getMaxAckPending()),
-                JsonFields.metadata(config.getMetadataList()));
+                ConfigFieldConverter.metadata(config.getMetadataList()));
     }
 }

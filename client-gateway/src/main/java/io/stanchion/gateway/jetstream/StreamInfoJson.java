@@ -17,7 +17,7 @@ public record StreamInfoJson(
         String created,
         State state,
         String domain,
-        @Nullable ClusterJson cluster,
+        @Nullable RaftGroupInfoJson cluster,
         @Nullable Source mirror,
         List<Source> sources,
         String ts) {
@@ -79,7 +79,7 @@ public record StreamInfoJson(
                 JsonTimes.format(info.getCreatedNanos()),
                 State.of(info.getState()),
                 domain,
-                cluster == null ? null : ClusterJson.of(cluster),
+                cluster == null ? null : RaftGroupInfoJson.of(cluster),
                 info.hasMirror() ? Source.of(info.getMirror()) : null,
                 info.getSourcesList().stream().map(Source::of).toList(),
                 JsonTimes.now());

@@ -18,26 +18,26 @@ import java.util.Set;
  */
 final class StreamInterests {
     private final Router router;
-    private final StreamPublishRequests capture;
-    private final JetStreamAckRequests acks;
+    private final StreamPublishHandler capture;
+    private final JetStreamAckHandler acks;
     private final List<Interest> consumers;
     private final Map<String, Interest> bySubject = new HashMap<>();
 
-    StreamInterests(Router router, String name, StreamPublishRequests capture, JetStreamAckRequests acks) {
+    StreamInterests(Router router, String name, StreamPublishHandler capture, JetStreamAckHandler acks) {
         this.router = router;
         this.capture = capture;
         this.acks = acks;
         this.consumers = List.of(
                 router.subscribe(
-                        Subject.of(JetStreamAckRequests.ACKS + name + ".>"), null, SubscriptionScope.NODE, acks::onAck),
+                        Subject.of(JetStreamAckHandler.ACKS + name + ".>"), null, SubscriptionScope.NODE, acks::onAck),
                 router.subscribe(
-                        Subject.of(JetStreamAckRequests.FLOW_CONTROL + name + ".*.*"),
+                        Subject.of(JetStreamAckHandler.FLOW_CONTROL + name + ".*.*"),
                         null,
                         SubscriptionScope.NODE,
                         acks::onFlowControl));
     }
 
-    JetStreamAckRequests acks() {
+    JetStreamAckHandler acks() {
         return acks;
     }
 

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.link;
 
-import io.stanchion.gateway.connection.TlsHandler;
-import io.stanchion.gateway.security.tls.ClientTlsFiles;
+import io.stanchion.gateway.connection.MeteredSslHandler;
+import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import java.io.IOException;
@@ -37,7 +37,7 @@ public final class DialTls {
     }
 
     /** @throws IOException if a file is unusable, with one line that names the setting */
-    public static DialTls of(ClientTlsFiles files, long timeoutMillis) throws IOException {
+    public static DialTls of(OutboundTlsSettings files, long timeoutMillis) throws IOException {
         SSLContext context = files.newContext();
         return new DialTls(context::createSSLEngine, timeoutMillis, null, "");
     }
@@ -74,13 +74,13 @@ public final class DialTls {
         return timeoutMillis;
     }
 
-    TlsHandler newHandler(String host, int port) {
+    MeteredSslHandler newHandler(String host, int port) {
         SSLEngine engine = engines.apply(host, port);
         engine.setUseClientMode(true);
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         engine.setSSLParameters(parameters);
-        TlsHandler handler = new TlsHandler(engine, false);
+        MeteredSslHandler handler = new MeteredSslHandler(engine, false);
         handler.setHandshakeTimeoutMillis(timeoutMillis);
         return handler;
     }

@@ -2,7 +2,7 @@ package io.stanchion.gateway.link;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.link.ServedLink.Attachment;
+import io.stanchion.gateway.link.LinkServingState.Attachment;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class DuplicateServerDetector {
     private static final Logger log = LoggerFactory.getLogger(DuplicateServerDetector.class);
 
-    private final Set<ServedLink> links;
+    private final Set<LinkServingState> links;
     private final NodeMetadata facts;
 
     private final Map<Attachment, DuplicateServerProbe> probes = new HashMap<>();
@@ -29,7 +29,7 @@ final class DuplicateServerDetector {
     /** The {@link Attachment#key keys} for which any node has found a rival. */
     private volatile Set<String> known = Set.of();
 
-    DuplicateServerDetector(Set<ServedLink> links, NodeMetadata facts) {
+    DuplicateServerDetector(Set<LinkServingState> links, NodeMetadata facts) {
         this.links = links;
         this.facts = facts;
     }
@@ -42,7 +42,7 @@ final class DuplicateServerDetector {
     void poll() {
         Set<Attachment> stillFound = new HashSet<>();
         Map<Attachment, DuplicateServerProbe> ended = new HashMap<>(probes);
-        for (ServedLink link : links) {
+        for (LinkServingState link : links) {
             for (Attachment attachment : link.attachments()) {
                 if (found.contains(attachment) || isRival(link, attachment, ended)) {
                     stillFound.add(attachment);
@@ -57,7 +57,7 @@ final class DuplicateServerDetector {
     }
 
     /** @param ended a probe that goes on is removed from it */
-    private boolean isRival(ServedLink link, Attachment attachment, Map<Attachment, DuplicateServerProbe> ended) {
+    private boolean isRival(LinkServingState link, Attachment attachment, Map<Attachment, DuplicateServerProbe> ended) {
         Account account = attachment.accountLink.account();
         Subject connects = account.router().streaming().exclusiveSubject();
         if (connects == null || !attachment.accountLink.hasAnnounced(connects)) {
@@ -86,7 +86,7 @@ final class DuplicateServerDetector {
         Set<String> all = facts.ofAll(NodeMetadata.Topic.RIVAL);
         if (!all.equals(known)) {
             known = all;
-            links.forEach(ServedLink::update);
+            links.forEach(LinkServingState::update);
         }
     }
 }

@@ -19,7 +19,7 @@ import java.util.UUID;
 final class DuplicateServerProbe implements AutoCloseable {
     private static final int PAUSE_POLLS_MAX = 100;
 
-    private final ServedLink link;
+    private final LinkServingState link;
     private final Account account;
     private final Subject connects;
 
@@ -31,7 +31,7 @@ final class DuplicateServerProbe implements AutoCloseable {
     private int pausePolls = 1;
     private int pollsLeft;
 
-    DuplicateServerProbe(ServedLink link, Account account, Subject connects) {
+    DuplicateServerProbe(LinkServingState link, Account account, Subject connects) {
         this.link = link;
         this.account = account;
         this.connects = connects;

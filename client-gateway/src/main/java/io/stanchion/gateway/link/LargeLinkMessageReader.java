@@ -1,7 +1,7 @@
 package io.stanchion.gateway.link;
 
 import io.netty.buffer.ByteBuf;
-import io.stanchion.gateway.connection.GatewayState;
+import io.stanchion.gateway.connection.GatewayContext;
 import io.stanchion.gateway.connection.LargeMessageReader;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class LargeLinkMessageReader implements LargePayloadCollector, LargeMessageReader.Source {
     private final Link link;
-    private final GatewayState gateway;
+    private final GatewayContext gateway;
     private final LargeMessageReader messages;
     private final long waitMaxMillis;
 
     /** Null unless a message waits for memory. */
     private @Nullable Future<?> memoryDeadline;
 
-    LargeLinkMessageReader(Link link, GatewayState gateway, long writeDeadlineMillis) {
+    LargeLinkMessageReader(Link link, GatewayContext gateway, long writeDeadlineMillis) {
         this.link = link;
         this.gateway = gateway;
         this.messages = new LargeMessageReader(this, gateway, link.loopContext());

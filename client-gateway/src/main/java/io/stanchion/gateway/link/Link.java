@@ -4,7 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.util.NetUtil;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.EventLoopContext;
-import io.stanchion.gateway.connection.GatewayState;
+import io.stanchion.gateway.connection.GatewayContext;
 import io.stanchion.gateway.connection.LingeringClose;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
@@ -22,7 +22,7 @@ import io.stanchion.gateway.net.ClientUrls;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.wire.Credentials;
-import io.stanchion.gateway.wire.NatsWriter;
+import io.stanchion.gateway.wire.NatsLineEncoder;
 import io.stanchion.proto.Login;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -62,7 +62,7 @@ public final class Link {
     private static final String SHARED_LINKS = "shared links";
 
     private final LinkContext context;
-    private final GatewayState gateway;
+    private final GatewayContext gateway;
     private final LinkProtocol protocol;
     private final LinkEndpoint endpoint;
     private final long id;
@@ -313,7 +313,7 @@ public final class Link {
     }
 
     public void sendError(String text) {
-        output.send(NatsWriter.error(text.replace('\r', ' ').replace('\n', ' ')));
+        output.send(NatsLineEncoder.error(text.replace('\r', ' ').replace('\n', ' ')));
     }
 
     public void sendInterest(InterestLine line) {

@@ -1,16 +1,16 @@
 package io.stanchion.gateway.link;
 
 import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.core.ImporterResubscribeLimit;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Receiver;
 import io.stanchion.gateway.core.Sender;
-import io.stanchion.gateway.core.SlowImporterLimit;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLink;
 import io.stanchion.gateway.core.flow.Backpressure;
-import io.stanchion.gateway.core.flow.TaskQueue;
-import io.stanchion.gateway.core.flow.TimeShare;
+import io.stanchion.gateway.core.flow.ResumableTaskQueue;
+import io.stanchion.gateway.core.flow.TimeSliceScheduler;
 import io.stanchion.gateway.core.router.Hop;
 import io.stanchion.gateway.core.router.InterestFilter;
 import io.stanchion.gateway.core.router.LinkPeer;
@@ -106,7 +106,7 @@ public final class LinkAccountBinding {
         }
 
         @Override
-        public SlowImporterLimit probation() {
+        public ImporterResubscribeLimit probation() {
             return accountLink.account().importProbation();
         }
 
@@ -231,9 +231,9 @@ public final class LinkAccountBinding {
     /** Event loop: the link has ended. Removing its interest can take seconds, so it runs in the turns of the account. Completes after that. */
     CompletableFuture<Void> closeInTurns() {
         isClosed = true;
-        TimeShare share =
+        TimeSliceScheduler share =
                 link.loopContext().account(accountLink.account().name()).cleanup();
-        TaskQueue removals = new TaskQueue(share, Backpressure.Policy.NEVER);
+        ResumableTaskQueue removals = new ResumableTaskQueue(share, Backpressure.Policy.NEVER);
         accountLink.close(removals::add);
         CompletableFuture<Void> removed = new CompletableFuture<>();
         removals.execute(() -> removed.complete(null));

@@ -3,24 +3,25 @@ package io.stanchion.gateway.link;
 import io.stanchion.gateway.core.ChannelPermissions;
 import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.PublishOrder;
+import io.stanchion.gateway.core.PublishOrderBarrier;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.router.Hop;
 import io.stanchion.gateway.link.wire.LinkJson;
-import io.stanchion.gateway.security.ClientNetwork;
+import io.stanchion.gateway.security.AddressLimitKey;
 import io.stanchion.proto.Login;
 import java.util.Objects;
 
 /** All clients behind a link, in one account, as one sender. Immutable. */
 final class LinkClientsSender implements LinkAsSender {
-    private final ServedLink link;
-    private final ServedLink.Attachment attachment;
+    private final LinkServingState link;
+    private final LinkServingState.Attachment attachment;
     private final Login login;
     private final Permissions permissions;
     private final int serverKey;
 
-    LinkClientsSender(ServedLink link, ServedLink.Attachment attachment, Login login, Permissions permissions) {
+    LinkClientsSender(
+            LinkServingState link, LinkServingState.Attachment attachment, Login login, Permissions permissions) {
         this.link = link;
         this.attachment = attachment;
         this.login = login;
@@ -49,7 +50,7 @@ final class LinkClientsSender implements LinkAsSender {
 
     @Override
     public long source() {
-        return ClientNetwork.of(link.link().ip()) ^ login.user().hashCode();
+        return AddressLimitKey.of(link.link().ip()) ^ login.user().hashCode();
     }
 
     @Override
@@ -76,7 +77,7 @@ final class LinkClientsSender implements LinkAsSender {
     }
 
     @Override
-    public PublishOrder publishOrder() {
+    public PublishOrderBarrier publishOrder() {
         return link.publishOrder();
     }
 

@@ -5,7 +5,7 @@ import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.ConnectionSlots;
-import io.stanchion.gateway.connection.GatewayState;
+import io.stanchion.gateway.connection.GatewayContext;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
@@ -36,7 +36,7 @@ public final class LinkContext {
     private final Supplier<String> clusterName;
     private final Supplier<String> clusterIdentity;
     private final EventLoop control;
-    private final ServedLinks serving;
+    private final LinkServingCoordinator serving;
     private final ClientMemoryQuota memory;
     private final LinkDirectory links = new LinkDirectory();
     private final ConnectionSlots loginSlots;
@@ -55,14 +55,14 @@ public final class LinkContext {
         this.clusterName = clusterName;
         this.clusterIdentity = clusterIdentity;
         this.control = server.eventLoops().next();
-        this.serving = new ServedLinks(facts, Timers.of(control), server.state()::clusterNanos);
+        this.serving = new LinkServingCoordinator(facts, Timers.of(control), server.state()::clusterNanos);
     }
 
     public NatsServer server() {
         return server;
     }
 
-    public GatewayState gateway() {
+    public GatewayContext gateway() {
         return server.state();
     }
 
@@ -146,7 +146,7 @@ public final class LinkContext {
         return learnedAccounts;
     }
 
-    public ServedLinks serving() {
+    public LinkServingCoordinator serving() {
         return serving;
     }
 
@@ -160,8 +160,8 @@ public final class LinkContext {
      * @param port 0 or less for any free port
      * @throws IOException if the address is in use or not local
      */
-    public LinkListener reserve(LinkProtocol protocol, String host, int port) throws IOException {
-        return new LinkListener(this, protocol, host, Math.max(0, port));
+    public LinkAcceptor reserve(LinkProtocol protocol, String host, int port) throws IOException {
+        return new LinkAcceptor(this, protocol, host, Math.max(0, port));
     }
 
     /** Begins to dial. {@code dialects} is called on the event loop of each new link. */

@@ -5,7 +5,7 @@ import io.stanchion.gateway.security.tls.ServerTls;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** This node's end of a new link: it was accepted by a {@link LinkListener}, or dialled by a {@link LinkDialler}. */
+/** This node's end of a new link: it was accepted by a {@link LinkAcceptor}, or dialled by a {@link LinkDialler}. */
 sealed interface LinkEndpoint {
     LinkTimeouts timeouts();
 

@@ -16,7 +16,7 @@ public record LinkGroup(String name, boolean hasServingNode) {
     /**
      * All hubs of one account form one group. Different URLs may lead to the same hub, and two serving nodes would store its publishes twice.
      *
-     * @param peer see {@link ServedLinks#open}
+     * @param peer see {@link LinkServingCoordinator#open}
      */
     static LinkGroup of(Hop kind, String peer) {
         return switch (kind) {

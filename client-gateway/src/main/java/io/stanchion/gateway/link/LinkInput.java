@@ -3,8 +3,8 @@ package io.stanchion.gateway.link;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.stanchion.gateway.connection.ConnectionLimits;
-import io.stanchion.gateway.connection.DecodingQueue;
-import io.stanchion.gateway.connection.GatewayState;
+import io.stanchion.gateway.connection.GatewayContext;
+import io.stanchion.gateway.connection.InboundTimeSliceHandler;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.connection.status.SingleWriterCounter;
 import io.stanchion.gateway.core.Subject;
@@ -18,7 +18,7 @@ import io.stanchion.gateway.link.wire.LinkParser;
 import io.stanchion.gateway.link.wire.LinkSink;
 import io.stanchion.gateway.link.wire.MessageFrame;
 import io.stanchion.gateway.service.RateLimitedLogger;
-import io.stanchion.gateway.wire.NatsWriter;
+import io.stanchion.gateway.wire.NatsLineEncoder;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -50,7 +50,7 @@ final class LinkInput implements LinkSink {
 
     private final Link link;
     private final Channel socket;
-    private final GatewayState gateway;
+    private final GatewayContext gateway;
 
     private final LargeLinkMessageReader largeInput;
     private final int lineMaxBytes;
@@ -59,7 +59,7 @@ final class LinkInput implements LinkSink {
     private final LoadShedder shedder;
 
     /** Null unless this is an accepted leaf link with TLS. */
-    private final @Nullable DecodingQueue decoding;
+    private final @Nullable InboundTimeSliceHandler decoding;
 
     private LinkParser parser;
     private int handshakeOperations;
@@ -117,7 +117,7 @@ final class LinkInput implements LinkSink {
         }
     }
 
-    LinkInput(Link link, Channel socket, GatewayState gateway, ConnectionLimits limits) {
+    LinkInput(Link link, Channel socket, GatewayContext gateway, ConnectionLimits limits) {
         this.link = link;
         this.socket = socket;
         this.gateway = gateway;
@@ -130,7 +130,7 @@ final class LinkInput implements LinkSink {
                 link.protocol().namesAccount() ? Backpressure.Policy.SHARED_LINK : Backpressure.Policy.SERVER,
                 this::onTurn);
         this.shedder = new LoadShedder(new SharedLink(), gateway::nanoTime);
-        this.decoding = DecodingQueue.takeOver(socket, this::updateReading);
+        this.decoding = InboundTimeSliceHandler.takeOver(socket, this::updateReading);
     }
 
     void moveTo(AccountTimeShares account) {
@@ -390,7 +390,7 @@ final class LinkInput implements LinkSink {
     @Override
     public void onPing() {
         if (checkHandshakeLength()) {
-            link.output().send(NatsWriter.pong());
+            link.output().send(NatsLineEncoder.pong());
         }
     }
 

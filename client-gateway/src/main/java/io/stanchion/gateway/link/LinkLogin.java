@@ -1,7 +1,7 @@
 package io.stanchion.gateway.link;
 
 import io.stanchion.gateway.connection.ConnectionHeapCost;
-import io.stanchion.gateway.connection.GatewayState;
+import io.stanchion.gateway.connection.GatewayContext;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.LinkJson;
@@ -23,14 +23,14 @@ final class LinkLogin {
     private static final long REFUSAL_MILLIS = 500;
 
     private final Link link;
-    private final GatewayState gateway;
+    private final GatewayContext gateway;
     private final LinkEndpoint endpoint;
     private final List<Future<?>> deadlines = new ArrayList<>();
     private @Nullable Runnable passwordCheck;
     private long chargedBytes;
     private long checkStartNanos = System.nanoTime();
 
-    LinkLogin(Link link, GatewayState gateway, LinkEndpoint endpoint) {
+    LinkLogin(Link link, GatewayContext gateway, LinkEndpoint endpoint) {
         this.link = link;
         this.gateway = gateway;
         this.endpoint = endpoint;

@@ -1,13 +1,13 @@
 package io.stanchion.gateway.link;
 
 import io.stanchion.gateway.connection.status.CloseReason;
-import io.stanchion.gateway.core.PublishOrder;
+import io.stanchion.gateway.core.PublishOrderBarrier;
 
 /**
  * Keeps publishes in order when another server moves its link to another node. Once a message from the new link is stored, the log refuses the
  * messages of that session that the former node still holds. Unlike a client, a link never waits for a stopping node.
  */
-record LinkOrderGuard(Link link, long connectedNanos) implements PublishOrder {
+record LinkOrderGuard(Link link, long connectedNanos) implements PublishOrderBarrier {
     @Override
     public void submit(Runnable publish) {
         publish.run();

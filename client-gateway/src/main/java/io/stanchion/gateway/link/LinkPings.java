@@ -1,10 +1,10 @@
 package io.stanchion.gateway.link;
 
 import io.netty.channel.EventLoop;
-import io.stanchion.gateway.connection.GatewayState;
+import io.stanchion.gateway.connection.GatewayContext;
 import io.stanchion.gateway.connection.PingTimer;
 import io.stanchion.gateway.connection.status.CloseReason;
-import io.stanchion.gateway.wire.NatsWriter;
+import io.stanchion.gateway.wire.NatsLineEncoder;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
@@ -18,12 +18,12 @@ final class LinkPings implements PingTimer.Target {
     private static final int UNANSWERED_BYTES = 512;
 
     private final Link link;
-    private final GatewayState gateway;
+    private final GatewayContext gateway;
     private final LinkTimeouts timeouts;
     private final PingTimer timer;
     private final ArrayDeque<CompletableFuture<Void>> unanswered = new ArrayDeque<>();
 
-    LinkPings(Link link, GatewayState gateway, EventLoop loop, LinkTimeouts timeouts) {
+    LinkPings(Link link, GatewayContext gateway, EventLoop loop, LinkTimeouts timeouts) {
         this.link = link;
         this.gateway = gateway;
         this.timeouts = timeouts;
@@ -51,7 +51,7 @@ final class LinkPings implements PingTimer.Target {
             return;
         }
         unanswered.add(answer);
-        link.output().send(NatsWriter.ping());
+        link.output().send(NatsLineEncoder.ping());
     }
 
     void onPong() {

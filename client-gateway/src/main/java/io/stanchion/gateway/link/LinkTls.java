@@ -1,7 +1,7 @@
 package io.stanchion.gateway.link;
 
 import io.netty.channel.Channel;
-import io.stanchion.gateway.connection.TlsHandler;
+import io.stanchion.gateway.connection.MeteredSslHandler;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsErrors;
@@ -29,13 +29,13 @@ final class LinkTls {
         this.endpoint = endpoint;
     }
 
-    private @Nullable TlsHandler handler() {
-        return socket.pipeline().get(TlsHandler.class);
+    private @Nullable MeteredSslHandler handler() {
+        return socket.pipeline().get(MeteredSslHandler.class);
     }
 
     /** Runs {@code next} when the handshake at the first byte is complete; at once if there is none. */
     void afterFirstHandshake(Runnable next) {
-        TlsHandler handler = handler();
+        MeteredSslHandler handler = handler();
         if (endpoint instanceof LinkEndpoint.Dialled dialled
                 && dialled.settings().isTlsFirst()) {
             start(next);
@@ -149,7 +149,7 @@ final class LinkTls {
     }
 
     int bufferBytes() {
-        TlsHandler handler = handler();
+        MeteredSslHandler handler = handler();
         return handler == null ? 0 : handler.bufferBytes();
     }
 }

@@ -7,17 +7,17 @@ import java.util.stream.Collectors;
 /**
  * Makes the leader redeliver the messages whose acks were lost while no node served a link. A subscriber with a full window would otherwise get
  * nothing until its ack wait expires. The leader cannot see that gap: it delivers to a hub, a route peer or another cluster through its own link,
- * which stays open. So the nodes tell each other the {@link ServedLink#servicePeriod periods} in which they serve. For each new period, every node
+ * which stays open. So the nodes tell each other the {@link LinkServingState#servicePeriod periods} in which they serve. For each new period, every node
  * renews its paths to these clients, which the leader takes for a reconnect.
  *
  * <p>Owned by the thread of the timers.
  */
 final class LostAckRecovery {
-    private final Set<ServedLink> links;
+    private final Set<LinkServingState> links;
     private final NodeMetadata facts;
     private Set<String> known = Set.of();
 
-    LostAckRecovery(Set<ServedLink> links, NodeMetadata facts) {
+    LostAckRecovery(Set<LinkServingState> links, NodeMetadata facts) {
         this.links = links;
         this.facts = facts;
     }
@@ -33,11 +33,11 @@ final class LostAckRecovery {
                 .collect(Collectors.toSet());
         known = all;
         if (!resumed.isEmpty()) {
-            links.stream().filter(link -> resumed.contains(link.clients())).forEach(ServedLink::renewPaths);
+            links.stream().filter(link -> resumed.contains(link.clients())).forEach(LinkServingState::renewPaths);
         }
     }
 
-    private static Optional<String> toFact(ServedLink link) {
+    private static Optional<String> toFact(LinkServingState link) {
         return link.servicePeriod().map(period -> period + " " + link.clients());
     }
 }

@@ -8,7 +8,7 @@ import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.ConnectionSlots;
 import io.stanchion.gateway.connection.DrainingPublishers;
-import io.stanchion.gateway.connection.GatewayState;
+import io.stanchion.gateway.connection.GatewayContext;
 import io.stanchion.gateway.connection.NatsSocketHandler;
 import io.stanchion.gateway.connection.ReconnectCoordinator;
 import io.stanchion.gateway.connection.status.CloseReason;
@@ -17,13 +17,13 @@ import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.core.account.AccountRules;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.ReservedPort.Purpose;
+import io.stanchion.gateway.security.AddressLimitKey;
 import io.stanchion.gateway.security.Authenticator;
-import io.stanchion.gateway.security.ClientNetwork;
 import io.stanchion.gateway.security.NkeyCodec;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.websocket.Handshake;
-import io.stanchion.gateway.websocket.UpgradeRequest;
+import io.stanchion.gateway.websocket.UpgradeClientInfo;
 import io.stanchion.gateway.wire.ServerInfo;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -51,7 +51,7 @@ public final class NatsServer implements AutoCloseable {
     private static final long MEMORY_POLL_MILLIS = 100;
 
     private final EventLoops loops;
-    private final GatewayState state;
+    private final GatewayContext state;
     private final ClientEndpoint plain;
 
     /** Its port is 0 if there is none for WebSockets. */
@@ -64,7 +64,7 @@ public final class NatsServer implements AutoCloseable {
     private ClientAddresses ofNodes = ClientAddresses.NONE;
     private ClientAddresses ofRoutedServers = ClientAddresses.NONE;
 
-    private NatsServer(EventLoops loops, GatewayState state, ClientEndpoint plain, ClientEndpoint web) {
+    private NatsServer(EventLoops loops, GatewayContext state, ClientEndpoint plain, ClientEndpoint web) {
         this.loops = loops;
         this.state = state;
         this.plain = plain;
@@ -116,7 +116,7 @@ public final class NatsServer implements AutoCloseable {
         ReservedPort reserved = ReservedPort.of(Purpose.CLIENTS, config.host(), Math.max(0, config.port()));
         Acceptor webAcceptor = new Acceptor(webSocket.isOn() ? reserve(webSocket, reserved) : ReservedPort.none());
         EventLoops loops = new EventLoops(config.threads());
-        GatewayState state = new GatewayState(
+        GatewayContext state = new GatewayContext(
                 accounts,
                 config.limits(),
                 config.connectionsMax(),
@@ -145,7 +145,7 @@ public final class NatsServer implements AutoCloseable {
         }
     }
 
-    private static ClientEndpoint endpoint(GatewayState state, GatewayConfig config, Acceptor acceptor)
+    private static ClientEndpoint endpoint(GatewayContext state, GatewayConfig config, Acceptor acceptor)
             throws IOException {
         ServerInfo info = ServerInfoFactory.of(config, acceptor.port(), randomServerId());
         return new ClientEndpoint(
@@ -155,7 +155,7 @@ public final class NatsServer implements AutoCloseable {
     }
 
     private static ClientEndpoint webSocketEndpoint(
-            GatewayState state, GatewayConfig config, Acceptor acceptor, String serverId) throws IOException {
+            GatewayContext state, GatewayConfig config, Acceptor acceptor, String serverId) throws IOException {
         WebSocketConfig web = config.webSocket();
         ServerInfo info = ServerInfoFactory.ofWebSockets(config, acceptor.port(), serverId);
         return new ClientEndpoint(
@@ -209,7 +209,7 @@ public final class NatsServer implements AutoCloseable {
 
     /** A gateway without a port, for a node whose clients are connected to an external NATS server. */
     public static NatsServer withoutClients(GatewayConfig config, Accounts accounts) throws IOException {
-        GatewayState state = new GatewayState(
+        GatewayContext state = new GatewayContext(
                 accounts, config.limits(), config.connectionsMax(), 0, () -> false, () -> true, System::nanoTime);
         ClientEndpoint plain = endpoint(state, config, new Acceptor(ReservedPort.none()));
         ClientEndpoint web = webSocketEndpoint(
@@ -326,7 +326,7 @@ public final class NatsServer implements AutoCloseable {
     }
 
     /** For links to other servers, which share the limits and the memory of clients. */
-    public GatewayState state() {
+    public GatewayContext state() {
         return state;
     }
 
@@ -434,7 +434,7 @@ public final class NatsServer implements AutoCloseable {
     }
 
     private void beginPlain(ChannelPipeline pipeline) {
-        pipeline.addLast(new NatsSocketHandler(state, plain.port(), UpgradeRequest.UNKNOWN));
+        pipeline.addLast(new NatsSocketHandler(state, plain.port(), UpgradeClientInfo.UNKNOWN));
         ServerTls tls = plain.port().tls();
         if (tls != null) {
             TlsUpgrade.addTo(pipeline, tls);
@@ -446,7 +446,7 @@ public final class NatsServer implements AutoCloseable {
     private void beginWebSocket(ChannelPipeline pipeline) {
         Channel socket = pipeline.channel();
         long network = socket.remoteAddress() instanceof InetSocketAddress remote
-                ? ClientNetwork.of(remote.getAddress().getAddress())
+                ? AddressLimitKey.of(remote.getAddress().getAddress())
                 : 0;
         ConnectionSlots.Slot slot = state.slots().tryAcquire(network, web.port(), socket::close);
         if (slot == null) {

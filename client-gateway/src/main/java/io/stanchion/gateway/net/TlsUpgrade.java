@@ -8,7 +8,7 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
-import io.stanchion.gateway.connection.TlsHandler;
+import io.stanchion.gateway.connection.MeteredSslHandler;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import java.util.concurrent.TimeUnit;
@@ -50,7 +50,7 @@ public final class TlsUpgrade extends ChannelInboundHandlerAdapter {
 
     /** @param isInfoClear whether the first thing that is written, INFO, is not encrypted */
     private static SslHandler handler(ServerTls tls, boolean isInfoClear) {
-        SslHandler handler = new TlsHandler(tls.newEngine(), isInfoClear);
+        SslHandler handler = new MeteredSslHandler(tls.newEngine(), isInfoClear);
         handler.setHandshakeTimeoutMillis(tls.settings().timeoutMillis());
         handler.sslCloseFuture().addListener(TlsUpgrade::onInputEnded);
         return handler;

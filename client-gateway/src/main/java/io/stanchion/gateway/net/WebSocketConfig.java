@@ -2,7 +2,7 @@ package io.stanchion.gateway.net;
 
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.TlsSettings;
-import io.stanchion.gateway.websocket.HandshakeRules;
+import io.stanchion.gateway.websocket.HandshakeSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,10 +20,10 @@ public record WebSocketConfig(
         String advertise,
         TlsSettings tls,
         @Nullable Authenticator authenticator,
-        HandshakeRules handshake,
+        HandshakeSettings handshake,
         long pingIntervalMillis) {
     public static final WebSocketConfig OFF =
-            new WebSocketConfig("0.0.0.0", 0, "", TlsSettings.OFF, null, HandshakeRules.DEFAULTS, 0);
+            new WebSocketConfig("0.0.0.0", 0, "", TlsSettings.OFF, null, HandshakeSettings.DEFAULTS, 0);
 
     public WebSocketConfig withAddress(String newHost, int newPort) {
         return new WebSocketConfig(newHost, newPort, advertise, tls, authenticator, handshake, pingIntervalMillis);

@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends responses. A request without a reply subject gets none. A response whose inbox has no subscriber at the moment is kept for a while,
- * see {@link PendingReplies}. Thread-safe.
+ * see {@link UndeliveredReplyBuffer}. Thread-safe.
  */
 public final class ReplySender {
     private final MessageBus bus;
-    private final PendingReplies held;
+    private final UndeliveredReplyBuffer held;
 
     public ReplySender(MessageBus bus, Timers timers, LongSupplier nanoTime) {
         this.bus = bus;
-        this.held = new PendingReplies(bus, timers, nanoTime);
+        this.held = new UndeliveredReplyBuffer(bus, timers, nanoTime);
     }
 
     /** Returns false if the response has to wait for its receiver, or if there is none. */

@@ -1,12 +1,12 @@
 package io.stanchion.gateway.service;
 
-import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.StreamCommand;
 import org.jspecify.annotations.Nullable;
 
-/** A message for a JetStream stream, see {@link StreamRecords}. Exactly one of the callbacks is called, on any thread; it must not block. */
+/** A message for a JetStream stream, see {@link StreamRecordCursor}. Exactly one of the callbacks is called, on any thread; it must not block. */
 public interface StreamPublication extends AppendableMessage {
     /** The command that stores the message, without an action. */
     StreamCommand command();

@@ -93,7 +93,7 @@ record AccountScopedLog(String account, ReplicatedLog log) implements Replicated
         };
     }
 
-    /** Every message has names, so {@link PublishRequests} caches them already qualified. */
+    /** Every message has names, so {@link StanPublishHandler} caches them already qualified. */
     @Override
     public void publish(ChannelPublication publication) {
         log.publish(publication);

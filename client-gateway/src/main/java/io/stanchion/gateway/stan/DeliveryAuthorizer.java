@@ -20,7 +20,7 @@ final class DeliveryAuthorizer implements StreamingAccessRules {
     private final List<Subject> requests;
     private final Subject acks;
     private final StanAuthorizer authorizer;
-    private final CloseRequests closes;
+    private final StanCloseHandler closes;
     private final SessionView sessions;
     private final String account;
     private final @Nullable Subject exclusiveSubject;
@@ -30,9 +30,9 @@ final class DeliveryAuthorizer implements StreamingAccessRules {
 
     DeliveryAuthorizer(
             StanSubjects subjects,
-            ChannelOwner owner,
+            ChannelOwnershipFilter owner,
             StanAuthorizer authorizer,
-            CloseRequests closes,
+            StanCloseHandler closes,
             SessionView sessions) {
         this.requests = Stream.of(
                         subjects.publishes() + ".>",
@@ -50,7 +50,7 @@ final class DeliveryAuthorizer implements StreamingAccessRules {
         this.closes = closes;
         this.sessions = sessions;
         this.account = subjects.account();
-        this.exclusiveSubject = owner instanceof SoleChannelOwner ? Subject.of(subjects.connects()) : null;
+        this.exclusiveSubject = owner instanceof AllChannelsFilter ? Subject.of(subjects.connects()) : null;
     }
 
     @Override

@@ -8,7 +8,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.service.ProtobufFieldReader;
-import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.stan.PubMsg;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +42,7 @@ record LargePubMsg(byte[] fields, @Nullable ByteBuf data, boolean isTooLarge) {
                 int start = in.getTotalBytesRead();
                 if (length < 0 || length > payload.readableBytes() - start) {
                     break;
-                } else if (tag == DATA_TAG && length > LargeRecord.INLINE_BYTES_MAX) {
+                } else if (tag == DATA_TAG && length > LargeMessageReference.INLINE_BYTES_MAX) {
                     int end = start + length;
                     ByteBuf others = Unpooled.wrappedUnmodifiableBuffer(
                             payload.slice(0, fieldStart), payload.slice(end, payload.readableBytes() - end));

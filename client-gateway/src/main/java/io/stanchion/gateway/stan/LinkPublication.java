@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.service.ChannelPublication;
-import io.stanchion.gateway.service.FencedRefusals;
-import io.stanchion.gateway.service.LinkAdmission;
+import io.stanchion.gateway.service.FencedRefusalSender;
+import io.stanchion.gateway.service.LinkRequestAdmission;
 import io.stanchion.proto.command.Refusal;
 import org.jspecify.annotations.Nullable;
 
@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 final class LinkPublication implements ChannelPublication {
     private final PendingChannelPublication publication;
     private final LinkAsSender link;
-    private final FencedRefusals refusals;
+    private final FencedRefusalSender refusals;
     private final long epoch;
 
-    LinkPublication(PendingChannelPublication publication, LinkAsSender link, FencedRefusals refusals) {
+    LinkPublication(PendingChannelPublication publication, LinkAsSender link, FencedRefusalSender refusals) {
         this.publication = publication;
         this.link = link;
         this.refusals = refusals;
@@ -24,7 +24,7 @@ final class LinkPublication implements ChannelPublication {
     }
 
     int pendingBytes() {
-        return recordBytes() + answerBytes() + LinkAdmission.REQUEST_BYTES;
+        return recordBytes() + answerBytes() + LinkRequestAdmission.REQUEST_BYTES;
     }
 
     @Override
@@ -52,7 +52,11 @@ final class LinkPublication implements ChannelPublication {
         link.addPendingBytes(-pendingBytes());
         publication.releaseContent();
         refusals.send(
-                link, epoch, reason, answerBytes() + LinkAdmission.REQUEST_BYTES, () -> publication.onRefused(reason));
+                link,
+                epoch,
+                reason,
+                answerBytes() + LinkRequestAdmission.REQUEST_BYTES,
+                () -> publication.onRefused(reason));
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.stanchion.gateway.stan;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
-import io.stanchion.gateway.core.PublishOrder;
+import io.stanchion.gateway.core.PublishOrderBarrier;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.ReplySender;
@@ -28,14 +28,14 @@ final class PendingChannelPublication implements ChannelPublication {
     private final ReplySender replies;
     private final StanCounters counters;
     private final RefusalLogger refusals;
-    private final PublishOrder order;
+    private final PublishOrderBarrier order;
     private final long arrivedNanos = System.nanoTime();
     private final @Nullable Subject ackTo;
     private final Login login;
     private final byte[] ack;
-    private final PublishRequests.Channel channel;
+    private final StanPublishHandler.Channel channel;
     private final ByteString connId;
-    private final PublishRequests.Client client;
+    private final StanPublishHandler.Client client;
     private final int recordBytes;
     private final int replyStart;
     private final int replyLength;
@@ -54,21 +54,21 @@ final class PendingChannelPublication implements ChannelPublication {
             ReplySender replies,
             StanCounters counters,
             RefusalLogger refusals,
-            PublishOrder order,
+            PublishOrderBarrier order,
             @Nullable Subject ackTo,
             Login login,
             byte[] payload,
-            PublishRequests.PubFields fields,
-            PublishRequests.Channel channel,
+            StanPublishHandler.PubFields fields,
+            StanPublishHandler.Channel channel,
             ByteString connId,
-            PublishRequests.Client client) {
+            StanPublishHandler.Client client) {
         this.replies = replies;
         this.counters = counters;
         this.refusals = refusals;
         this.order = order;
         this.ackTo = ackTo;
         this.login = login;
-        this.ack = StanPubAcks.stored(payload, fields.guidStart, fields.guidLength);
+        this.ack = StanPubAckEncoder.stored(payload, fields.guidStart, fields.guidLength);
         this.channel = channel;
         this.connId = connId;
         this.client = client;
@@ -81,7 +81,7 @@ final class PendingChannelPublication implements ChannelPublication {
         this.content = isMostlyContent ? payload : contentOf(payload, fields);
     }
 
-    private static byte[] contentOf(byte[] payload, PublishRequests.PubFields fields) {
+    private static byte[] contentOf(byte[] payload, StanPublishHandler.PubFields fields) {
         byte[] content = new byte[fields.replyLength + fields.dataLength];
         System.arraycopy(payload, fields.replyStart, content, 0, fields.replyLength);
         System.arraycopy(payload, fields.dataStart, content, fields.replyLength, fields.dataLength);
@@ -205,9 +205,9 @@ final class PendingChannelPublication implements ChannelPublication {
     public void onRefused(Refusal reason) {
         releaseContent();
         String error = StanErrors.of(reason);
-        refusals.publish(client.name(), StanPubAcks.guid(ack), channel.name(), error);
+        refusals.publish(client.name(), StanPubAckEncoder.guid(ack), channel.name(), error);
         if (ackTo != null) {
-            replies.send(ackTo, login, StanPubAcks.refused(ack, error));
+            replies.send(ackTo, login, StanPubAckEncoder.refused(ack, error));
         }
         if (reason.getCode() == Refusal.Code.OVERTAKEN) {
             order.onOvertaken();

@@ -2,8 +2,8 @@ package io.stanchion.gateway.stan;
 
 import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.service.Caller;
-import io.stanchion.gateway.service.FencedRefusals;
-import io.stanchion.gateway.service.LinkAdmission;
+import io.stanchion.gateway.service.FencedRefusalSender;
+import io.stanchion.gateway.service.LinkRequestAdmission;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ReplyProto;
@@ -16,18 +16,18 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>It carries the {@link LinkAsSender#epoch epoch} of its link. Only the first command of a request needs the epoch: if that command is applied,
  *       no other node works on the request.
- *   <li>It is refused if the log is saturated, see {@link LinkAdmission}.
+ *   <li>It is refused if the log is saturated, see {@link LinkRequestAdmission}.
  * </ul>
  *
  * <p>Both methods must be called during the delivery of the request, on the same thread.
  */
 final class RequestAppender {
     private final ReplicatedLog log;
-    private final FencedRefusals refusals;
+    private final FencedRefusalSender refusals;
 
     RequestAppender(ReplicatedLog log) {
         this.log = log;
-        this.refusals = new FencedRefusals(log);
+        this.refusals = new FencedRefusalSender(log);
     }
 
     /** @param onReply not called if another node serves the caller's link by now */
@@ -38,7 +38,7 @@ final class RequestAppender {
             return;
         }
         long epoch = link.epoch();
-        int bytes = command.getSerializedSize() + LinkAdmission.REQUEST_BYTES;
+        int bytes = command.getSerializedSize() + LinkRequestAdmission.REQUEST_BYTES;
         Consumer<ReplyProto> onAnswer = reply -> {
             link.addPendingBytes(-bytes);
             if (reply.hasRefusal()) {
@@ -47,11 +47,12 @@ final class RequestAppender {
                 onReply.accept(reply);
             }
         };
-        if (LinkAdmission.admit(link, bytes, log)) {
+        if (LinkRequestAdmission.admit(link, bytes, log)) {
             log.append(channel, command.toBuilder().setLinkEpoch(epoch).build(), onAnswer);
         } else {
-            onAnswer.accept(
-                    ReplyProto.newBuilder().setRefusal(LinkAdmission.OVERLOADED).build());
+            onAnswer.accept(ReplyProto.newBuilder()
+                    .setRefusal(LinkRequestAdmission.OVERLOADED)
+                    .build());
         }
     }
 
@@ -62,10 +63,10 @@ final class RequestAppender {
             return;
         }
         LinkPublication ofLink = new LinkPublication(publication, link, refusals);
-        if (LinkAdmission.admit(link, ofLink.pendingBytes(), log)) {
+        if (LinkRequestAdmission.admit(link, ofLink.pendingBytes(), log)) {
             log.publish(ofLink);
         } else {
-            ofLink.onRefused(LinkAdmission.OVERLOADED);
+            ofLink.onRefused(LinkRequestAdmission.OVERLOADED);
         }
     }
 }

@@ -92,10 +92,10 @@ final class RequestTrace implements Subscriber {
         });
     }
 
-    static Subscriber acks(Subscriber served, SubscriptionNames names) {
+    static Subscriber acks(Subscriber served, SubscriptionClientLookup names) {
         return new RequestTrace(served, message -> {
             String inbox = message.subject().toString();
-            SubscriptionNames.Name of = names.byAckInbox(inbox);
+            SubscriptionClientLookup.Name of = names.byAckInbox(inbox);
             log.trace(
                     "[Client:{}] Processing ack for subid={}, subject={}, seq={}, inbox={}",
                     of == null ? "?" : of.clientId(),
@@ -113,7 +113,7 @@ final class RequestTrace implements Subscriber {
                     "[Client:{}] Acking Publisher subj={} guid={}",
                     names.fullName(clientId),
                     channel,
-                    StanPubAcks.guid(ack));
+                    StanPubAckEncoder.guid(ack));
         }
     }
 

@@ -6,7 +6,7 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
-import io.stanchion.gateway.service.ExposedChannels;
+import io.stanchion.gateway.service.JetStreamChannelView;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,9 +21,9 @@ final class StanAuthorizer {
     private final String publishes;
     private final Subject subscribes;
     private final DeadLetterOrigins deadLetters;
-    private final ExposedChannels exposed;
+    private final JetStreamChannelView exposed;
 
-    StanAuthorizer(StanSubjects subjects, DeadLetterOrigins deadLetters, ExposedChannels exposed) {
+    StanAuthorizer(StanSubjects subjects, DeadLetterOrigins deadLetters, JetStreamChannelView exposed) {
         this.exposed = exposed;
         this.publishes = subjects.publishes() + ".";
         this.subscribes = Subject.of(subjects.subscribes());

@@ -4,7 +4,7 @@ import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.RequestClient;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.service.AckSink;
-import io.stanchion.gateway.service.ExposedChannels;
+import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.memory.MemoryPlan;
 import java.util.function.BooleanSupplier;
@@ -23,9 +23,9 @@ public record StanContext(
         ReplicatedLog log,
         AckSink acks,
         SessionView sessions,
-        SubscriptionNames names,
+        SubscriptionClientLookup names,
         DeadLetterOrigins deadLetters,
-        ExposedChannels exposed,
+        JetStreamChannelView exposed,
         BooleanSupplier allNodesConnected,
         MemoryPlan memory) {
     /** A copy with another log. */

@@ -23,18 +23,18 @@ public final class StanService implements AutoCloseable {
     public static final long DUPLICATE_CHECK_MILLIS = 500;
 
     private final StanSubjects subjects;
-    private final ChannelOwner owner;
+    private final ChannelOwnershipFilter owner;
     private final MessageBus bus;
-    private final SubscriptionNames names;
+    private final SubscriptionClientLookup names;
     private final LivenessProbe livenessProbe;
     private final ReplySender replies;
     private final RefusalLogger refusals;
-    private final ConnectRequests connects;
-    private final PingRequests pings;
-    private final PublishRequests publishes;
-    private final SubscribeRequests subscribes;
-    private final CloseRequests closes;
-    private final StanAckRequests acks;
+    private final StanConnectHandler connects;
+    private final StanPingHandler pings;
+    private final StanPublishHandler publishes;
+    private final StanSubscribeHandler subscribes;
+    private final StanCloseHandler closes;
+    private final StanAckHandler acks;
     private final List<Interest> interests = new ArrayList<>();
 
     /** Creates a service, for all channels or for a partition. */
@@ -45,10 +45,10 @@ public final class StanService implements AutoCloseable {
 
     /** The only service with its cluster ID. */
     public StanService(StanSubjects subjects, StanContext all, StanCounters counters) {
-        this(subjects, all, counters, new SoleChannelOwner(subjects, all.bus()));
+        this(subjects, all, counters, new AllChannelsFilter(subjects, all.bus()));
     }
 
-    public StanService(StanSubjects subjects, StanContext all, StanCounters counters, ChannelOwner owner) {
+    public StanService(StanSubjects subjects, StanContext all, StanCounters counters, ChannelOwnershipFilter owner) {
         StanContext context = all.in(subjects.account());
         this.subjects = subjects;
         this.owner = owner;
@@ -59,7 +59,7 @@ public final class StanService implements AutoCloseable {
         this.replies = new ReplySender(bus, context.timers(), System::nanoTime);
         this.refusals = new RefusalLogger(subjects.account());
         RequestAppender requests = new RequestAppender(context.log());
-        this.connects = new ConnectRequests(
+        this.connects = new StanConnectHandler(
                 subjects,
                 owner,
                 replies,
@@ -68,12 +68,12 @@ public final class StanService implements AutoCloseable {
                 livenessProbe,
                 new NewSessionBarrier(context.sessions(), context.timers()),
                 refusals);
-        this.pings = new PingRequests(replies, requests, context.sessions());
+        this.pings = new StanPingHandler(replies, requests, context.sessions());
         StanAuthorizer authorizer = new StanAuthorizer(subjects, context.deadLetters(), context.exposed());
-        this.publishes = new PublishRequests(context, requests, replies, counters, authorizer, refusals, subjects);
-        this.acks = new StanAckRequests(context.acks(), refusals);
-        this.subscribes = new SubscribeRequests(subjects, owner, replies, requests, authorizer, refusals, context);
-        this.closes = new CloseRequests(
+        this.publishes = new StanPublishHandler(context, requests, replies, counters, authorizer, refusals, subjects);
+        this.acks = new StanAckHandler(context.acks(), refusals);
+        this.subscribes = new StanSubscribeHandler(subjects, owner, replies, requests, authorizer, refusals, context);
+        this.closes = new StanCloseHandler(
                 owner, replies, context.log(), requests, context.acks(), context.sessions(), refusals);
         bus.guardWith(new DeliveryAuthorizer(subjects, owner, authorizer, closes, context.sessions()));
     }

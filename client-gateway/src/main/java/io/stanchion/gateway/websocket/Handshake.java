@@ -45,11 +45,11 @@ public final class Handshake extends ChannelInboundHandlerAdapter {
     /** For the whole process, like the heap that it protects. Each of them can hold about 100 KB. */
     private static final Semaphore LARGE_REQUESTS = new Semaphore(128);
 
-    private final HandshakeRules rules;
+    private final HandshakeSettings rules;
     private final boolean isSecure;
     private final long timeoutMillis;
     private final ClientErrorLogger clientErrors;
-    private final Function<UpgradeRequest, ChannelHandler> newClient;
+    private final Function<UpgradeClientInfo, ChannelHandler> newClient;
 
     private @Nullable HttpRequest request;
     private @Nullable SslHandshakeCompletionEvent secured;
@@ -58,11 +58,11 @@ public final class Handshake extends ChannelInboundHandlerAdapter {
     private boolean isOver;
 
     private Handshake(
-            HandshakeRules rules,
+            HandshakeSettings rules,
             boolean isSecure,
             long timeoutMillis,
             ClientErrorLogger clientErrors,
-            Function<UpgradeRequest, ChannelHandler> newClient) {
+            Function<UpgradeClientInfo, ChannelHandler> newClient) {
         this.rules = rules;
         this.isSecure = isSecure;
         this.timeoutMillis = timeoutMillis;
@@ -78,10 +78,10 @@ public final class Handshake extends ChannelInboundHandlerAdapter {
      */
     public static void addTo(
             ChannelPipeline pipeline,
-            HandshakeRules rules,
+            HandshakeSettings rules,
             long tlsMillis,
             ClientErrorLogger clientErrors,
-            Function<UpgradeRequest, ChannelHandler> newClient) {
+            Function<UpgradeClientInfo, ChannelHandler> newClient) {
         pipeline.addLast(new UpgradeRequestDecoder(LARGE_REQUESTS));
         pipeline.addLast(new HttpResponseEncoder());
         pipeline.addLast(

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * @param isCompressed whether both sides may compress messages
  * @param isUnmasked whether the client may omit frame masking, which only protects old proxies
  */
-record HandshakeResult(String key, boolean isCompressed, boolean isUnmasked, UpgradeRequest upgradeRequest) {
+record HandshakeResult(String key, boolean isCompressed, boolean isUnmasked, UpgradeClientInfo upgradeRequest) {
     static final String NO_MASKING = "Nats-No-Masking";
 
     private static final String VERSION = "13";
@@ -38,7 +38,8 @@ record HandshakeResult(String key, boolean isCompressed, boolean isUnmasked, Upg
      * @param isSecure whether the request came over TLS
      * @throws HandshakeException if the client must not be served
      */
-    static HandshakeResult on(HttpRequest request, HandshakeRules rules, boolean isSecure) throws HandshakeException {
+    static HandshakeResult on(HttpRequest request, HandshakeSettings rules, boolean isSecure)
+            throws HandshakeException {
         HttpHeaders headers = request.headers();
         if (!request.method().equals(HttpMethod.GET)) {
             throw new HandshakeException(HttpResponseStatus.METHOD_NOT_ALLOWED, "request method must be GET");
@@ -60,7 +61,7 @@ record HandshakeResult(String key, boolean isCompressed, boolean isUnmasked, Upg
                 accepted(key),
                 rules.compression() && offersCompression(headers),
                 "true".equals(headers.get(NO_MASKING)),
-                new UpgradeRequest(credentials(headers, rules.cookies()), forwardedFor(headers)));
+                new UpgradeClientInfo(credentials(headers, rules.cookies()), forwardedFor(headers)));
     }
 
     private static void require(boolean isMet, String otherwise) throws HandshakeException {
@@ -87,7 +88,7 @@ record HandshakeResult(String key, boolean isCompressed, boolean isUnmasked, Upg
         }
     }
 
-    private static void checkOrigin(HttpHeaders headers, String host, HandshakeRules rules, boolean isSecure)
+    private static void checkOrigin(HttpHeaders headers, String host, HandshakeSettings rules, boolean isSecure)
             throws HandshakeException {
         String text = headers.get(HttpHeaderNames.ORIGIN, "");
         if (text.isEmpty() || (!rules.sameOrigin() && rules.origins().isEmpty())) {
@@ -128,7 +129,7 @@ record HandshakeResult(String key, boolean isCompressed, boolean isUnmasked, Upg
                                 && !part.equals("server_max_window_bits=15"));
     }
 
-    private static Credentials credentials(HttpHeaders headers, HandshakeRules.Cookies names) {
+    private static Credentials credentials(HttpHeaders headers, HandshakeSettings.Cookies names) {
         String user = "";
         String password = "";
         String token = "";

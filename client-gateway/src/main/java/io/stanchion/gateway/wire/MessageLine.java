@@ -1,7 +1,7 @@
 package io.stanchion.gateway.wire;
 
 import io.netty.buffer.ByteBuf;
-import io.stanchion.gateway.core.JetStreamPage;
+import io.stanchion.gateway.core.JetStreamPageFormat;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
@@ -140,11 +140,11 @@ public final class MessageLine {
         int length = 0;
         for (int i = 0; i < page.count(); i++) {
             int start = page.start(i);
-            int headers = JetStreamPage.headerBytes(bytes, start);
+            int headers = JetStreamPageFormat.headerBytes(bytes, start);
             int skipped = withHeaders ? 0 : headers;
-            int content = page.end(i) - JetStreamPage.contentStart(bytes, start) - skipped;
+            int content = page.end(i) - JetStreamPageFormat.contentStart(bytes, start) - skipped;
             int line = VERB.length + sid.length + digits(content) + (headers > skipped ? digits(headers) + 4 : 2);
-            length += page.end(i) - start - JetStreamPage.LENGTHS_BYTES - skipped + line + 2 * CRLF_BYTES;
+            length += page.end(i) - start - JetStreamPageFormat.LENGTHS_BYTES - skipped + line + 2 * CRLF_BYTES;
         }
         byte[] all = new byte[length];
         int at = 0;
@@ -158,10 +158,10 @@ public final class MessageLine {
             MessagePage page, int index, byte[] sid, boolean withHeaders, byte[] all, int from) {
         byte[] bytes = page.array();
         int start = page.start(index);
-        int subject = start + JetStreamPage.LENGTHS_BYTES;
-        int reply = subject + JetStreamPage.subjectBytes(bytes, start);
-        int content = reply + JetStreamPage.replyBytes(bytes, start);
-        int headers = JetStreamPage.headerBytes(bytes, start);
+        int subject = start + JetStreamPageFormat.LENGTHS_BYTES;
+        int reply = subject + JetStreamPageFormat.subjectBytes(bytes, start);
+        int content = reply + JetStreamPageFormat.replyBytes(bytes, start);
+        int headers = JetStreamPageFormat.headerBytes(bytes, start);
         boolean hasHeaders = withHeaders && headers > 0;
         int at = writeWord(VERB, hasHeaders ? 0 : 1, VERB.length - 1, all, from);
         at = writeWord(bytes, subject, reply, all, at);

@@ -294,7 +294,7 @@ public final class NatsParser extends IncrementalParser<NatsSink> {
     }
 
     private boolean badArguments(String what, int from, int to, NatsSink sink) {
-        return violation(ProtocolViolation.BAD_ARGUMENTS, what + ": " + NatsWriter.quoted(text(from, to)), sink);
+        return violation(ProtocolViolation.BAD_ARGUMENTS, what + ": " + NatsLineEncoder.quoted(text(from, to)), sink);
     }
 
     private boolean violation(ProtocolViolation violation, String details, NatsSink sink) {
@@ -317,7 +317,7 @@ public final class NatsParser extends IncrementalParser<NatsSink> {
 
     private static String snippet(ByteBuf in, int at, int max) {
         int length = Math.min(max, in.writerIndex() - at);
-        return NatsWriter.quoted(in.toString(at, length, StandardCharsets.UTF_8));
+        return NatsLineEncoder.quoted(in.toString(at, length, StandardCharsets.UTF_8));
     }
 
     private String text(int from, int to) {

@@ -6,7 +6,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.User.ConnectionType;
-import io.stanchion.gateway.websocket.UpgradeRequest;
+import io.stanchion.gateway.websocket.UpgradeClientInfo;
 import io.stanchion.gateway.wire.ServerInfo;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -16,14 +16,14 @@ import java.util.concurrent.TimeUnit;
 
 /** One client of a gateway, without a network. The test thread runs the event loop and advances its clock. */
 final class EmbeddedClient implements AutoCloseable {
-    private final GatewayState gateway;
+    private final GatewayContext gateway;
     private final ClientPortSettings port;
     private final EmbeddedChannel socket = new EmbeddedChannel();
 
     /** Connects and discards INFO. */
     EmbeddedClient(Accounts accounts, Authenticator authenticator) {
         ConnectionLimits limits = ConnectionLimits.defaults();
-        gateway = new GatewayState(accounts, limits, 10, 0, () -> false, () -> true, () -> 0);
+        gateway = new GatewayContext(accounts, limits, 10, 0, () -> false, () -> true, () -> 0);
         port = gateway.newPort(
                 ConnectionType.STANDARD,
                 new ServerInfo(
@@ -40,12 +40,12 @@ final class EmbeddedClient implements AutoCloseable {
                         null));
         port.setAuthenticator(authenticator);
         socket.freezeTime(); // before the connection starts its timers
-        socket.pipeline().addLast(new NatsSocketHandler(gateway, port, UpgradeRequest.UNKNOWN));
+        socket.pipeline().addLast(new NatsSocketHandler(gateway, port, UpgradeClientInfo.UNKNOWN));
         socket.pipeline().fireChannelActive();
         read();
     }
 
-    GatewayState gateway() {
+    GatewayContext gateway() {
         return gateway;
     }
 

@@ -13,14 +13,14 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.AccountRules;
 import io.stanchion.gateway.core.account.Accounts;
-import io.stanchion.gateway.core.flow.TimeShare;
+import io.stanchion.gateway.core.flow.TimeSliceScheduler;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.core.router.SendWindows;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
-import io.stanchion.gateway.websocket.UpgradeRequest;
+import io.stanchion.gateway.websocket.UpgradeClientInfo;
 import io.stanchion.gateway.wire.ServerInfo;
 import io.stanchion.testkit.Timeouts;
 import java.io.IOException;
@@ -46,8 +46,8 @@ class FlowControlTest {
     private final List<EmbeddedChannel> sockets = new ArrayList<>();
     private final EmbeddedChannel loop = new EmbeddedChannel();
     private long nanos;
-    private final GatewayState gateway =
-            new GatewayState(accounts, ConnectionLimits.defaults(), 1_000, 0, () -> false, () -> true, () -> nanos);
+    private final GatewayContext gateway =
+            new GatewayContext(accounts, ConnectionLimits.defaults(), 1_000, 0, () -> false, () -> true, () -> nanos);
     private final ClientPortSettings port = gateway.newPort(
             ConnectionType.STANDARD,
             new ServerInfo("N", "n", "2", "", 1, 1 << 20, "", List.of(), false, ServerInfo.Requirements.NONE, null));
@@ -66,7 +66,7 @@ class FlowControlTest {
             return published.add(message.subject().toString());
         });
         router.subscribe(Subject.of("slow.*"), null, SubscriptionScope.CLUSTER, message -> {
-            nanos += TimeShare.TURN_NANOS;
+            nanos += TimeSliceScheduler.TURN_NANOS;
             return published.add(message.subject().toString());
         });
         return User.withPassword(account, Password.of("pw")).in(account);
@@ -81,7 +81,7 @@ class FlowControlTest {
     }
 
     private EmbeddedChannel open() {
-        EmbeddedChannel socket = new EmbeddedChannel(new NatsSocketHandler(gateway, port, UpgradeRequest.UNKNOWN)) {
+        EmbeddedChannel socket = new EmbeddedChannel(new NatsSocketHandler(gateway, port, UpgradeClientInfo.UNKNOWN)) {
             @Override
             public EventLoop eventLoop() {
                 return loop.eventLoop();
@@ -225,7 +225,7 @@ class FlowControlTest {
         subscriber.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
             @Override
             public void flush(ChannelHandlerContext context) {
-                nanos += TimeShare.TURN_NANOS;
+                nanos += TimeSliceScheduler.TURN_NANOS;
                 published.add("batch");
                 context.flush();
             }
@@ -246,7 +246,7 @@ class FlowControlTest {
         IntStream.range(0, 10).forEach(sid -> write(eve, "SUB many group " + sid + "\r\n"));
         List<Boolean> seenByOtherTasks = new ArrayList<>();
         var unused = router.listen((pattern, group, login, origin, count) -> {
-            nanos += TimeShare.TURN_NANOS;
+            nanos += TimeSliceScheduler.TURN_NANOS;
             if (count == 9) {
                 loop.eventLoop().execute(() -> seenByOtherTasks.add(router.hasInterest(pattern)));
             }

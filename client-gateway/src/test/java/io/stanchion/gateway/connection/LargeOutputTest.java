@@ -11,7 +11,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.LargeMessageMemory.Usage;
 import io.stanchion.gateway.security.User.ConnectionType;
-import io.stanchion.gateway.websocket.UpgradeRequest;
+import io.stanchion.gateway.websocket.UpgradeClientInfo;
 import io.stanchion.gateway.wire.ServerInfo;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -28,8 +28,8 @@ class LargeOutputTest {
 
     private final ConnectionLimits limits =
             ConnectionLimits.defaults().withPayloadMaxBytes(MESSAGE_BYTES).withPendingMaxBytes(4 << 20);
-    private final GatewayState gateway =
-            new GatewayState(new Accounts(), limits, 10, 0, () -> false, () -> true, () -> 0);
+    private final GatewayContext gateway =
+            new GatewayContext(new Accounts(), limits, 10, 0, () -> false, () -> true, () -> 0);
     private final EmbeddedChannel socket = new EmbeddedChannel();
     private final Queue<ChannelPromise> unreadBatches = new ArrayDeque<>();
 
@@ -49,7 +49,7 @@ class LargeOutputTest {
                 }
             }
         });
-        socket.pipeline().addLast(new NatsSocketHandler(gateway, port, UpgradeRequest.UNKNOWN));
+        socket.pipeline().addLast(new NatsSocketHandler(gateway, port, UpgradeClientInfo.UNKNOWN));
         socket.pipeline().fireChannelActive();
     }
 

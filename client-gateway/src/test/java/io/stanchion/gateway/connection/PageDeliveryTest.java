@@ -2,7 +2,7 @@ package io.stanchion.gateway.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.gateway.core.JetStreamPage;
+import io.stanchion.gateway.core.JetStreamPageFormat;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
@@ -92,7 +92,7 @@ class PageDeliveryTest {
     }
 
     private static int write(byte[] page, int start, String subject, String headers, String data) {
-        int at = JetStreamPage.writeLengths(page, start, subject.length(), ACK.length(), headers.length());
+        int at = JetStreamPageFormat.writeLengths(page, start, subject.length(), ACK.length(), headers.length());
         byte[] rest = (subject + ACK + headers + data).getBytes(StandardCharsets.UTF_8);
         System.arraycopy(rest, 0, page, at, rest.length);
         return at + rest.length;

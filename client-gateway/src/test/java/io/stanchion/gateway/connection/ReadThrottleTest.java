@@ -15,7 +15,7 @@ import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
-import io.stanchion.gateway.websocket.UpgradeRequest;
+import io.stanchion.gateway.websocket.UpgradeClientInfo;
 import io.stanchion.gateway.wire.ServerInfo;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.testkit.Timeouts;
@@ -38,8 +38,8 @@ class ReadThrottleTest {
     private final List<EmbeddedChannel> sockets = new ArrayList<>();
     private final List<String> served = new ArrayList<>();
     private boolean isSaturated = true;
-    private final GatewayState gateway =
-            new GatewayState(accounts, ConnectionLimits.defaults(), 10_000, 0, () -> isSaturated, () -> true, () -> 0);
+    private final GatewayContext gateway = new GatewayContext(
+            accounts, ConnectionLimits.defaults(), 10_000, 0, () -> isSaturated, () -> true, () -> 0);
     private final ClientPortSettings port = gateway.newPort(
             ConnectionType.STANDARD,
             new ServerInfo("N", "n", "2", "", 1, MEGABYTE, "", List.of(), false, ServerInfo.Requirements.NONE, null));
@@ -62,7 +62,8 @@ class ReadThrottleTest {
     }
 
     private EmbeddedChannel connect(String user) {
-        EmbeddedChannel socket = new HalfClosableChannel(new NatsSocketHandler(gateway, port, UpgradeRequest.UNKNOWN));
+        EmbeddedChannel socket =
+                new HalfClosableChannel(new NatsSocketHandler(gateway, port, UpgradeClientInfo.UNKNOWN));
         sockets.add(socket);
         write(socket, "CONNECT {\"user\":\"" + user + "\",\"pass\":\"pw\"}\r\n");
         return socket;

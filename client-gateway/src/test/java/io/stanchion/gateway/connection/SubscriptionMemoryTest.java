@@ -21,7 +21,7 @@ import io.stanchion.gateway.core.router.SubscriptionHeapCost;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
-import io.stanchion.gateway.websocket.UpgradeRequest;
+import io.stanchion.gateway.websocket.UpgradeClientInfo;
 import io.stanchion.gateway.wire.ServerInfo;
 import io.stanchion.memory.MemoryPool;
 import java.io.StringWriter;
@@ -176,12 +176,12 @@ class SubscriptionMemoryTest {
     /** The router has a subscription in the other account as well. */
     @Test
     void shouldCountSubscriptionsToImportedMessagesTwice() {
-        GatewayState gateway =
-                new GatewayState(new Accounts(), ConnectionLimits.defaults(), 10, 0, () -> false, () -> true, () -> 0);
+        GatewayContext gateway = new GatewayContext(
+                new Accounts(), ConnectionLimits.defaults(), 10, 0, () -> false, () -> true, () -> 0);
         ClientPortSettings port = gateway.newPort(
                 ConnectionType.STANDARD,
                 new ServerInfo("N", "n", "2", "", 1, 1_000, "", List.of(), false, ServerInfo.Requirements.NONE, null));
-        EmbeddedChannel socket = new EmbeddedChannel(new NatsSocketHandler(gateway, port, UpgradeRequest.UNKNOWN));
+        EmbeddedChannel socket = new EmbeddedChannel(new NatsSocketHandler(gateway, port, UpgradeClientInfo.UNKNOWN));
         ClientMemoryQuota shared = gateway.clientMemory();
 
         say(socket, "SUB from.> 1\r\nSUB orders 2\r\n");

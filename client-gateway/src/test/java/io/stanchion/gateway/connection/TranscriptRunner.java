@@ -14,7 +14,7 @@ import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
-import io.stanchion.gateway.websocket.UpgradeRequest;
+import io.stanchion.gateway.websocket.UpgradeClientInfo;
 import io.stanchion.gateway.wire.ServerInfo;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ final class TranscriptRunner {
     private int connectionsMax = 100;
     private final List<User> users = new ArrayList<>();
     private long nanos;
-    private GatewayState gateway;
+    private GatewayContext gateway;
     private ClientPortSettings port;
 
     /** Decides how the input of a client is split into reads. */
@@ -155,7 +155,7 @@ final class TranscriptRunner {
             sockets[client] = socket;
             socket.register();
             socket.freezeTime(); // before the connection starts its timers
-            socket.pipeline().addLast(new NatsSocketHandler(gateway, port, UpgradeRequest.UNKNOWN));
+            socket.pipeline().addLast(new NatsSocketHandler(gateway, port, UpgradeClientInfo.UNKNOWN));
             socket.pipeline().fireChannelActive();
             listen();
             int end = said[client].indexOf("\r\n") + 2;
@@ -165,7 +165,7 @@ final class TranscriptRunner {
         return sockets[client];
     }
 
-    private GatewayState newGateway() {
+    private GatewayContext newGateway() {
         ServerInfo info = new ServerInfo(
                 "NTEST",
                 "n1",
@@ -178,8 +178,8 @@ final class TranscriptRunner {
                 false,
                 ServerInfo.Requirements.NONE,
                 null);
-        GatewayState state =
-                new GatewayState(accounts, limits, connectionsMax, 0, () -> false, () -> true, () -> nanos);
+        GatewayContext state =
+                new GatewayContext(accounts, limits, connectionsMax, 0, () -> false, () -> true, () -> nanos);
         port = state.newPort(ConnectionType.STANDARD, info);
         port.setAuthenticator(new Authenticator(users, "", 1_000));
         return state;

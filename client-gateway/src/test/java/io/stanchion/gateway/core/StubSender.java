@@ -12,8 +12,8 @@ public record StubSender(String user, Permissions permissions, long source, Logi
     public void reserve(Subject inbox) {}
 
     @Override
-    public PublishOrder publishOrder() {
-        return PublishOrder.UNKNOWN;
+    public PublishOrderBarrier publishOrder() {
+        return PublishOrderBarrier.UNKNOWN;
     }
 
     @Override

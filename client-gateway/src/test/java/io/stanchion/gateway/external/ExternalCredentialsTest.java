@@ -37,7 +37,7 @@ class ExternalCredentialsTest {
             ExternalNatsConfig config = new ExternalNatsConfig(
                     List.of(ServerUrl.parse(url).orElseThrow()), Login.ANONYMOUS, ExternalNatsConfig.NONE.tls());
 
-            ExternalNats.connect(config, "test", reason -> {}, MemoryPlan.ofWholeHeap())
+            ExternalNatsConnection.connect(config, "test", reason -> {}, MemoryPlan.ofWholeHeap())
                     .close();
 
             assertThat(server.connect()).contains("\"user\":\"app\"", "\"pass\":\"s3c@r3t#A?é\"");
@@ -100,7 +100,7 @@ class ExternalCredentialsTest {
                 List.of(ServerUrl.parse(url.replace("://", "://me:secret@")).orElseThrow()),
                 Login.ANONYMOUS,
                 ExternalNatsConfig.NONE.tls());
-        assertThatThrownBy(() -> ExternalNats.connect(config, "test", reason -> {}, MemoryPlan.ofWholeHeap()))
+        assertThatThrownBy(() -> ExternalNatsConnection.connect(config, "test", reason -> {}, MemoryPlan.ofWholeHeap()))
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith("cannot connect to NATS at " + url + ": ")
                 .hasMessageNotContaining("secret");
@@ -129,8 +129,9 @@ class ExternalCredentialsTest {
         }
     }
 
-    private static ExternalNats connect(ScriptedNats server, Login login) throws IOException, InterruptedException {
-        return ExternalNats.connect(
+    private static ExternalNatsConnection connect(ScriptedNats server, Login login)
+            throws IOException, InterruptedException {
+        return ExternalNatsConnection.connect(
                 new ExternalNatsConfig(
                         List.of(ServerUrl.parse(server.url()).orElseThrow()), login, ExternalNatsConfig.NONE.tls()),
                 "test",

@@ -13,8 +13,8 @@ import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.ChannelPublication;
-import io.stanchion.gateway.service.ExposedChannels;
-import io.stanchion.gateway.service.LeaderCalls;
+import io.stanchion.gateway.service.JetStreamChannelView;
+import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.memory.MemoryPlan;
@@ -38,7 +38,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** A started service with the domain "hub" on a real router. The test answers for the log and the leader, and all runs on its thread. */
-final class JetStreamFixture implements StreamLog, LeaderCalls {
+final class JetStreamFixture implements StreamLog, LeaderRpcClient {
     static final String INBOX = "_INBOX.client";
     static final int MEMORY_BYTES = 8 << 20;
     static final Sender ROOT = new StubSender("", Permissions.ALL, 1);
@@ -80,7 +80,7 @@ final class JetStreamFixture implements StreamLog, LeaderCalls {
                         .setDomain("hub")
                         .build(),
                 () -> cluster,
-                ExposedChannels.NONE,
+                JetStreamChannelView.NONE,
                 resources));
         service.start();
         router.subscribe(Subject.of(INBOX), null, SubscriptionScope.CLUSTER, message -> {

@@ -9,7 +9,7 @@ import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.net.LeakDetectorExtension;
 import io.stanchion.gateway.security.TestKeys;
-import io.stanchion.gateway.security.tls.ClientTlsFiles;
+import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
 import io.stanchion.gateway.security.tls.TlsSettings;
@@ -76,7 +76,7 @@ class LinkDiallerTest {
 
     private static DialTls dialTls(TestKeys own, TestKeys authority) throws Exception {
         return DialTls.of(
-                new ClientTlsFiles(
+                new OutboundTlsSettings(
                         new Named("cert_file", own.certificateFile()),
                         new Named("key_file", own.keyFile()),
                         new Named("ca_file", authority.certificateFile()),
@@ -92,8 +92,8 @@ class LinkDiallerTest {
 
     @Test
     void shouldMoveToADiscoveredServerWithTheLoginAndTheHostNameOfTheConfiguration() throws Exception {
-        LinkListener first = node.listen(NO_TIMEOUTS, mutual(0));
-        LinkListener second = node.listen(NO_TIMEOUTS, mutual(0));
+        LinkAcceptor first = node.listen(NO_TIMEOUTS, mutual(0));
+        LinkAcceptor second = node.listen(NO_TIMEOUTS, mutual(0));
         LinkDialler dialler = node.dial(DialTls.of(mutual(0)), false, AT_ONCE, "u:p@localhost:" + first.port());
         Link toFirst = established();
 
@@ -108,7 +108,7 @@ class LinkDiallerTest {
 
     @Test
     void shouldSendNoLoginInPlainTextAfterALinkWithTls() throws Exception {
-        LinkListener secure = node.listen(NO_TIMEOUTS, mutual(0));
+        LinkAcceptor secure = node.listen(NO_TIMEOUTS, mutual(0));
         LinkDialler dialler = node.dial(dialTls(trusted, trusted), false, AT_ONCE, "u:p@localhost:" + secure.port());
         Link first = established();
 
@@ -144,7 +144,7 @@ class LinkDiallerTest {
             failureCounts.add(failures);
             return failures > 1 ? RetryPolicy.GIVE_UP : 1;
         };
-        LinkListener listener = node.listen(NO_TIMEOUTS, null);
+        LinkAcceptor listener = node.listen(NO_TIMEOUTS, null);
         LinkDialler dialler =
                 node.dial(null, false, twice, "127.0.0.1:" + LoopbackPorts.free(1), "127.0.0.1:" + listener.port());
         Link link = established();
@@ -176,7 +176,7 @@ class LinkDiallerTest {
     @ParameterizedTest
     @CsvSource({"0, false", "9223372036854775807, true", "60000, true", "1, false"})
     void shouldStartTlsBeforeOrAfterInfo(long firstMillis, boolean isTlsFirst) throws Exception {
-        LinkListener listener = node.listen(NO_TIMEOUTS, mutual(firstMillis));
+        LinkAcceptor listener = node.listen(NO_TIMEOUTS, mutual(firstMillis));
         node.dial(dialTls(trusted, trusted), isTlsFirst, NEVER, "localhost:" + listener.port());
 
         assertThat(established().isSecure()).isTrue();
@@ -188,7 +188,7 @@ class LinkDiallerTest {
     @CsvSource({"false, true, localhost", "true, false, localhost", "true, true, 127.0.0.1"})
     void shouldRefuseAWrongCertificate(boolean isDiallerTrusted, boolean isListenerTrusted, String host)
             throws Exception {
-        LinkListener listener = node.listen(NO_TIMEOUTS, mutual(0));
+        LinkAcceptor listener = node.listen(NO_TIMEOUTS, mutual(0));
         DialTls tls = dialTls(isDiallerTrusted ? trusted : untrusted, isListenerTrusted ? trusted : untrusted);
 
         result(node.dial(tls, false, NEVER, host + ":" + listener.port()).ended());

@@ -49,8 +49,8 @@ final class LinkFixture implements AutoCloseable {
         router = server.accounts().global().router();
     }
 
-    LinkListener listen(LinkTimeouts timeouts, ServerTls tls) throws IOException {
-        LinkListener listener = context.reserve(LinkProtocol.LEAF, "127.0.0.1", 0);
+    LinkAcceptor listen(LinkTimeouts timeouts, ServerTls tls) throws IOException {
+        LinkAcceptor listener = context.reserve(LinkProtocol.LEAF, "127.0.0.1", 0);
         opened.add(listener);
         listener.configure(timeouts, tls);
         Authenticator logins = authenticator;
@@ -85,7 +85,7 @@ final class LinkFixture implements AutoCloseable {
     }
 
     /** A peer that has read the first INFO. */
-    RawPeer connect(LinkListener listener) throws IOException {
+    RawPeer connect(LinkAcceptor listener) throws IOException {
         RawPeer peer = RawPeer.connect(listener.port());
         opened.add(peer);
         peer.readLine();
@@ -93,7 +93,7 @@ final class LinkFixture implements AutoCloseable {
     }
 
     /** A peer whose link is established, and that has read all announced interest. */
-    RawPeer logIn(LinkListener listener, String connect) throws IOException {
+    RawPeer logIn(LinkAcceptor listener, String connect) throws IOException {
         RawPeer peer = connect(listener);
         peer.say("CONNECT " + connect);
         peer.roundTrip();

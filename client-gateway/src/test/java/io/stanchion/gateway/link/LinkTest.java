@@ -14,7 +14,7 @@ import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
-import io.stanchion.gateway.core.flow.TimeShare;
+import io.stanchion.gateway.core.flow.TimeSliceScheduler;
 import io.stanchion.gateway.core.router.SendWindows;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.net.LeakDetectorExtension;
@@ -43,7 +43,7 @@ class LinkTest {
     private static final String WITH_HEADERS = "{\"headers\":true}";
 
     private LinkFixture node;
-    private LinkListener listener;
+    private LinkAcceptor listener;
 
     private void start(ConnectionLimits limits, LinkTimeouts timeouts) throws IOException {
         node = new LinkFixture(limits);
@@ -328,7 +328,7 @@ class LinkTest {
 
     private static void useUpATurn() {
         long begin = System.nanoTime();
-        while (System.nanoTime() - begin <= TimeShare.TURN_NANOS) {
+        while (System.nanoTime() - begin <= TimeSliceScheduler.TURN_NANOS) {
             Thread.onSpinWait();
         }
     }

@@ -20,8 +20,8 @@ import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
-import io.stanchion.gateway.websocket.HandshakeRules;
-import io.stanchion.gateway.websocket.HandshakeRules.Cookies;
+import io.stanchion.gateway.websocket.HandshakeSettings;
+import io.stanchion.gateway.websocket.HandshakeSettings.Cookies;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -47,8 +47,8 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(LeakDetectorExtension.class)
 class WebSocketTest {
     private static final User ANN = User.withPassword("ann", Password.of("pw"));
-    private static final HandshakeRules RULES =
-            new HandshakeRules(false, List.of(), false, TIMEOUT_MILLIS, Cookies.NONE, Map.of());
+    private static final HandshakeSettings RULES =
+            new HandshakeSettings(false, List.of(), false, TIMEOUT_MILLIS, Cookies.NONE, Map.of());
 
     @TempDir
     private Path directory;
@@ -60,7 +60,7 @@ class WebSocketTest {
         server.close();
     }
 
-    private void start(Authenticator authenticator, TlsSettings tls, HandshakeRules rules) throws IOException {
+    private void start(Authenticator authenticator, TlsSettings tls, HandshakeSettings rules) throws IOException {
         WebSocketConfig web = new WebSocketConfig("127.0.0.1", -1, "", tls, null, rules, 0);
         GatewayConfig config = GatewayConfig.builder()
                 .address("127.0.0.1", 0)
@@ -212,7 +212,7 @@ class WebSocketTest {
         start(
                 new Authenticator(List.of(ANN), "", TIMEOUT_MILLIS),
                 TlsSettings.OFF,
-                new HandshakeRules(false, List.of(), false, TIMEOUT_MILLIS, cookies, Map.of()));
+                new HandshakeSettings(false, List.of(), false, TIMEOUT_MILLIS, cookies, Map.of()));
         Browser ann = new Browser();
         say(open(ann, "name=ann; secret=pw"), "CONNECT {\"verbose\":false}\r\nPING\r\n");
         await().until(() -> server.connections().open().stream()
@@ -251,7 +251,7 @@ class WebSocketTest {
         start(
                 Authenticator.OPEN,
                 TlsSettings.OFF,
-                new HandshakeRules(false, List.of(), false, 50, Cookies.NONE, Map.of()));
+                new HandshakeSettings(false, List.of(), false, 50, Cookies.NONE, Map.of()));
         try (Socket silent = connectedSocket()) {
             assertThat(new String(silent.getInputStream().readAllBytes(), US_ASCII))
                     .startsWith("HTTP/1.1 408 ");

@@ -1,6 +1,6 @@
 package io.stanchion.gateway.security;
 
-import io.stanchion.gateway.security.tls.ReloadableIdentity;
+import io.stanchion.gateway.security.tls.ReloadableTlsIdentity;
 import io.stanchion.gateway.security.tls.TlsIdentity;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,14 +16,14 @@ import javax.net.ssl.TrustManager;
 public final class Handshakes {
     private Handshakes() {}
 
-    public static SSLContext contextOf(ReloadableIdentity identity) throws GeneralSecurityException {
+    public static SSLContext contextOf(ReloadableTlsIdentity identity) throws GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLSv1.3");
         context.init(new KeyManager[] {identity.keyManager()}, new TrustManager[] {identity.trustManager()}, null);
         return context;
     }
 
-    public static ReloadableIdentity renewable(TlsIdentity identity) {
-        return new ReloadableIdentity(identity, (address, reason) -> {});
+    public static ReloadableTlsIdentity renewable(TlsIdentity identity) {
+        return new ReloadableTlsIdentity(identity, (address, reason) -> {});
     }
 
     /** Whether a byte gets from the client to the server and back: in TLS 1.3 a client does not notice at once that it was refused. */

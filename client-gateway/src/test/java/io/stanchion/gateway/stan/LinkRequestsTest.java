@@ -6,12 +6,12 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.PublishOrder;
+import io.stanchion.gateway.core.PublishOrderBarrier;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.service.ChannelPublication;
-import io.stanchion.gateway.service.FencedRefusals;
-import io.stanchion.gateway.service.LinkAdmission;
+import io.stanchion.gateway.service.FencedRefusalSender;
+import io.stanchion.gateway.service.LinkRequestAdmission;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.StanErrors;
@@ -145,7 +145,7 @@ class LinkRequestsTest {
 
     @Test
     void shouldBoundTheRefusalsThatWaitForAConfirmation() {
-        int fitting = (int) (FencedRefusals.BYTES_MAX / LinkAdmission.REQUEST_BYTES);
+        int fitting = (int) (FencedRefusalSender.BYTES_MAX / LinkRequestAdmission.REQUEST_BYTES);
         for (int i = 0; i < fitting; i++) {
             refusePublish();
         }
@@ -165,7 +165,7 @@ class LinkRequestsTest {
     void shouldRefusePublishesBeyondTheAllowanceOnlyWhileTheLogIsSaturated() throws Exception {
         StubLink leaf = new StubLink(0, 1);
         PubMsg large = PUBLISH.toBuilder()
-                .setData(ByteString.copyFrom(new byte[LinkAdmission.BYTES_MAX]))
+                .setData(ByteString.copyFrom(new byte[LinkRequestAdmission.BYTES_MAX]))
                 .build();
         stan.ask(PUB, large, leaf);
         stan.ask(PUB, large, leaf);
@@ -406,8 +406,8 @@ class LinkRequestsTest {
         }
 
         @Override
-        public PublishOrder publishOrder() {
-            return PublishOrder.UNKNOWN;
+        public PublishOrderBarrier publishOrder() {
+            return PublishOrderBarrier.UNKNOWN;
         }
     }
 }

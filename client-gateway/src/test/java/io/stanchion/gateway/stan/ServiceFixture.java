@@ -19,7 +19,7 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.gateway.service.ExposedChannels;
+import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.QualifiedName;
@@ -86,7 +86,7 @@ public final class ServiceFixture {
                         new KnownSessions(),
                         ackInbox -> null,
                         channel -> List.of(),
-                        ExposedChannels.NONE,
+                        JetStreamChannelView.NONE,
                         () -> allNodesInTouch,
                         MemoryPlan.ofWholeHeap()),
                 counters);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stanchion.gateway.core.ChannelPermissions;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.SubjectRules;
-import io.stanchion.gateway.service.ExposedChannels;
+import io.stanchion.gateway.service.JetStreamChannelView;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -21,7 +21,7 @@ class StanAuthorizerTest {
     private final StanAuthorizer rights = new StanAuthorizer(
             new StanSubjects("cid", StanSubjects.DISCOVER_PREFIX),
             channel -> DEAD_LETTERS.getOrDefault(channel, List.of()),
-            ExposedChannels.NONE);
+            JetStreamChannelView.NONE);
 
     private static SubjectRules allow(String... subjects) {
         return new SubjectRules(entries(subjects), List.of());

@@ -11,8 +11,8 @@ import java.util.Map;
 
 /** Frames give the same bytes and the same end, however they are split into reads, and cause no exception. */
 class FramesFuzzTest extends FuzzTarget {
-    private static final HandshakeRules RULES =
-            new HandshakeRules(false, List.of(), true, 2_000, HandshakeRules.Cookies.NONE, Map.of());
+    private static final HandshakeSettings RULES =
+            new HandshakeSettings(false, List.of(), true, 2_000, HandshakeSettings.Cookies.NONE, Map.of());
 
     private record Outcome(String received, List<Object> events) {}
 

@@ -8,9 +8,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.stanchion.gateway.connection.DecodingQueue;
-import io.stanchion.gateway.core.flow.TimeShare;
-import io.stanchion.gateway.websocket.HandshakeRules.Cookies;
+import io.stanchion.gateway.connection.InboundTimeSliceHandler;
+import io.stanchion.gateway.core.flow.TimeSliceScheduler;
+import io.stanchion.gateway.websocket.HandshakeSettings.Cookies;
 import io.stanchion.testkit.SeededTest;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -32,11 +32,11 @@ class FramesTest {
     private static final int BINARY = 2;
     private static final int CLOSE = 8;
     private static final int PING = 9;
-    private static final HandshakeRules COMPRESSING =
-            new HandshakeRules(false, List.of(), true, 2_000, Cookies.NONE, Map.of());
+    private static final HandshakeSettings COMPRESSING =
+            new HandshakeSettings(false, List.of(), true, 2_000, Cookies.NONE, Map.of());
 
     private static WebSocketClient connected() throws Exception {
-        return WebSocketClient.connected(HandshakeRules.DEFAULTS);
+        return WebSocketClient.connected(HandshakeSettings.DEFAULTS);
     }
 
     private static WebSocketClient compressing() throws Exception {
@@ -218,10 +218,12 @@ class FramesTest {
         input.writeBytes(frame(LAST | BINARY, "last"));
         try (WebSocketClient client = connected()) {
             EmbeddedChannel socket = client.socket();
-            DecodingQueue.addTo(
-                    socket, new TimeShare(loop.eventLoop(), () -> nanos.addAndGet(TimeShare.TURN_NANOS / 100)));
-            DecodingQueue queue = socket.pipeline().get(DecodingQueue.class);
-            DecodingQueue.takeOver(socket, () -> socket.config().setAutoRead(!queue.isWaiting()));
+            InboundTimeSliceHandler.addTo(
+                    socket,
+                    new TimeSliceScheduler(
+                            loop.eventLoop(), () -> nanos.addAndGet(TimeSliceScheduler.TURN_NANOS / 100)));
+            InboundTimeSliceHandler queue = socket.pipeline().get(InboundTimeSliceHandler.class);
+            InboundTimeSliceHandler.takeOver(socket, () -> socket.config().setAutoRead(!queue.isWaiting()));
 
             client.say(input.toByteArray());
             socket.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);

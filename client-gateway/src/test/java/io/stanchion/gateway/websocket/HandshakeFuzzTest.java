@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 
 /** A request is upgraded, refused with an HTTP status, or awaited until the timeout. The server never closes without a response. */
 class HandshakeFuzzTest extends FuzzTarget {
-    private static final HandshakeRules RULES =
-            new HandshakeRules(true, List.of(), true, 2_000, new HandshakeRules.Cookies("u", "p", "t", "j"), Map.of());
+    private static final HandshakeSettings RULES = new HandshakeSettings(
+            true, List.of(), true, 2_000, new HandshakeSettings.Cookies("u", "p", "t", "j"), Map.of());
 
     @Override
     protected List<byte[]> seeds() {

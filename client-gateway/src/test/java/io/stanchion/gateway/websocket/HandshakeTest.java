@@ -2,7 +2,7 @@ package io.stanchion.gateway.websocket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.gateway.websocket.HandshakeRules.Cookies;
+import io.stanchion.gateway.websocket.HandshakeSettings.Cookies;
 import io.stanchion.gateway.wire.Credentials;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -18,8 +18,8 @@ class HandshakeTest {
     private static final String COMPRESSION =
             "Sec-WebSocket-Extensions: permessage-deflate; server_no_context_takeover; client_no_context_takeover\n";
 
-    private static HandshakeRules rules(boolean sameOrigin, String... origins) {
-        return new HandshakeRules(
+    private static HandshakeSettings rules(boolean sameOrigin, String... origins) {
+        return new HandshakeSettings(
                 sameOrigin,
                 List.of(origins).stream()
                         .map(text -> WebOrigin.parse(text).orElseThrow())
@@ -30,7 +30,7 @@ class HandshakeTest {
                 Map.of("X-Served-By", "a"));
     }
 
-    private static String answer(HandshakeRules rules, String request, String... headers) throws Exception {
+    private static String answer(HandshakeSettings rules, String request, String... headers) throws Exception {
         try (WebSocketClient client = new WebSocketClient(rules)) {
             return client.request(request, headers);
         }
@@ -38,7 +38,7 @@ class HandshakeTest {
 
     @Test
     void shouldBeginAWebSocket() throws Exception {
-        assertThat(answer(HandshakeRules.DEFAULTS, WebSocketClient.REQUEST, "Sec-WebSocket-Protocol: nats"))
+        assertThat(answer(HandshakeSettings.DEFAULTS, WebSocketClient.REQUEST, "Sec-WebSocket-Protocol: nats"))
                 .isEqualTo("""
                         HTTP/1.1 101 Switching Protocols
                         Upgrade: websocket
@@ -61,7 +61,7 @@ class HandshakeTest {
             GET / HTTP/1.1 | INFO? | 400 Bad Request
             """)
     void shouldRefuseOtherRequests(String right, String wrong, String status) throws Exception {
-        try (WebSocketClient client = new WebSocketClient(HandshakeRules.DEFAULTS)) {
+        try (WebSocketClient client = new WebSocketClient(HandshakeSettings.DEFAULTS)) {
             String answer = client.request(WebSocketClient.REQUEST.replace(right, wrong));
 
             assertThat(answer)
@@ -90,7 +90,7 @@ class HandshakeTest {
             """)
     void shouldOnlyServePagesOfAllowedSites(boolean sameOrigin, String allowed, String origin, int status)
             throws Exception {
-        HandshakeRules rules = allowed == null ? rules(sameOrigin) : rules(sameOrigin, allowed);
+        HandshakeSettings rules = allowed == null ? rules(sameOrigin) : rules(sameOrigin, allowed);
         String[] headers = origin == null ? new String[0] : new String[] {"Origin: " + origin};
 
         assertThat(answer(rules, WebSocketClient.REQUEST, headers)).startsWith("HTTP/1.1 " + status + " ");
@@ -118,7 +118,7 @@ class HandshakeTest {
 
         assertThat(answer(rules(false), WebSocketClient.REQUEST, header).contains(COMPRESSION))
                 .isEqualTo(isAccepted);
-        assertThat(answer(HandshakeRules.DEFAULTS, WebSocketClient.REQUEST, header))
+        assertThat(answer(HandshakeSettings.DEFAULTS, WebSocketClient.REQUEST, header))
                 .doesNotContain("Extensions");
     }
 
@@ -133,13 +133,13 @@ class HandshakeTest {
 
             assertThat(answer).contains("\nX-Served-By: a\n");
             assertThat(client.upgradeRequest())
-                    .isEqualTo(new UpgradeRequest(new Credentials("ann", "p=w", "tok", "", ""), "10.1.2.3"));
+                    .isEqualTo(new UpgradeClientInfo(new Credentials("ann", "p=w", "tok", "", ""), "10.1.2.3"));
         }
     }
 
     @Test
     void shouldRefuseFramesBeforeTheAnswer() throws Exception {
-        try (WebSocketClient client = new WebSocketClient(HandshakeRules.DEFAULTS)) {
+        try (WebSocketClient client = new WebSocketClient(HandshakeSettings.DEFAULTS)) {
             String request = WebSocketClient.REQUEST + "\nPING";
 
             assertThat(client.request(request)).startsWith("HTTP/1.1 400 ");
@@ -148,7 +148,7 @@ class HandshakeTest {
 
     @Test
     void shouldNotReadHeadersWithoutEnd() throws Exception {
-        try (WebSocketClient client = new WebSocketClient(HandshakeRules.DEFAULTS)) {
+        try (WebSocketClient client = new WebSocketClient(HandshakeSettings.DEFAULTS)) {
             client.say("GET / HTTP/1.1\r\n".getBytes(StandardCharsets.US_ASCII));
             byte[] header = ("X: " + "x".repeat(1_000) + "\r\n").getBytes(StandardCharsets.US_ASCII);
             for (int i = 0; i < 32; i++) {
@@ -161,14 +161,14 @@ class HandshakeTest {
 
     @Test
     void shouldAcceptTwentyKilobytesOfCookies() throws Exception {
-        assertThat(answer(HandshakeRules.DEFAULTS, WebSocketClient.REQUEST, "Cookie: a=" + "x".repeat(20 << 10)))
+        assertThat(answer(HandshakeSettings.DEFAULTS, WebSocketClient.REQUEST, "Cookie: a=" + "x".repeat(20 << 10)))
                 .startsWith("HTTP/1.1 101 ");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"a:b\r\n", " folded\r\n"})
     void shouldNotKeepManyShortHeaderLines(String line) throws Exception {
-        try (WebSocketClient client = new WebSocketClient(HandshakeRules.DEFAULTS)) {
+        try (WebSocketClient client = new WebSocketClient(HandshakeSettings.DEFAULTS)) {
             String start = "GET / HTTP/1.1\r\nHost: a\r\n" + line.repeat(126);
             assertThat(client.say(start.getBytes(StandardCharsets.US_ASCII))).isEmpty();
 
@@ -179,7 +179,7 @@ class HandshakeTest {
 
     @Test
     void shouldNotWaitForeverForARequest() throws Exception {
-        try (WebSocketClient client = new WebSocketClient(HandshakeRules.DEFAULTS)) {
+        try (WebSocketClient client = new WebSocketClient(HandshakeSettings.DEFAULTS)) {
             client.say("GET / HTTP/1.1\r\n".getBytes(StandardCharsets.US_ASCII));
             client.socket().advanceTimeBy(1_999, TimeUnit.MILLISECONDS);
             assertThat(client.hear()).isEmpty();

@@ -28,7 +28,7 @@ final class WebSocketClient implements AutoCloseable {
     private final EmbeddedChannel socket = new EmbeddedChannel(false, false);
     private final StringBuilder received = new StringBuilder();
     private final List<Object> events = new ArrayList<>();
-    private UpgradeRequest upgradeRequest;
+    private UpgradeClientInfo upgradeRequest;
 
     private final class Receiver extends ChannelInboundHandlerAdapter {
         @Override
@@ -44,7 +44,7 @@ final class WebSocketClient implements AutoCloseable {
         }
     }
 
-    WebSocketClient(HandshakeRules rules) throws Exception {
+    WebSocketClient(HandshakeSettings rules) throws Exception {
         socket.register();
         socket.freezeTime(); // before the handshake starts its timer
         Handshake.addTo(socket.pipeline(), rules, 0, new ClientErrorLogger(mistake -> {}), known -> {
@@ -54,7 +54,7 @@ final class WebSocketClient implements AutoCloseable {
         socket.pipeline().fireChannelActive();
     }
 
-    static WebSocketClient connected(HandshakeRules rules, String... headers) throws Exception {
+    static WebSocketClient connected(HandshakeSettings rules, String... headers) throws Exception {
         WebSocketClient client = new WebSocketClient(rules);
         client.request(REQUEST, headers);
         return client;
@@ -124,7 +124,7 @@ final class WebSocketClient implements AutoCloseable {
         return events;
     }
 
-    UpgradeRequest upgradeRequest() {
+    UpgradeClientInfo upgradeRequest() {
         return upgradeRequest;
     }
 

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.command;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.command.ChunkProto;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.row.ChunkedData;
@@ -14,8 +14,9 @@ record AppendChunk(long upload, int offset, ByteString data) implements Command 
 
     static String check(ChunkProto proto) {
         int bytes = proto.getData().size();
-        boolean isInRange =
-                bytes > 0 && proto.getOffset() >= 0 && proto.getOffset() <= LargeRecord.DATA_BYTES_MAX - bytes;
+        boolean isInRange = bytes > 0
+                && proto.getOffset() >= 0
+                && proto.getOffset() <= LargeMessageReference.DATA_BYTES_MAX - bytes;
         return isInRange ? "" : "a chunk of " + bytes + " bytes at " + proto.getOffset();
     }
 

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.command;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.Records;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
@@ -14,7 +14,7 @@ import io.stanchion.raftsm.model.row.ChunkedData;
 /**
  * Ends an upload, and stores a message with its data. The message gets its sequence now, so it is stored completely or not at all.
  *
- * @param message stores one message without data. Its record is replaced by a {@link LargeRecord}
+ * @param message stores one message without data. Its record is replaced by a {@link LargeMessageReference}
  */
 record AppendLarge(UploadProto upload, Message message) implements Command {
     /** A command that can store a large message. */
@@ -56,7 +56,8 @@ record AppendLarge(UploadProto upload, Message message) implements Command {
             return CommandResult.refused(refusal);
         }
         data.chargeTo(owner);
-        LargeRecord record = new LargeRecord(data.id(), data.bytes(), Records.first(message.records()));
+        LargeMessageReference record =
+                new LargeMessageReference(data.id(), data.bytes(), Records.first(message.records()));
         return message.with(record.toRun()).apply(context, state);
     }
 }

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.command;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.stream.CopyProto;
 import io.stanchion.proto.stream.PublishProto;
 import io.stanchion.raftsm.budget.BudgetOwner;
@@ -19,7 +19,7 @@ record CopyMessages(String account, String name, PublishProto run, ByteString re
         implements Command, AppendLarge.Message {
     static String check(PublishProto run) {
         CopyProto step = run.getCopy();
-        int count = StreamRecords.count(run.getRecords());
+        int count = StreamRecordCursor.count(run.getRecords());
         if (step.getSequencesCount() != count || step.getTimesNanosCount() != count || step.getOriginIndex() < 0) {
             return "a copy that does not describe its records";
         }

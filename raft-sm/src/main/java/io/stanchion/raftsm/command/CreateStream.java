@@ -7,10 +7,10 @@ import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.budget.MemoryCost;
-import io.stanchion.raftsm.model.ChannelStream;
+import io.stanchion.raftsm.model.ChannelBackedStream;
+import io.stanchion.raftsm.model.ChannelStreamBridge;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.ProtocolBridge;
 import io.stanchion.raftsm.model.Stream;
 import io.stanchion.raftsm.model.StreamConfigMapper;
 import io.stanchion.raftsm.model.Streams;
@@ -24,14 +24,14 @@ record CreateStream(String account, StreamConfig config, BudgetOwner creator) im
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         Stream known = state.streams().get(account, config.getName());
         if (known != null) {
-            return ProtocolBridge.hasConfig(known, config)
+            return ChannelStreamBridge.hasConfig(known, config)
                     ? StreamReplies.of(
                             StreamReplies.describe(known).setExisted(true).build(), out)
                     : StreamReplies.error(JetStreamError.STREAM_NAME_IN_USE.toProto());
         }
         ApiError error =
                 state.streams().check(account, null, config, state.settings().jetStream());
-        ProtocolBridge bridge = state.bridge();
+        ChannelStreamBridge bridge = state.bridge();
         error = error != null ? error : bridge.check(account, null, config);
         String channel = bridge.channelFor(account, config);
         if (error != null) {
@@ -63,7 +63,7 @@ record CreateStream(String account, StreamConfig config, BudgetOwner creator) im
                             : JetStreamError.CHANNEL_REFUSED.with(StanErrors.of(Objects.requireNonNull(refusal))));
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
-        if (!(state.openChannel(name, owner, context.index(), out).stream() instanceof ChannelStream created)) {
+        if (!(state.openChannel(name, owner, context.index(), out).stream() instanceof ChannelBackedStream created)) {
             return StreamReplies.error(JetStreamError.CHANNEL_OVERLAPS.toProto()); // it exists, and is no stream
         }
         state.bridge().update(created, config, out);

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.command;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.Records;
 import io.stanchion.proto.command.DeadLetterProto;
 import io.stanchion.proto.command.DeadLetterReply;
@@ -66,7 +66,7 @@ record DeadLetter(long term, List<Letter> letters) implements Command {
             Letter letter, EntryMetadata context, MachineState state, EffectCollector out) {
         DeadLetterReply.Builder reply = DeadLetterReply.newBuilder();
         Consumer consumer = state.consumer(letter.consumer);
-        LargeRecord large = LargeRecord.tryParseRun(letter.record);
+        LargeMessageReference large = LargeMessageReference.tryParseRun(letter.record);
         ChunkedData data = large == null ? null : state.largeMessages().dataOf(large);
         if (consumer == null || !consumer.isUnsettled(letter.sequence) || (large != null && data == null)) {
             return reply.setLate(true).build();

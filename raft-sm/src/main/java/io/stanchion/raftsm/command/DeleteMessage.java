@@ -2,7 +2,7 @@ package io.stanchion.raftsm.command;
 
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.stream.StreamReply;
-import io.stanchion.raftsm.model.ChannelStream;
+import io.stanchion.raftsm.model.ChannelBackedStream;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.Stream;
@@ -22,8 +22,8 @@ record DeleteMessage(String account, String name, long sequence) implements Comm
             return StreamReplies.error(JetStreamError.DELETE_NO_MESSAGE.toProto());
         } else if (Long.compareUnsigned(sequence, stream.content().last()) > 0) {
             return StreamReplies.error(JetStreamError.DELETE_PAST_END.toProto());
-        } else if (stream instanceof ChannelStream channel && channel.hasNoGapFor(sequence)) {
-            return StreamReplies.error(JetStreamError.CHANNEL_TOO_MANY_GAPS.with(ChannelStream.GAPS_MAX));
+        } else if (stream instanceof ChannelBackedStream channel && channel.hasNoGapFor(sequence)) {
+            return StreamReplies.error(JetStreamError.CHANNEL_TOO_MANY_GAPS.with(ChannelBackedStream.GAPS_MAX));
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         return stream.tryDelete(sequence, out)

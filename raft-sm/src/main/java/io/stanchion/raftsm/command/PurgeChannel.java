@@ -4,9 +4,9 @@ import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.RemovalReply;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.model.Channel;
+import io.stanchion.raftsm.model.ChannelStreamBridge;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.ProtocolBridge;
 
 /**
  * An administrator deletes the oldest messages of a channel. Their sequences are not reused. One entry deletes a
@@ -23,7 +23,7 @@ record PurgeChannel(String channel, long last, long ageNanos, long channelId) im
         if (known == null) {
             return CommandResult.refused(Refusal.Code.UNKNOWN_CHANNEL);
         }
-        Refusal ofView = ProtocolBridge.refusalToPurge(known);
+        Refusal ofView = ChannelStreamBridge.refusalToPurge(known);
         if (ofView != null) {
             return CommandResult.refused(ofView);
         }

@@ -9,8 +9,8 @@ import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.JetStreamMemberRecord;
 import io.stanchion.proto.jetstream.PutConsumerProto;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.model.ConsumerConfigRules;
 import io.stanchion.raftsm.model.ConsumerName;
-import io.stanchion.raftsm.model.ConsumerRules;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.JetStreamMember;
 import io.stanchion.raftsm.model.JetStreamMembers;
@@ -37,7 +37,8 @@ record PutConsumer(PutConsumerProto proto) implements Command {
             return refused(JetStreamError.STREAM_NOT_FOUND.toProto());
         }
         JetStreamMembers members = JetStreamMembers.of(state, stream);
-        ConsumerRules rules = new ConsumerRules(stream, state.settings().jetStream(), members.all());
+        ConsumerConfigRules rules =
+                new ConsumerConfigRules(stream, state.settings().jetStream(), members.all());
         JetStreamMember known = members.get(proto.getName());
         ConsumerConfig config = rules.withDefaults(wantedFor(known));
         ConsumerName durable = SharedDurables.durableOf(stream, proto.getName());
@@ -98,19 +99,19 @@ record PutConsumer(PutConsumerProto proto) implements Command {
                 && proto.getConfig().getInactiveThresholdNanos() == 0;
     }
 
-    private @Nullable ApiError checkNew(ConsumerRules rules, ConsumerConfig config) {
+    private @Nullable ApiError checkNew(ConsumerConfigRules rules, ConsumerConfig config) {
         if (proto.getAction() == PutConsumerProto.Action.UPDATE) {
             return JetStreamError.CONSUMER_DOES_NOT_EXIST.toProto();
         }
         return rules.isFull() ? JetStreamError.TOO_MANY_CONSUMERS.toProto() : rules.check(proto.getName(), config);
     }
 
-    private @Nullable ApiError checkUpdate(ConsumerRules rules, ConsumerConfig present, ConsumerConfig config) {
+    private @Nullable ApiError checkUpdate(ConsumerConfigRules rules, ConsumerConfig present, ConsumerConfig config) {
         if (proto.getAction() == PutConsumerProto.Action.CREATE) {
             return JetStreamError.CONSUMER_EXISTS.toProto();
         }
         ApiError error = rules.check(proto.getName(), config);
-        return error != null ? error : ConsumerRules.checkUpdate(present, config);
+        return error != null ? error : ConsumerConfigRules.checkUpdate(present, config);
     }
 
     /** Apply does not know the subscribers, so the gateway must have looked for those of the present deliver subject. */

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.command;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.PublishProto;
 import io.stanchion.raftsm.budget.BudgetOwner;
@@ -19,7 +19,7 @@ record StreamAppend(
         String account, String name, BudgetOwner publisher, ByteString records, List<PublishConditions> conditions)
         implements Command, AppendLarge.Message {
     static String check(PublishProto proto) {
-        int count = StreamRecords.count(proto.getRecords());
+        int count = StreamRecordCursor.count(proto.getRecords());
         if (count <= 0) {
             return "a run with malformed records";
         }

@@ -6,7 +6,7 @@ import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.proto.stream.StreamReply;
-import io.stanchion.raftsm.model.ChannelStream;
+import io.stanchion.raftsm.model.ChannelBackedStream;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.Stream;
 import io.stanchion.raftsm.model.StreamConfigMapper;
@@ -33,7 +33,7 @@ final class StreamReplies {
         StreamInfo info = stream.info();
         StreamReply.Builder reply =
                 StreamReply.newBuilder().setCreatedNanos(info.getCreatedNanos()).setState(info.getState());
-        return stream instanceof ChannelStream
+        return stream instanceof ChannelBackedStream
                 ? reply.setLimits(StreamConfigMapper.withLimits(
                         StreamConfig.getDefaultInstance(), stream.channel().limits()))
                 : reply;

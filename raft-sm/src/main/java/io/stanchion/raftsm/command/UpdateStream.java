@@ -4,10 +4,10 @@ import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.raftsm.budget.MemoryCost;
-import io.stanchion.raftsm.model.ChannelStream;
+import io.stanchion.raftsm.model.ChannelBackedStream;
+import io.stanchion.raftsm.model.ChannelStreamBridge;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.ProtocolBridge;
 import io.stanchion.raftsm.model.Stream;
 
 /** Replaces the configuration of a stream. The new limits also apply to the stored messages. */
@@ -18,7 +18,7 @@ record UpdateStream(String account, StreamConfig config) implements Command {
         if (stream == null) {
             return StreamReplies.NOT_FOUND;
         }
-        ProtocolBridge bridge = state.bridge();
+        ChannelStreamBridge bridge = state.bridge();
         ApiError error = bridge.check(account, stream, config);
         error = error != null
                 ? error
@@ -33,7 +33,7 @@ record UpdateStream(String account, StreamConfig config) implements Command {
             return CommandResult.refused(refusal);
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
-        if (stream instanceof ChannelStream channel) {
+        if (stream instanceof ChannelBackedStream channel) {
             bridge.update(channel, config, out);
         } else {
             state.streams().update(stream, config, out);

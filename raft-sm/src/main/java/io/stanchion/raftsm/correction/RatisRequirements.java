@@ -26,7 +26,7 @@ public final class RatisRequirements {
 
     private RatisRequirements() {}
 
-    /** Sets the properties that {@link CorrectedFollower} needs. */
+    /** Sets the properties that {@link FollowerSafetyGuard} needs. */
     public static void configure(RaftProperties properties) {
         // Otherwise a follower appends on another thread, after the call has returned. That also halves the throughput.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
@@ -58,7 +58,7 @@ public final class RatisRequirements {
         }
     }
 
-    /** Ratis must change the term and the role under the monitor of the division, which {@link CorrectedFollower} takes. */
+    /** Ratis must change the term and the role under the monitor of the division, which {@link FollowerSafetyGuard} takes. */
     static void checkLock(String divisionClass) throws IOException {
         Class<?> division;
         try {

@@ -46,7 +46,7 @@ final class AckTimeoutRedelivery {
             }
             long next = range.first();
             while (next <= range.last()) {
-                MemberSelection selection = MemberSelection.among(consumer.members());
+                EligibleMembers selection = EligibleMembers.among(consumer.members());
                 Member member = selection.best != null ? selection.best : selection.first;
                 if (member == null) {
                     throw new IllegalStateException(

@@ -12,7 +12,7 @@ public interface DeliverySink {
     default void deliverMatches(long consumer, Delivery delivery) {}
 
     /**
-     * Ends the {@link PrefetchBuffer} of this subscription. {@link PrefetchReports#onEnded} may later report how
+     * Ends the {@link PrefetchBuffer} of this subscription. {@link PrefetchProgressHandler#onEnded} may later report how
      * much of it was delivered.
      *
      * @return the last sequence that was sent to the buffer; 0 if there is none
@@ -23,10 +23,10 @@ public interface DeliverySink {
      * Returns a new prefetch buffer for a member of a queue group. The default accepts no message.
      *
      * @param first names the member and its {@link Delivery#prefetch limits}; it is not delivered by this call
-     * @param owner to be passed to {@link PrefetchReports#onMemberProgress}
+     * @param owner to be passed to {@link PrefetchProgressHandler#onMemberProgress}
      */
-    default MemberBuffer openBuffer(Delivery first, MemberPrefetch owner) {
-        return MemberBuffer.NONE;
+    default MemberPrefetchHandle openBuffer(Delivery first, MemberPrefetch owner) {
+        return MemberPrefetchHandle.NONE;
     }
 
     /** Runs a task when its account has a turn, unless an equal task is still waiting. The default runs it at once. */

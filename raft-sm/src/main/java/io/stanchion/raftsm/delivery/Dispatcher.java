@@ -34,7 +34,7 @@ final class Dispatcher {
     private final DeliverySink sink;
     private final long id;
     private final ChannelRange channel;
-    final DeliveryAttempts attempts;
+    final FailedDeliveryCounter attempts;
     final PendingRangeLimiter rangeLimits;
     final ExhaustedMessages exhausted;
     final UnreportedChanges changes = new UnreportedChanges();
@@ -83,7 +83,7 @@ final class Dispatcher {
         this.state = state;
         String durable = state.durableName();
         String queue = state.queueGroup();
-        this.attempts = new DeliveryAttempts(term, sink, () -> limit.deliveriesMax(channel.name, durable, queue));
+        this.attempts = new FailedDeliveryCounter(term, sink, () -> limit.deliveriesMax(channel.name, durable, queue));
         this.exhausted = new ExhaustedMessages(this, durable, queue);
         this.rangeLimits = new PendingRangeLimiter(charge);
         this.prefetch = new SubscriberPrefetch(this, sink);
@@ -128,7 +128,7 @@ final class Dispatcher {
                 unfinishedRun = run;
                 return true;
             }
-            MemberSelection selection = MemberSelection.among(members);
+            EligibleMembers selection = EligibleMembers.among(members);
             Member member = selection.best != null ? selection.best : selection.bestOfFailed;
             if (member == null || member.demand != null) {
                 break; // no started member has credit, or the best one takes its messages itself
@@ -185,7 +185,7 @@ final class Dispatcher {
         return nextNew() > lastDeliverable()
                 && nextNew() <= channel.last
                 && rangeLimits.available() > 0
-                && MemberSelection.among(members).membersWithCredit > 0;
+                && EligibleMembers.among(members).membersWithCredit > 0;
     }
 
     /** A member {@link #isBlockedOnReservation} now. */

@@ -48,7 +48,7 @@ public final class Dispatchers {
     private final MemoryBudget budget = new MemoryBudget();
 
     private final DirtyConsumers dirtyConsumers;
-    private final PrefetchReports prefetchReports;
+    private final PrefetchProgressHandler prefetchReports;
     private final FairDispatchQueue turns;
     private final List<EarlyAck> earlyAcks = new ArrayList<>();
     /** What the early acks have settled, by consumer, until the first report. A pull member is restored after them. */
@@ -72,7 +72,7 @@ public final class Dispatchers {
         this.sink = sink;
         this.limit = limit;
         this.dirtyConsumers = new DirtyConsumers(term);
-        this.prefetchReports = new PrefetchReports(members, consumers, dirtyConsumers, this::deliverNew);
+        this.prefetchReports = new PrefetchProgressHandler(members, consumers, dirtyConsumers, this::deliverNew);
         this.turns = new FairDispatchQueue(this, sink, members, ackInboxes);
     }
 
@@ -314,7 +314,7 @@ public final class Dispatchers {
     }
 
     /** Receives what the subscribers' nodes report about their prefetch buffers. */
-    public PrefetchReports prefetchReports() {
+    public PrefetchProgressHandler prefetchReports() {
         return prefetchReports;
     }
 

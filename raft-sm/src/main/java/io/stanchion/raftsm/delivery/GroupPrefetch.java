@@ -71,7 +71,7 @@ final class GroupPrefetch {
 
     private void deliverUnassigned() {
         while (!unassigned.isEmpty()) {
-            MemberSelection selection = MemberSelection.among(consumer.members());
+            EligibleMembers selection = EligibleMembers.among(consumer.members());
             Member member = selection.best != null ? selection.best : selection.bestOfFailed;
             // These messages hold ranges themselves, so an idle member gets them even if no range is available.
             if (member == null || (consumer.rangeLimits.available() <= 0 && !member.pending.isEmpty())) {
@@ -127,7 +127,7 @@ final class GroupPrefetch {
 
     /** Recalls all buffers if a member has credit. Call this when there is no other message to give to that member. */
     void recallIfAnyIdle() {
-        if (MemberSelection.among(consumer.members()).best == null) {
+        if (EligibleMembers.among(consumer.members()).best == null) {
             return;
         }
         for (Member member : consumer.members()) {
@@ -180,7 +180,7 @@ final class GroupPrefetch {
         }
     }
 
-    /** See {@link PrefetchReports#onMemberProgress}. */
+    /** See {@link PrefetchProgressHandler#onMemberProgress}. */
     void onProgress(MemberPrefetch prefetch, long last, boolean isEnded) {
         prefetch.onDelivered(last);
         if (!isEnded) {

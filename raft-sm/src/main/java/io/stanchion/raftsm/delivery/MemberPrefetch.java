@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * The messages in one {@link MemberBuffer}, from its opening until its node has reported its end. They are not pending, and
+ * The messages in one {@link MemberPrefetchHandle}, from its opening until its node has reported its end. They are not pending, and
  * have no ack deadline, before they are delivered. Outside this package, this class only identifies the buffer.
  */
 public final class MemberPrefetch {
@@ -28,7 +28,7 @@ public final class MemberPrefetch {
 
     private final DeliverySink sink;
     private final LongSupplier logNanos;
-    private final MemberBuffer buffer;
+    private final MemberPrefetchHandle buffer;
     private boolean isRecalled;
     private long deadlineNanos;
 

@@ -120,7 +120,7 @@ public final class PullMember {
         if (!isShared()) {
             return last;
         }
-        MemberSelection selection = MemberSelection.among(consumer.members());
+        EligibleMembers selection = EligibleMembers.among(consumer.members());
         return selection.best != member
                 ? position()
                 : Math.min(last, position() + Math.max(1, (last - position()) / selection.membersWithCredit));

@@ -13,7 +13,7 @@ import io.stanchion.raftsm.effect.Effect.LimitsReached;
 import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
 import io.stanchion.raftsm.model.row.ChangeSet;
-import io.stanchion.raftsm.model.row.ChannelMessages;
+import io.stanchion.raftsm.model.row.ChannelMessageStats;
 import io.stanchion.raftsm.model.row.ChannelRuns;
 import io.stanchion.raftsm.model.row.DirtyRows;
 import io.stanchion.raftsm.model.row.RowKeys;
@@ -34,7 +34,7 @@ public final class Channel extends StoredRow {
     private final long id;
     private final String name;
     private final long incarnation;
-    private final ChannelMessages messages;
+    private final ChannelMessageStats messages;
     private final BudgetCharge charge;
     private final TreeSet<Consumer> consumers = new TreeSet<>(Consumer.ORDER);
 
@@ -83,7 +83,7 @@ public final class Channel extends StoredRow {
         this.id = id;
         this.name = name;
         this.incarnation = incarnation;
-        messages = new ChannelMessages(this, id, new ChannelRuns(changeLog, stored, id), storeTotals);
+        messages = new ChannelMessageStats(this, id, new ChannelRuns(changeLog, stored, id), storeTotals);
         charge = budget().newCharge(creator);
         charge.set(MemoryCost.ofChannel(name, creator.user()));
     }
@@ -109,7 +109,7 @@ public final class Channel extends StoredRow {
 
     /** Whether only JetStream knows this channel. */
     public boolean isOfJetStream() {
-        return stream != null && !(stream instanceof ChannelStream);
+        return stream != null && !(stream instanceof ChannelBackedStream);
     }
 
     /** Whether this is a channel of NATS Streaming, and no view. */
@@ -145,7 +145,7 @@ public final class Channel extends StoredRow {
         return charge.owner();
     }
 
-    public ChannelMessages messages() {
+    public ChannelMessageStats messages() {
         return messages;
     }
 

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.stream.ContentRow;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import io.stanchion.raftsm.model.row.ChannelMessages;
+import io.stanchion.raftsm.model.row.ChannelMessageStats;
 import io.stanchion.raftsm.model.row.Index;
 import io.stanchion.raftsm.model.row.IndexStore;
 import java.util.function.LongConsumer;
@@ -15,11 +15,11 @@ import java.util.function.ObjLongConsumer;
  * it, except for {@link #firstSince}.
  */
 final class ChannelContent extends StreamContent {
-    private final ChannelMessages stored;
+    private final ChannelMessageStats stored;
     private final ByteString subject;
     private final SequenceRanges deleted;
 
-    ChannelContent(Index index, ContentRow row, ChannelMessages stored, ByteString subject) {
+    ChannelContent(Index index, ContentRow row, ChannelMessageStats stored, ByteString subject) {
         super(index, row);
         this.stored = stored;
         this.subject = subject;

@@ -48,7 +48,7 @@ final class CopySource {
                 SourceInfo.newBuilder().setSource(source).setActiveTimeNanos(position.getActiveNanos());
         if (from == null) {
             return info.setError(JetStreamError.STREAM_NOT_FOUND.toProto()).build();
-        } else if (from instanceof ChannelStream) {
+        } else if (from instanceof ChannelBackedStream) {
             return info.setError(IS_CHANNEL).build();
         }
         StreamContent content = from.content();

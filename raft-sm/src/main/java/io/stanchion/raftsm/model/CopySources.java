@@ -76,7 +76,7 @@ public final class CopySources {
     /** A channel of NATS Streaming is never copied: it has permissions of its own, and may be exposed after the copy was configured. */
     private @Nullable Stream streamOf(CopySource origin) {
         Stream named = streams.get(stream.account(), origin.source.getName());
-        return named instanceof ChannelStream ? null : named;
+        return named instanceof ChannelBackedStream ? null : named;
     }
 
     /** Follows the configuration of the stream. A source that stays keeps its position. */

@@ -54,7 +54,7 @@ public final class EffectCollector {
 
     /** The effect stands for all changes of a channel by one command. */
     void onMemberChanged(Channel channel) {
-        if (channel.stream() instanceof ChannelStream stream) {
+        if (channel.stream() instanceof ChannelBackedStream stream) {
             stream.onMessagesChanged(
                     this); // first, so that consumers of JetStream know the messages that their dispatcher delivers
         }

@@ -28,7 +28,7 @@ public final class JetStreamMember extends StoredRow {
     private final long id;
     private final Consumer consumer;
     private final Stream stream;
-    private final PendingRows pendingRows;
+    private final PendingMessageRows pendingRows;
     private final BudgetCharge charge;
 
     /** Without the position and the pending messages. */
@@ -45,7 +45,7 @@ public final class JetStreamMember extends StoredRow {
         record = stored.toBuilder().clearLastSent().clearPending().build();
         filter = filterOf(stored.getConfig());
         exhausted = SequenceRanges.fromPairs(stored.getProgress().getExhaustedList());
-        pendingRows = new PendingRows(changeLog, this, this::key, consumer);
+        pendingRows = new PendingMessageRows(changeLog, this, this::key, consumer);
         charge = budget().newCharge(ownerOf(stream, stored));
         charge.set(costOf(stored));
     }
@@ -184,7 +184,7 @@ public final class JetStreamMember extends StoredRow {
 
     // Row
 
-    PendingRows pendingRows() {
+    PendingMessageRows pendingRows() {
         return pendingRows;
     }
 

@@ -163,7 +163,7 @@ public final class JetStreamMembers implements StreamConsumers {
     public void delete(JetStreamMember member, EffectCollector out) {
         remove(member, out);
         releaseAll(out);
-        if (stream instanceof ChannelStream && member.isUsed()) {
+        if (stream instanceof ChannelBackedStream && member.isUsed()) {
             stream.channel().touch(out.activeNanos());
             state.inactivityTimers().arm(stream.channel(), out);
         }
@@ -271,7 +271,7 @@ public final class JetStreamMembers implements StreamConsumers {
 
     @Override
     public @Nullable ApiError checkUpdate(StreamConfig wanted) {
-        return ConsumerRules.checkStreamUpdate(wanted, byName.values());
+        return ConsumerConfigRules.checkStreamUpdate(wanted, byName.values());
     }
 
     @Override

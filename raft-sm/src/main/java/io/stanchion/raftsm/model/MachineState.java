@@ -52,7 +52,7 @@ public final class MachineState {
     private final Streams streams;
     private final TreeMap<String, ProducerState> gateways = new TreeMap<>();
     private final DigestComparison comparison;
-    private final ProtocolBridge bridge = new ProtocolBridge(this);
+    private final ChannelStreamBridge bridge = new ChannelStreamBridge(this);
 
     MachineState(RunIndex runs, IndexStore index) {
         this.runs = runs;
@@ -457,7 +457,7 @@ public final class MachineState {
         return channels.all();
     }
 
-    public ProtocolBridge bridge() {
+    public ChannelStreamBridge bridge() {
         return bridge;
     }
 

@@ -79,7 +79,7 @@ public final class SharedDurables {
 
     /** The durable that a consumer of this name is, or would be; null if it is an ordinary consumer. */
     public static @Nullable ConsumerName durableOf(Stream stream, String consumer) {
-        ExposedNames.Durable durable = stream instanceof ChannelStream ? ExposedNames.durableOf(consumer) : null;
+        ExposedNames.Durable durable = stream instanceof ChannelBackedStream ? ExposedNames.durableOf(consumer) : null;
         if (durable == null) {
             return null;
         }

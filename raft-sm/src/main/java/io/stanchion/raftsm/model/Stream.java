@@ -32,12 +32,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A command removes only as many messages as the {@link WorkBudget} of its entry allows. Ticks remove the rest: the oldest messages until the limits
  * of the stream hold, and in a sweep those that are beyond the limit of their subject, or that no consumer needs.
  */
-public sealed class Stream permits ChannelStream {
+public sealed class Stream permits ChannelBackedStream {
     private final Streams streams;
     private final Channel channel;
     private final String account;
     private final long createdNanos;
-    private final MessageIds ids;
+    private final MessageDeduplicationIndex ids;
     private final BudgetCharge charge;
     private final CopySources origins;
 
@@ -65,7 +65,7 @@ public sealed class Stream permits ChannelStream {
         createdNanos = stored.getCreatedNanos();
         config = stored.getConfig();
         content = new StreamContent(streams.index(), stored.getContent());
-        ids = new MessageIds(streams.index(), streams::newId, stored.getMessageIds());
+        ids = new MessageDeduplicationIndex(streams.index(), streams::newId, stored.getMessageIds());
         origins = new CopySources(streams, this, config, stored.getOrigins());
         sweepFirst = stored.getSweepFirst();
         sweepLast = stored.getSweepLast();
@@ -135,7 +135,7 @@ public sealed class Stream permits ChannelStream {
         return origins;
     }
 
-    MessageIds ids() {
+    MessageDeduplicationIndex ids() {
         return ids;
     }
 
@@ -233,7 +233,7 @@ public sealed class Stream permits ChannelStream {
 
     /** Returns false if there is no such message. */
     public boolean tryDelete(long sequence, EffectCollector out) {
-        RunDirectory run = sequence < content.first ? null : content.runFrom(sequence);
+        RunManifest run = sequence < content.first ? null : content.runFrom(sequence);
         if (run == null || run.next(sequence) != sequence) {
             return false;
         }
@@ -383,7 +383,7 @@ public sealed class Stream permits ChannelStream {
     // For the editor
 
     /** @param bytes the size of the messages, as JetStream counts it */
-    void store(RunDirectory run, ByteString records, long bytes, EffectCollector out) {
+    void store(RunManifest run, ByteString records, long bytes, EffectCollector out) {
         long before = channel.bytes();
         channel.store(run.length(), run.timestampNanos(), records, out);
         streams.addOverhead(bytes - (channel.bytes() - before));

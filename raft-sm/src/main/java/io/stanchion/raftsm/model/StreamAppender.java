@@ -2,7 +2,7 @@ package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.JetStreamError;
-import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
@@ -41,7 +41,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
     private final StorageQuota.Room room;
     private final EffectCollector out;
     private final ByteString records;
-    private final StreamRecords record;
+    private final StreamRecordCursor record;
     private final Map<ByteString, LongPredicate> needed = new LinkedHashMap<>();
 
     /** For asking the consumers. It is not taken from the work for the limits. */
@@ -76,7 +76,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
         this.out = out;
         config = stream.config();
         asking = stream.askingWork();
-        record = new StreamRecords(records);
+        record = new StreamRecordCursor(records);
     }
 
     /** As {@link #apply}, but stops at the first message that is refused. A mirror keeps the sequences and times of its origin. */
@@ -120,7 +120,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
     /** A duplicate is recognized before the expectations are checked, so that a retry is safe. */
     private void publish(int index, PublishConditions conditions) {
         editor.work().grant(WORK_PER_MESSAGE);
-        ByteString id = MessageIds.normalize(conditions.getMessageId());
+        ByteString id = MessageDeduplicationIndex.normalize(conditions.getMessageId());
         ApiError error = checkMessage(conditions);
         long duplicateOf = error != null || id.isEmpty()
                 ? 0
@@ -179,7 +179,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
             }
         }
         ByteString expectedId = conditions.getExpectedLastMessageId();
-        return expectedId.isEmpty() || stream.ids().isLast(MessageIds.normalize(expectedId))
+        return expectedId.isEmpty() || stream.ids().isLast(MessageDeduplicationIndex.normalize(expectedId))
                 ? null
                 : JetStreamError.WRONG_LAST_MESSAGE_ID.with(stream.ids().describeLast());
     }
@@ -233,7 +233,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
             if (config.getDiscardNewPerSubject() && rollup == Rollup.NONE) {
                 return JetStreamError.MAX_MESSAGES_PER_SUBJECT_EXCEEDED.toProto();
             }
-            RunDirectory run = editor.oldestRunOf(row);
+            RunManifest run = editor.oldestRunOf(row);
             freedBytes = run.sizeAt(run.firstOf(row.subject));
         } else if (config.getMaxMsgs() > 0 && content.messages >= config.getMaxMsgs()) {
             return JetStreamError.MAX_MESSAGES_EXCEEDED.toProto();

@@ -125,7 +125,7 @@ public sealed class StreamContent permits ChannelContent {
         if (sequence < first || sequence > last || holes() == 0) {
             return sequence >= first && sequence <= last;
         }
-        RunDirectory run = runFrom(sequence);
+        RunManifest run = runFrom(sequence);
         return run != null && run.next(sequence) == sequence;
     }
 
@@ -136,7 +136,7 @@ public sealed class StreamContent permits ChannelContent {
         long high = last;
         while (low <= high) {
             long middle = low + (high - low) / 2;
-            RunDirectory run = runFrom(middle);
+            RunManifest run = runFrom(middle);
             if (run == null) {
                 high = middle - 1;
             } else if (run.timestampNanos() >= timestampNanos) {
@@ -162,7 +162,7 @@ public sealed class StreamContent permits ChannelContent {
         List<Long> pairs = new ArrayList<>();
         long wanted = messagesMax;
         Runs runs = new Runs(filter, work);
-        for (RunDirectory run = runs.from(start); run != null && run.first() <= end; run = runs.after(run)) {
+        for (RunManifest run = runs.from(start); run != null && run.first() <= end; run = runs.after(run)) {
             SequenceRanges ranges = run.messages().ranges(filter, start, end);
             for (int i = 0; i < ranges.ranges(); i++) {
                 long count = Math.min(wanted, ranges.last(i) - ranges.first(i) + 1);
@@ -201,7 +201,7 @@ public sealed class StreamContent permits ChannelContent {
                     : WorkBudget.UNFINISHED;
         }
         Runs runs = new Runs(filter, work);
-        for (RunDirectory run = runs.from(from); run != null; run = runs.after(run)) {
+        for (RunManifest run = runs.from(from); run != null; run = runs.after(run)) {
             if (!work.isLeft()) {
                 return WorkBudget.UNFINISHED;
             }
@@ -215,7 +215,7 @@ public sealed class StreamContent permits ChannelContent {
         long end = last;
         for (int i = 0; i < RECENT_RUNS && !filter.isLiteral() && work.isLeft(); i++) {
             work.spend(WorkBudget.ROW);
-            RunDirectory run = runUpTo(end);
+            RunManifest run = runUpTo(end);
             if (run == null) {
                 return 0;
             }
@@ -301,8 +301,8 @@ public sealed class StreamContent permits ChannelContent {
     }
 
     /** A run that must exist. */
-    RunDirectory run(long runFirst) {
-        RunDirectory run = index.get(space, RunDirectory.key(space, runFirst), RunDirectory::new);
+    RunManifest run(long runFirst) {
+        RunManifest run = index.get(space, RunManifest.key(space, runFirst), RunManifest::new);
         if (run == null) {
             throw new IllegalStateException("the index " + space.id() + " has no run at " + runFirst);
         }
@@ -311,11 +311,11 @@ public sealed class StreamContent permits ChannelContent {
 
     /** The run of the first message from this sequence on; null if there is none. */
     @Nullable
-    RunDirectory runFrom(long sequence) {
+    RunManifest runFrom(long sequence) {
         if (messages == 0 || sequence > last) {
             return null;
         }
-        RunDirectory run = run(firstRun);
+        RunManifest run = run(firstRun);
         if (sequence > run.last()) {
             run = Objects.requireNonNull(runUpTo(sequence));
         }
@@ -324,27 +324,26 @@ public sealed class StreamContent permits ChannelContent {
 
     /** The first run with messages that begins after this sequence. */
     @Nullable
-    RunDirectory runAfter(long sequence) {
+    RunManifest runAfter(long sequence) {
         if (sequence >= last) {
             return null;
         }
-        IndexKey next = RunDirectory.key(space, sequence + 1);
-        RunDirectory run = index.get(space, next, RunDirectory::new);
+        IndexKey next = RunManifest.key(space, sequence + 1);
+        RunManifest run = index.get(space, next, RunManifest::new);
         if (run == null) {
-            run = index.first(space, next, RunDirectory.key(space, last + 1), Order.ASCENDING, RunDirectory::new);
+            run = index.first(space, next, RunManifest.key(space, last + 1), Order.ASCENDING, RunManifest::new);
         }
         return run == null || run.isEmpty() ? null : run; // only the run that is being appended can be empty
     }
 
     /** The last run with messages that begins at this sequence or before. */
     @Nullable
-    RunDirectory runUpTo(long sequence) {
+    RunManifest runUpTo(long sequence) {
         if (messages == 0 || sequence < firstRun) {
             return null;
         }
-        IndexKey end = RunDirectory.key(space, sequence + 1);
-        RunDirectory run =
-                index.first(space, RunDirectory.key(space, firstRun), end, Order.DESCENDING, RunDirectory::new);
+        IndexKey end = RunManifest.key(space, sequence + 1);
+        RunManifest run = index.first(space, RunManifest.key(space, firstRun), end, Order.DESCENDING, RunManifest::new);
         return run == null || !run.isEmpty() ? run : runUpTo(run.first() - 1);
     }
 
@@ -364,13 +363,13 @@ public sealed class StreamContent permits ChannelContent {
         }
 
         @Nullable
-        RunDirectory from(long sequence) {
+        RunManifest from(long sequence) {
             work.checkInterrupted();
             return runFrom(sequence);
         }
 
         @Nullable
-        RunDirectory after(RunDirectory run) {
+        RunManifest after(RunManifest run) {
             work.checkInterrupted();
             work.spend(WorkBudget.ROW + run.length() / WorkBudget.SCANNED_ROW);
             if (named == null) {

@@ -49,24 +49,24 @@ final class StreamContentEditor {
     private long timestampNanos;
 
     private static final class Removal {
-        private final RunDirectory run;
+        private final RunManifest run;
         private final BitSet offsets = new BitSet();
         private boolean isRewriteCharged;
 
-        private Removal(RunDirectory run) {
+        private Removal(RunManifest run) {
             this.run = run;
         }
     }
 
     /** Collects the records of a run. Usually they are one slice of the command. */
     private static final class OpenRun {
-        private final RunDirectory directory;
+        private final RunManifest directory;
         private final ByteString source;
         private final List<ByteString> slices = new ArrayList<>(1);
         private int start;
         private int end;
 
-        private OpenRun(RunDirectory directory, ByteString source, int start) {
+        private OpenRun(RunManifest directory, ByteString source, int start) {
             this.directory = directory;
             this.source = source;
             this.start = start;
@@ -145,7 +145,7 @@ final class StreamContentEditor {
         OpenRun run = open;
         if (run == null || !run.directory.hasRoomFor(target.subject)) {
             closeRun();
-            run = new OpenRun(new RunDirectory(content.space, content.last + 1, timestampNanos), records, start);
+            run = new OpenRun(new RunManifest(content.space, content.last + 1, timestampNanos), records, start);
             index.add(run.directory);
             open = run;
         }
@@ -182,7 +182,7 @@ final class StreamContentEditor {
             return;
         }
         open = null;
-        RunDirectory directory = run.directory;
+        RunManifest directory = run.directory;
         stream.store(directory, run.records(), directory.writtenBytes(), out);
         BitSet all = new BitSet();
         all.set(0, directory.length());
@@ -193,7 +193,7 @@ final class StreamContentEditor {
     }
 
     /** Removes a stored message of this run. */
-    void remove(RunDirectory run, long sequence) {
+    void remove(RunManifest run, long sequence) {
         work.spend(WorkBudget.MESSAGE);
         SubjectRow subject = Objects.requireNonNull(subject(run.subjectAt(sequence)));
         content.messages--;
@@ -232,13 +232,13 @@ final class StreamContentEditor {
         }
     }
 
-    private void moveFirstTo(RunDirectory run) {
+    private void moveFirstTo(RunManifest run) {
         content.first = run.next(content.first);
         content.firstRun = run.first();
         content.firstTimeNanos = run.timestampNanos();
     }
 
-    private Removal removalOf(RunDirectory run) {
+    private Removal removalOf(RunManifest run) {
         Removal removal = lastRemoval;
         if (removal == null || removal.run != run) {
             if (removal != null) {
@@ -262,17 +262,17 @@ final class StreamContentEditor {
     }
 
     /** The run with the oldest message of a subject. */
-    RunDirectory oldestRunOf(SubjectRow subject) {
+    RunManifest oldestRunOf(SubjectRow subject) {
         return run(content.postings.ceiling(subject, 0));
     }
 
-    private RunDirectory run(long first) {
+    private RunManifest run(long first) {
         return lastRemoval != null && lastRemoval.run.first() == first ? lastRemoval.run : content.run(first);
     }
 
     /** Removes the oldest message of a subject, unless it is after {@code last}. Returns whether it did. */
     boolean tryRemoveOldest(SubjectRow subject, long last) {
-        RunDirectory run = oldestRunOf(subject);
+        RunManifest run = oldestRunOf(subject);
         long oldest = run.firstOf(subject.subject);
         if (oldest <= last) {
             remove(run, oldest);
@@ -289,7 +289,7 @@ final class StreamContentEditor {
     long removeIf(long first, long last, Function<ByteString, LongPredicate> selection) {
         Map<ByteString, LongPredicate> tests = new LinkedHashMap<>();
         long next = first;
-        RunDirectory run = work.isLeft() && first <= last ? content.runFrom(first) : null;
+        RunManifest run = work.isLeft() && first <= last ? content.runFrom(first) : null;
         while (work.isLeft()) {
             if (run == null) {
                 return last + 1;
@@ -345,7 +345,7 @@ final class StreamContentEditor {
 
     /** Spends work on the bytes that {@link #freeSpace} makes the store write again. An empty run has none. */
     private void chargeRewrite(Removal removal) {
-        RunDirectory run = removal.run;
+        RunManifest run = removal.run;
         if (!removal.isRewriteCharged && run.first() > content.first && run.isShrinkDue()) {
             removal.isRewriteCharged = true;
             work.spendOnStored(run.bytes());
@@ -353,7 +353,7 @@ final class StreamContentEditor {
     }
 
     /** Trimming the channel frees the runs before the first message, and soon the run of that message, too. */
-    private void freeSpace(RunDirectory run) {
+    private void freeSpace(RunManifest run) {
         BitSet kept = run.first() > content.first ? run.tryShrink() : null;
         if (kept != null) {
             stream.channel().messages().runs().shrink(run.first(), run.length(), kept);

@@ -78,7 +78,7 @@ final class StreamPurge {
     /** Moves {@code last} back over the messages that stay. */
     private void skipKept() {
         while (keep > 0 && first <= last && editor.work().isLeft()) {
-            RunDirectory run = editor.content().runUpTo(last);
+            RunManifest run = editor.content().runUpTo(last);
             if (run == null) {
                 last = 0;
                 return;

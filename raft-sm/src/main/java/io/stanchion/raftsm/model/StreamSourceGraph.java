@@ -117,7 +117,7 @@ final class StreamSourceGraph {
                         source.getName(), StreamSources.filtersOf(source).size(), Integer::sum));
         for (Map.Entry<String, Integer> origin : filters.entrySet()) {
             Stream from = streams.get(account, origin.getKey());
-            if (from instanceof ChannelStream) {
+            if (from instanceof ChannelBackedStream) {
                 return CopySource.IS_CHANNEL;
             } else if (from != null
                     && wanted.getMaxMsgSize() > 0

@@ -2,7 +2,7 @@ package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.JetStreamError;
-import io.stanchion.proto.PatternSet;
+import io.stanchion.proto.PatternOverlapIndex;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.jetstream.AccountUsage;
 import io.stanchion.proto.jetstream.ApiError;
@@ -185,7 +185,7 @@ public final class Streams {
     public Stream add(Channel channel, StreamRow row) {
         Stream stream = row.getConfig().getChannel().isEmpty()
                 ? new Stream(this, channel, row)
-                : new ChannelStream(this, channel, row);
+                : new ChannelBackedStream(this, channel, row);
         channel.attach(stream);
         copies.add(stream);
         byId.put(channel.id(), stream);
@@ -207,7 +207,7 @@ public final class Streams {
         if (error == null) {
             error = copies.check(account, wanted);
         }
-        if (error == null && !(stream instanceof ChannelStream)) {
+        if (error == null && !(stream instanceof ChannelBackedStream)) {
             error = quota.check(account, stream == null ? null : stream.config(), wanted, limits);
         }
         return error != null || stream == null ? error : stream.consumers().checkUpdate(wanted);
@@ -237,7 +237,7 @@ public final class Streams {
     }
 
     private @Nullable ApiError checkOverlap(String account, @Nullable Stream stream, StreamConfig wanted) {
-        PatternSet subjects = PatternSet.of(wanted.getSubjectsList());
+        PatternOverlapIndex subjects = PatternOverlapIndex.of(wanted.getSubjectsList());
         for (Stream other : of(account)) {
             if (other != stream && subjects.overlapsAny(other.config().getSubjectsList())) {
                 return JetStreamError.SUBJECTS_OVERLAP.toProto();

@@ -30,7 +30,7 @@ public final class Subscription extends StoredRow {
 
     private final long id;
     private final Consumer consumer;
-    private final PendingRows pendingRows;
+    private final PendingMessageRows pendingRows;
     private final PendingMessages pending;
     private final BudgetCharge charge;
 
@@ -44,7 +44,7 @@ public final class Subscription extends StoredRow {
         super(changeLog);
         this.id = id;
         this.consumer = consumer;
-        pendingRows = new PendingRows(changeLog, this, this::key, consumer);
+        pendingRows = new PendingMessageRows(changeLog, this, this::key, consumer);
         pending = pendingRows.pending();
         charge = budget().newCharge(consumer.owner());
     }

@@ -11,7 +11,7 @@ import org.apache.ratis.protocol.RaftPeer;
  * port, and its "client address" holds the peer port.
  *
  * @param peerPort 0 if the log does not contain it, or the node is standalone
- * @param raftId its Raft peer ID, see {@link RaftIds}; empty if it is unknown
+ * @param raftId its Raft peer ID, see {@link RaftPeerIds}; empty if it is unknown
  */
 public record GroupMember(String nodeId, String host, int peerPort, int raftPort, String raftId) {
     private static final Pattern TEXT =
@@ -47,7 +47,7 @@ public record GroupMember(String nodeId, String host, int peerPort, int raftPort
         String raft = peer.getAddress();
         int colon = raft.lastIndexOf(':');
         return new GroupMember(
-                RaftIds.nodeId(peer.getId()),
+                RaftPeerIds.nodeId(peer.getId()),
                 unbracketed(raft.substring(0, colon)),
                 port(peer.getClientAddress()),
                 port(raft),

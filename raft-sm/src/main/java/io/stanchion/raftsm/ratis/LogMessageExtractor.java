@@ -2,7 +2,7 @@ package io.stanchion.raftsm.ratis;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Records;
-import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.ChunkProto;
 import io.stanchion.proto.command.CommandProto;
@@ -36,7 +36,7 @@ public final class LogMessageExtractor {
             boolean isStream,
             String account,
             String name,
-            StreamRecords.Fields fields,
+            StreamRecordCursor.Fields fields,
             boolean isComplete) {}
 
     public LogMessageExtractor(Encryption encryption) {
@@ -81,12 +81,12 @@ public final class LogMessageExtractor {
         List<Published> found = new ArrayList<>();
         Records records = new Records(run);
         while (records.next()) {
-            StreamRecords.Fields fields = StreamRecords.parse(run.substring(records.start(), records.end()));
+            StreamRecordCursor.Fields fields = StreamRecordCursor.parse(run.substring(records.start(), records.end()));
             boolean isComplete = true;
             if (command.hasUpload()) {
                 ByteString data = Objects.requireNonNullElse(
                         uploads.remove(command.getUpload().getNumber()), ByteString.EMPTY);
-                fields = new StreamRecords.Fields(fields.subject(), fields.headers(), data);
+                fields = new StreamRecordCursor.Fields(fields.subject(), fields.headers(), data);
                 isComplete = data.size() == command.getUpload().getBytes();
             }
             found.add(new Published(

@@ -319,8 +319,9 @@ public final class StanchionStateMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(RoleInfoProto role, TermIndex firstInLog) {
-        String leader = RaftIds.nodeId(role.getFollowerInfo().getLeaderInfo().getId());
-        if (leader.isEmpty() || leader.equals(RaftIds.nodeId(role.getSelf()))) {
+        String leader =
+                RaftPeerIds.nodeId(role.getFollowerInfo().getLeaderInfo().getId());
+        if (leader.isEmpty() || leader.equals(RaftPeerIds.nodeId(role.getSelf()))) {
             return CompletableFuture.failedFuture(new IOException("no leader to pull a checkpoint from"));
         }
         return installer
@@ -372,7 +373,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, @Nullable RaftPeerId leader) {
         isAnotherLeading = leader != null && !leader.equals(member.getPeerId());
-        setup.role().onLeaderChanged(leader == null ? "" : RaftIds.nodeId(leader));
+        setup.role().onLeaderChanged(leader == null ? "" : RaftPeerIds.nodeId(leader));
     }
 
     @Override

@@ -98,7 +98,7 @@ record ApplyBatch(
             if (length >= ColumnFamilies.BLOB_BYTES_MIN) {
                 batch.put(database.blobs(), key, value);
                 key.rewind();
-                RunReference.write(run, value);
+                RunBlobReference.write(run, value);
             }
             batch.put(database.messages(), key, value);
         }

@@ -147,7 +147,7 @@ final class Database implements AutoCloseable {
         String what = "can't open the database in " + directory;
         return lacksList(directory)
                 ? new CorruptStoreException(what + ": " + e.getMessage(), e)
-                : ReadFailures.checked(what, e);
+                : ReadFailureClassifier.checked(what, e);
     }
 
     /** RocksDB reports a missing manifest as an I/O error, as if it were transient. */
@@ -207,7 +207,7 @@ final class Database implements AutoCloseable {
                 throw new CorruptStoreException("the blob files in " + directory + " are incomplete: " + problem);
             }
         } catch (RocksDBException e) {
-            throw ReadFailures.checked("can't list the files of " + directory, e);
+            throw ReadFailureClassifier.checked("can't list the files of " + directory, e);
         }
     }
 
@@ -262,7 +262,7 @@ final class Database implements AutoCloseable {
         try {
             return rocks.get(family(ChangeSet.Table.META), key);
         } catch (RocksDBException e) {
-            throw ReadFailures.checked("can't read " + directory, e);
+            throw ReadFailureClassifier.checked("can't read " + directory, e);
         } finally {
             lock.unlock();
         }
@@ -282,7 +282,7 @@ final class Database implements AutoCloseable {
             }
             return rows;
         } catch (RocksDBException e) {
-            throw ReadFailures.checked("can't read " + directory, e);
+            throw ReadFailureClassifier.checked("can't read " + directory, e);
         } finally {
             lock.unlock();
         }
@@ -317,7 +317,7 @@ final class Database implements AutoCloseable {
         Lock lock = use();
         try {
             byte[] value = rocks.get(messages, key);
-            if (value != null && value.length == RunReference.LENGTH) {
+            if (value != null && value.length == RunBlobReference.LENGTH) {
                 value = rocks.get(blobs, key);
             }
             if (value == null) {

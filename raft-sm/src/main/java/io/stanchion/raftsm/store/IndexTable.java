@@ -96,7 +96,7 @@ final class IndexTable implements IndexStore {
             byte[] value = snapshot == null ? rocks.get(family, key.bytes()) : getAtSnapshot(key);
             return value == null ? null : codec.readIndexValue(key.bytes(), value);
         } catch (RocksDBException e) {
-            throw ReadFailures.unchecked("can't read the index of streams", e);
+            throw ReadFailureClassifier.unchecked("can't read the index of streams", e);
         } finally {
             open.unlock();
         }
@@ -125,7 +125,7 @@ final class IndexTable implements IndexStore {
             onDeleted.accept(ofThread.getInternalDeleteSkippedCount() - before);
             return found;
         } catch (RocksDBException e) {
-            throw ReadFailures.unchecked("can't read the index of streams", e);
+            throw ReadFailureClassifier.unchecked("can't read the index of streams", e);
         } finally {
             open.unlock();
         }

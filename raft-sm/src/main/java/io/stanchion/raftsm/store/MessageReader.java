@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.store;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.LargeMessageReference;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -33,7 +33,7 @@ public interface MessageReader {
      * @return false if the message was deleted meanwhile, so that chunks are missing
      * @throws CorruptMessageException if a chunk fails its checksum
      */
-    default boolean readData(LargeRecord message, Consumer<ByteString> chunks) {
+    default boolean readData(LargeMessageReference message, Consumer<ByteString> chunks) {
         AtomicInteger missing = new AtomicInteger(message.dataBytes());
         read(message.dataId(), 1, Long.MAX_VALUE, (number, timestampNanos, chunk) -> {
             missing.addAndGet(-chunk.size());
@@ -44,7 +44,7 @@ public interface MessageReader {
 
     /** Gets a large message as a reference, so that its data is not read. Any other sink gets the whole message, up to 64 MB. */
     interface ReferenceSink extends Sink {
-        void onLargeMessage(long sequence, long timestampNanos, LargeRecord record);
+        void onLargeMessage(long sequence, long timestampNanos, LargeMessageReference record);
     }
 
     @FunctionalInterface

@@ -75,7 +75,7 @@ final class RunCursor implements AutoCloseable {
             iterator.status();
             return false;
         } catch (RocksDBException e) {
-            throw ReadFailures.unchecked("can't read the runs of channel " + channelId, e);
+            throw ReadFailureClassifier.unchecked("can't read the runs of channel " + channelId, e);
         }
     }
 
@@ -83,7 +83,9 @@ final class RunCursor implements AutoCloseable {
     Run run() {
         int length = runs.value(header);
         long first = TableKeys.first(runs.key());
-        return length == RunReference.LENGTH ? RunReference.read(first, header) : codec.header(first, header, length);
+        return length == RunBlobReference.LENGTH
+                ? RunBlobReference.read(first, header)
+                : codec.header(first, header, length);
     }
 
     /**
@@ -95,7 +97,7 @@ final class RunCursor implements AutoCloseable {
     PutRun read() {
         byte[] key = runs.key();
         byte[] value = runs.value();
-        if (value.length == RunReference.LENGTH) {
+        if (value.length == RunBlobReference.LENGTH) {
             value = blob(key);
         }
         return value == null ? null : codec.read(channelId, TableKeys.first(key), value);

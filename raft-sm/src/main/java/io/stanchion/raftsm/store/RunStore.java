@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.store;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
 import io.stanchion.raftsm.model.row.ChangeSet.Trim;
@@ -260,7 +260,7 @@ public final class RunStore implements RunIndex, MessageReader {
                 return;
             }
             for (PutRun run : page(channel, channelId, next, end)) {
-                LargeRecord large = largeRecordOf(run);
+                LargeMessageReference large = largeRecordOf(run);
                 if (large != null) {
                     readLarge(run, large, sink);
                 } else if (!channel.mayHaveHoles()) {
@@ -282,13 +282,13 @@ public final class RunStore implements RunIndex, MessageReader {
     }
 
     /** A large message is always a run of its own. A chunk may begin with any bytes. */
-    private static @Nullable LargeRecord largeRecordOf(PutRun run) {
-        return run.count() == 1 && run.channelId() < LargeRecord.DATA_ID_MIN
-                ? LargeRecord.tryParseRun(run.records())
+    private static @Nullable LargeMessageReference largeRecordOf(PutRun run) {
+        return run.count() == 1 && run.channelId() < LargeMessageReference.DATA_ID_MIN
+                ? LargeMessageReference.tryParseRun(run.records())
                 : null;
     }
 
-    private void readLarge(PutRun run, LargeRecord large, Sink sink) {
+    private void readLarge(PutRun run, LargeMessageReference large, Sink sink) {
         if (sink instanceof ReferenceSink references) {
             references.onLargeMessage(run.first(), run.timestampNanos(), large);
             return;

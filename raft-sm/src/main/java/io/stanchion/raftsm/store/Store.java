@@ -102,7 +102,7 @@ public final class Store implements AutoCloseable {
             return new Store(database, directory, settings, onFault);
         } catch (RocksDBException e) {
             database.close();
-            throw ReadFailures.checked("can't read the database in " + directory, e);
+            throw ReadFailureClassifier.checked("can't read the database in " + directory, e);
         } catch (IOException | RuntimeException e) {
             database.close();
             throw e;

@@ -42,7 +42,7 @@ final class StoreScrubber {
                     read(file, table, options);
                 } catch (RocksDBException e) {
                     if (Files.exists(file)) { // otherwise a compaction has replaced the file meanwhile
-                        throw ReadFailures.unchecked("a table of the database can't be read", e);
+                        throw ReadFailureClassifier.unchecked("a table of the database can't be read", e);
                     }
                 }
             }
@@ -72,7 +72,7 @@ final class StoreScrubber {
             }
             blobs.status();
         } catch (RocksDBException e) {
-            throw ReadFailures.unchecked("a blob file of the database can't be read", e);
+            throw ReadFailureClassifier.unchecked("a blob file of the database can't be read", e);
         } finally {
             open.unlock();
         }
@@ -106,7 +106,7 @@ final class StoreScrubber {
             for (rows.seekToFirst(); rows.isValid(); rows.next()) {
                 byte[] key = rows.key();
                 byte[] value = rows.value();
-                if (hasRuns && value.length != RunReference.LENGTH) {
+                if (hasRuns && value.length != RunBlobReference.LENGTH) {
                     checkRun(key, value);
                 } else if (isIndex) {
                     database.codec().readIndexValue(key, value);

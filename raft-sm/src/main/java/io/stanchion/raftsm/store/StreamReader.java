@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.store;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.Wildcards;
 import io.stanchion.proto.jetstream.AccountUsage;
@@ -307,7 +307,7 @@ public final class StreamReader {
     private @Nullable StoredMessage load(long id, long wanted) {
         List<StoredMessage> found = new ArrayList<>(1);
         messages.read(id, wanted, wanted, (sequence, timestampNanos, record) -> {
-            StreamRecords.Fields fields = StreamRecords.parse(record);
+            StreamRecordCursor.Fields fields = StreamRecordCursor.parse(record);
             found.add(StoredMessage.newBuilder()
                     .setSequence(sequence)
                     .setTimeNanos(timestampNanos)

@@ -34,7 +34,7 @@ final class LogConnectionMigrator extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object frame) {
         boolean isMoving = !waiting.isEmpty();
-        if (!isMoving && kindOf((ByteBuf) frame) != RaftCall.OPEN_LOG_CONNECTION.kind()) {
+        if (!isMoving && kindOf((ByteBuf) frame) != RaftCallType.OPEN_LOG_CONNECTION.kind()) {
             context.pipeline().remove(this);
             context.fireChannelRead(frame);
             return;

@@ -162,7 +162,7 @@ final class NettyLogAppender extends CorrectedLogAppender {
         if (firstAvailable != null) {
             progress.onSnapshotRequested();
             link.send(
-                    RaftCall.INSTALL_SNAPSHOT,
+                    RaftCallType.INSTALL_SNAPSHOT,
                     newInstallSnapshotNotificationRequest(firstAvailable),
                     this::onInstallReply);
             return false;
@@ -225,9 +225,9 @@ final class NettyLogAppender extends CorrectedLogAppender {
         getFollower().updateLastRpcSendTime(count == 0);
         Listener<AppendEntriesReplyProto> listener = (reply, failure) -> onAppendReply(sent, reply, failure);
         if (isUrgent) {
-            link.sendUrgently(RaftCall.APPEND_ENTRIES, request, listener);
+            link.sendUrgently(RaftCallType.APPEND_ENTRIES, request, listener);
         } else {
-            link.send(RaftCall.APPEND_ENTRIES, request, listener);
+            link.send(RaftCallType.APPEND_ENTRIES, request, listener);
         }
         progress.onSent(sent);
         if (count > 0) {

@@ -52,7 +52,7 @@ final class RaftConnection {
      */
     interface Listener<A> extends BiConsumer<@Nullable A, @Nullable IOException> {}
 
-    private record Pending<A extends MessageLite>(RaftCall<?, A> call, long sentNanos, Listener<A> listener) {
+    private record Pending<A extends MessageLite>(RaftCallType<?, A> call, long sentNanos, Listener<A> listener) {
         void complete(int kind, ByteBuf body) {
             if (kind != call.kind()) {
                 fail(new IOException(body.toString(StandardCharsets.UTF_8)));
@@ -93,7 +93,7 @@ final class RaftConnection {
         return loop;
     }
 
-    <Q extends MessageLite, A extends MessageLite> void call(RaftCall<Q, A> call, Q request, Listener<A> listener) {
+    <Q extends MessageLite, A extends MessageLite> void call(RaftCallType<Q, A> call, Q request, Listener<A> listener) {
         assert loop.inEventLoop();
         Channel open = channel;
         if (open == null) {
@@ -101,7 +101,7 @@ final class RaftConnection {
             onOpening.accept(this);
         }
         long callId = ++lastCallId;
-        ByteBuf frame = RaftCall.frame(open.alloc(), call.kind(), callId, request);
+        ByteBuf frame = RaftCallType.frame(open.alloc(), call.kind(), callId, request);
         long now = System.nanoTime();
         if (pending.isEmpty()) {
             receivedNanos = now;

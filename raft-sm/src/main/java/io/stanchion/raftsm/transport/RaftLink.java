@@ -65,8 +65,8 @@ final class RaftLink {
         this.isMember = isMember;
         this.urgent = new RaftConnection(bootstrap, urgentLoop, address, opening -> {});
         this.entries = new RaftConnection(
-                bootstrap, logLoop, address, opening -> callIdly(opening, RaftCall.OPEN_LOG_CONNECTION));
-        urgentLoop.execute(() -> callIdly(urgent, RaftCall.PING));
+                bootstrap, logLoop, address, opening -> callIdly(opening, RaftCallType.OPEN_LOG_CONNECTION));
+        urgentLoop.execute(() -> callIdly(urgent, RaftCallType.PING));
         urgentLoop.scheduleWithFixedDelay(this::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -76,7 +76,7 @@ final class RaftLink {
     }
 
     /** Any thread. The future fails with an IOException. */
-    <Q extends MessageLite, A extends MessageLite> CompletableFuture<A> request(RaftCall<Q, A> call, Q request) {
+    <Q extends MessageLite, A extends MessageLite> CompletableFuture<A> request(RaftCallType<Q, A> call, Q request) {
         return request(urgent, call, request);
     }
 
@@ -86,11 +86,11 @@ final class RaftLink {
      * @return completes on the event loop when the leader has applied the request; fails with an IOException if the outcome is unknown
      */
     CompletableFuture<RaftClientReplyProto> submit(RaftClientRequestProto request) {
-        return request(entries, RaftCall.SUBMIT, request);
+        return request(entries, RaftCallType.SUBMIT, request);
     }
 
     private static <Q extends MessageLite, A extends MessageLite> CompletableFuture<A> request(
-            RaftConnection connection, RaftCall<Q, A> call, Q request) {
+            RaftConnection connection, RaftCallType<Q, A> call, Q request) {
         CompletableFuture<A> answer = new CompletableFuture<>();
         Listener<A> listener = (reply, failure) -> {
             if (reply != null) {
@@ -115,14 +115,14 @@ final class RaftLink {
 
     /** On the event loop for the log, on which the listener is called too. */
     <Q extends MessageLite, A extends MessageLite> void sendUrgently(
-            RaftCall<Q, A> call, Q request, Listener<A> listener) {
+            RaftCallType<Q, A> call, Q request, Listener<A> listener) {
         urgent.loop()
                 .execute(() -> urgent.call(
                         call, request, (reply, failure) -> loop().execute(() -> listener.accept(reply, failure))));
     }
 
     /** On the event loop for the log. */
-    <Q extends MessageLite, A extends MessageLite> void send(RaftCall<Q, A> call, Q request, Listener<A> listener) {
+    <Q extends MessageLite, A extends MessageLite> void send(RaftCallType<Q, A> call, Q request, Listener<A> listener) {
         entries.call(call, request, listener);
     }
 
@@ -146,12 +146,12 @@ final class RaftLink {
             connection.close(); // another server may answer there now
         }
         if (isPingDue) {
-            callIdly(connection, RaftCall.PING);
+            callIdly(connection, RaftCallType.PING);
         }
     }
 
     /** For calls whose replies are ignored. */
-    private static void callIdly(RaftConnection connection, RaftCall<RaftRpcRequestProto, RaftRpcReplyProto> call) {
+    private static void callIdly(RaftConnection connection, RaftCallType<RaftRpcRequestProto, RaftRpcReplyProto> call) {
         connection.call(call, RaftRpcRequestProto.getDefaultInstance(), RaftLink::onIdleReply);
     }
 

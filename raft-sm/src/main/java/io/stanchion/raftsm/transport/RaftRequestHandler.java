@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.transport;
 
 import io.stanchion.memory.MemoryPool;
-import io.stanchion.raftsm.correction.CorrectedFollower;
+import io.stanchion.raftsm.correction.FollowerSafetyGuard;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.client.impl.ClientProtoUtils;
@@ -20,20 +20,20 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 
-/** Passes the requests of all connections to the server, and those of a leader through {@link CorrectedFollower}. Thread-safe. */
+/** Passes the requests of all connections to the server, and those of a leader through {@link FollowerSafetyGuard}. Thread-safe. */
 final class RaftRequestHandler {
     /** The rest of the pool is for the entries that the leader has in flight. */
     private static final long UNAPPLIED_BYTES_MAX = MemoryPool.UNAPPLIED_ENTRIES.fixedBytes() - (8L << 20);
 
     private final RaftServer server;
     private final RequestGuard guard;
-    private final ApplyBacklog backlog = new ApplyBacklog(UNAPPLIED_BYTES_MAX);
-    private final CorrectedFollower follower;
+    private final ApplyBackpressure backlog = new ApplyBackpressure(UNAPPLIED_BYTES_MAX);
+    private final FollowerSafetyGuard follower;
 
     RaftRequestHandler(RaftServer server, RequestGuard guard) {
         this.server = server;
         this.guard = guard;
-        this.follower = new CorrectedFollower(server);
+        this.follower = new FollowerSafetyGuard(server);
     }
 
     RaftServer server() {

@@ -243,13 +243,13 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         settings.guard().beforeVote(request);
-        return ask(RaftCall.REQUEST_VOTE, request.getServerRequest().getReplyId(), request);
+        return ask(RaftCallType.REQUEST_VOTE, request.getServerRequest().getReplyId(), request);
     }
 
     @Override
     public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
             throws IOException {
-        return ask(RaftCall.START_ELECTION, request.getServerRequest().getReplyId(), request);
+        return ask(RaftCallType.START_ELECTION, request.getServerRequest().getReplyId(), request);
     }
 
     @Override
@@ -260,10 +260,10 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
     @Override
     public CompletableFuture<ReadIndexReplyProto> readIndexAsync(ReadIndexRequestProto request) throws IOException {
         return linkTo(RaftPeerId.valueOf(request.getServerRequest().getReplyId()))
-                .request(RaftCall.READ_INDEX, request);
+                .request(RaftCallType.READ_INDEX, request);
     }
 
-    private <Q extends MessageLite, A extends MessageLite> A ask(RaftCall<Q, A> call, ByteString peer, Q request)
+    private <Q extends MessageLite, A extends MessageLite> A ask(RaftCallType<Q, A> call, ByteString peer, Q request)
             throws IOException {
         RaftPeerId id = RaftPeerId.valueOf(peer);
         try {
@@ -315,7 +315,7 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
         connection
                 .pipeline()
                 .addLast(new LengthFieldBasedFrameDecoder(
-                        RaftCall.FRAME_BYTES_MAX, 0, RaftCall.LENGTH_BYTES, 0, RaftCall.LENGTH_BYTES));
+                        RaftCallType.FRAME_BYTES_MAX, 0, RaftCallType.LENGTH_BYTES, 0, RaftCallType.LENGTH_BYTES));
     }
 
     private static SslHandler timed(SslHandler handler) {
@@ -364,7 +364,7 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
                     .pipeline()
                     .addLast(
                             new LogConnectionMigrator(entries.next(), IDLE_SECONDS_MAX),
-                            new IncomingCalls(raftRequestHandler));
+                            new InboundCallHandler(raftRequestHandler));
         }
     }
 }

@@ -7,8 +7,8 @@ import io.stanchion.raftsm.StreamLog;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.DeliverySink;
 import io.stanchion.raftsm.delivery.Dispatchers;
-import io.stanchion.raftsm.delivery.MemberBuffer;
 import io.stanchion.raftsm.delivery.MemberPrefetch;
+import io.stanchion.raftsm.delivery.MemberPrefetchHandle;
 import io.stanchion.raftsm.delivery.SkippedMessages;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.SequenceSpan;
@@ -97,8 +97,8 @@ final class SimulatedSubscribers implements DeliverySink {
     }
 
     @Override
-    public MemberBuffer openBuffer(Delivery member, MemberPrefetch owner) {
-        return new MemberBuffer() {
+    public MemberPrefetchHandle openBuffer(Delivery member, MemberPrefetch owner) {
+        return new MemberPrefetchHandle() {
             private final TreeMap<Long, Delivery> held = new TreeMap<>();
             private long lastDelivered;
 

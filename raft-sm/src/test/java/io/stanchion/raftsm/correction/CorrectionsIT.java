@@ -27,8 +27,8 @@ class CorrectionsIT extends RatisTestBase {
     /** Runs when the corrections have checked a notification, and Ratis has not seen it yet. */
     private Runnable beforeNotification = () -> {};
 
-    private final CorrectedFollower follower =
-            new CorrectedFollower(played(RaftServer.class, (self, method, arguments) -> {
+    private final FollowerSafetyGuard follower =
+            new FollowerSafetyGuard(played(RaftServer.class, (self, method, arguments) -> {
                 if (method.getName().equals("installSnapshot")) {
                     beforeNotification.run();
                 }

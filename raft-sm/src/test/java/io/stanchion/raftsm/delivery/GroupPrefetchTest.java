@@ -33,9 +33,9 @@ class GroupPrefetchTest {
         }
 
         @Override
-        public MemberBuffer openBuffer(Delivery to, MemberPrefetch owner) {
+        public MemberPrefetchHandle openBuffer(Delivery to, MemberPrefetch owner) {
             buffers.put(to.subscription(), owner);
-            return new MemberBuffer() {
+            return new MemberPrefetchHandle() {
                 @Override
                 public long add(long first, long last) {
                     calls.add(to.subscription() + " buffers " + SequenceRanges.of(first, last));

@@ -10,7 +10,7 @@ import io.stanchion.proto.command.BatchReply;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.store.CheckpointSource;
 import io.stanchion.raftsm.store.StoreSettings;
-import io.stanchion.raftsm.transport.RaftTransport;
+import io.stanchion.raftsm.transport.NettyRpcType;
 import io.stanchion.raftsm.transport.TransportSettings;
 import io.stanchion.raftsm.transport.TransportSettings.Sockets;
 import java.io.IOException;
@@ -94,7 +94,7 @@ final class TestNode {
         RaftProperties properties = properties();
         int port = Integer.parseInt(peer.getAddress().replaceAll(".*:", ""));
         server = RaftServer.newBuilder()
-                .setParameters(RaftTransport.use(
+                .setParameters(NettyRpcType.use(
                         properties, new TransportSettings("127.0.0.1", port, SOCKETS, Optional.empty())))
                 .setServerId(peer.getId())
                 .setGroup(group)

@@ -74,12 +74,12 @@ class DatabaseTest {
 
     @Test
     void shouldCountOnlyCorruptDataAndBadSectorsAsCorruption() {
-        assertThat(ReadFailures.checked("reading", busy)).isExactlyInstanceOf(IOException.class);
-        assertThat(ReadFailures.unchecked("reading", busy)).isInstanceOf(UncheckedIOException.class);
-        assertThat(ReadFailures.checked("reading", broken)).isInstanceOf(CorruptStoreException.class);
-        assertThat(ReadFailures.unchecked("reading", broken)).isInstanceOf(CorruptMessageException.class);
-        assertThat(ReadFailures.checked("reading", unreadable)).isInstanceOf(CorruptStoreException.class);
-        assertThat(ReadFailures.checked("flushing", unwritable)).isExactlyInstanceOf(IOException.class);
+        assertThat(ReadFailureClassifier.checked("reading", busy)).isExactlyInstanceOf(IOException.class);
+        assertThat(ReadFailureClassifier.unchecked("reading", busy)).isInstanceOf(UncheckedIOException.class);
+        assertThat(ReadFailureClassifier.checked("reading", broken)).isInstanceOf(CorruptStoreException.class);
+        assertThat(ReadFailureClassifier.unchecked("reading", broken)).isInstanceOf(CorruptMessageException.class);
+        assertThat(ReadFailureClassifier.checked("reading", unreadable)).isInstanceOf(CorruptStoreException.class);
+        assertThat(ReadFailureClassifier.checked("flushing", unwritable)).isExactlyInstanceOf(IOException.class);
     }
 
     @Test

@@ -3,8 +3,8 @@ package io.stanchion.raftsm.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.LargeMessageUpload;
-import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.Records;
 import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.Batch;
@@ -98,7 +98,7 @@ class LargeMessagesTest {
     void shouldKeepSharedChunksUntilTheLastMessageIsDeleted() throws IOException {
         applyAll(upload(1, "orders", FIRST));
         long id = dataIds().get(0);
-        apply(append("dead", new LargeRecord(id, FIRST.size(), ByteString.EMPTY).toRun())
+        apply(append("dead", new LargeMessageReference(id, FIRST.size(), ByteString.EMPTY).toRun())
                 .build());
         delete("orders");
         restart();

@@ -5,7 +5,7 @@ import static io.stanchion.raftsm.StreamCommands.NAME;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.proto.JetStreamError;
-import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.CommandProto;
@@ -313,7 +313,7 @@ class StreamPropertyTest {
                     1,
                     model.last,
                     (sequence, timestampNanos, record) -> read.put(
-                            sequence, StreamRecords.parse(record).data().toStringUtf8()));
+                            sequence, StreamRecordCursor.parse(record).data().toStringUtf8()));
             read.keySet().retainAll(model.messages.keySet());
             assertThat(read)
                     .isEqualTo(model.messages.values().stream()

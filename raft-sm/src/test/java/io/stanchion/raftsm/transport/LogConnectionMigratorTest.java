@@ -79,15 +79,15 @@ class LogConnectionMigratorTest {
     @Test
     void shouldMoveAConnectionForTheLogWithAllCallsThatCameBeforeTheMove() throws Exception {
         try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
-            call(socket, RaftCall.OPEN_LOG_CONNECTION, 1);
+            call(socket, RaftCallType.OPEN_LOG_CONNECTION, 1);
             for (int id = 2; id <= 500; id++) {
-                call(socket, RaftCall.PING, id);
+                call(socket, RaftCallType.PING, id);
             }
             assertThat(received.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS))
-                    .isEqualTo(new Received(RaftCall.OPEN_LOG_CONNECTION.kind(), 1, true));
+                    .isEqualTo(new Received(RaftCallType.OPEN_LOG_CONNECTION.kind(), 1, true));
             for (int id = 2; id <= 500; id++) {
                 assertThat(received.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS))
-                        .isEqualTo(new Received(RaftCall.PING.kind(), id, true));
+                        .isEqualTo(new Received(RaftCallType.PING.kind(), id, true));
             }
         }
     }
@@ -96,16 +96,16 @@ class LogConnectionMigratorTest {
     void shouldLeaveOtherConnectionsWhereTheyAre() throws Exception {
         try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
             for (int id = 1; id <= 3; id++) {
-                call(socket, RaftCall.PING, id);
+                call(socket, RaftCallType.PING, id);
                 assertThat(received.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS))
-                        .isEqualTo(new Received(RaftCall.PING.kind(), id, false));
+                        .isEqualTo(new Received(RaftCallType.PING.kind(), id, false));
             }
         }
     }
 
-    private static void call(Socket socket, RaftCall<?, ?> call, long id) throws IOException {
+    private static void call(Socket socket, RaftCallType<?, ?> call, long id) throws IOException {
         ByteBuf frame =
-                RaftCall.frame(ByteBufAllocator.DEFAULT, call.kind(), id, RaftRpcRequestProto.getDefaultInstance());
+                RaftCallType.frame(ByteBufAllocator.DEFAULT, call.kind(), id, RaftRpcRequestProto.getDefaultInstance());
         OutputStream out = socket.getOutputStream();
         frame.readBytes(out, frame.readableBytes());
         frame.release();

@@ -69,7 +69,7 @@ class RaftLinkTest {
     @Test
     void shouldConnectBeforeThereIsAnythingToSay() throws Exception {
         try (Socket connection = other.accept()) {
-            assertThat(readCall(connection).kind()).isEqualTo(RaftCall.PING.kind());
+            assertThat(readCall(connection).kind()).isEqualTo(RaftCallType.PING.kind());
         }
     }
 
@@ -99,7 +99,7 @@ class RaftLinkTest {
             CompletableFuture<RequestVoteReplyProto> vote = askForVote();
             write(
                     connection,
-                    RaftCall.failure(
+                    RaftCallType.failure(
                             allocator(), readCall(connection).callId(), "not ready".getBytes(StandardCharsets.UTF_8)));
 
             assertThatThrownBy(() -> vote.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
@@ -146,16 +146,16 @@ class RaftLinkTest {
                 link.submit(RaftClientRequestProto.getDefaultInstance()).isDone();
             }
             try (Socket work = other.accept()) {
-                assertThat(readCall(work)).isEqualTo(new Call(RaftCall.OPEN_LOG_CONNECTION.kind(), 1));
+                assertThat(readCall(work)).isEqualTo(new Call(RaftCallType.OPEN_LOG_CONNECTION.kind(), 1));
                 for (int i = 2; i <= 201; i++) {
-                    assertThat(readCall(work)).isEqualTo(new Call(RaftCall.SUBMIT.kind(), i));
+                    assertThat(readCall(work)).isEqualTo(new Call(RaftCallType.SUBMIT.kind(), i));
                 }
             }
         }
     }
 
     private CompletableFuture<RequestVoteReplyProto> askForVote() {
-        return link.request(RaftCall.REQUEST_VOTE, RequestVoteRequestProto.getDefaultInstance());
+        return link.request(RaftCallType.REQUEST_VOTE, RequestVoteRequestProto.getDefaultInstance());
     }
 
     private record Call(int kind, long callId) {}
@@ -172,7 +172,7 @@ class RaftLinkTest {
     private static void answer(Socket connection, long callId, long term) throws IOException {
         RequestVoteReplyProto reply =
                 RequestVoteReplyProto.newBuilder().setTerm(term).build();
-        write(connection, RaftCall.frame(allocator(), RaftCall.REQUEST_VOTE.kind(), callId, reply));
+        write(connection, RaftCallType.frame(allocator(), RaftCallType.REQUEST_VOTE.kind(), callId, reply));
     }
 
     private static void write(Socket connection, ByteBuf frame) throws IOException {

@@ -40,7 +40,7 @@ class RaftRpcTest {
         int port = LoopbackPorts.free(1);
         Sockets sockets = new Sockets(NioIoHandler.newFactory(), NioServerSocketChannel.class, NioSocketChannel.class);
         TransportSettings settings = new TransportSettings(HOST, port, sockets, Optional.empty());
-        RaftRpc rpc = new RaftRpc(new RaftTransport(), ratis, settings);
+        RaftRpc rpc = new RaftRpc(new NettyRpcType(), ratis, settings);
         rpc.start();
         try (Socket log = new Socket(HOST, port)) {
             log.setSoTimeout(TIMEOUT_MILLIS);
@@ -65,7 +65,7 @@ class RaftRpcTest {
         Sockets sockets = new Sockets(NioIoHandler.newFactory(), NioServerSocketChannel.class, NioSocketChannel.class);
         String foreignAddress = "192.0.2.1"; // binding it would fail
         RaftRpc rpc = new RaftRpc(
-                new RaftTransport(),
+                new NettyRpcType(),
                 ratis,
                 new TransportSettings(foreignAddress, TransportSettings.NO_PORT, sockets, Optional.empty()));
 
@@ -74,9 +74,9 @@ class RaftRpcTest {
     }
 
     private static void carryLog(Socket connection) throws IOException {
-        ByteBuf call = RaftCall.frame(
+        ByteBuf call = RaftCallType.frame(
                 ByteBufAllocator.DEFAULT,
-                RaftCall.OPEN_LOG_CONNECTION.kind(),
+                RaftCallType.OPEN_LOG_CONNECTION.kind(),
                 1,
                 RaftRpcRequestProto.getDefaultInstance());
         call.readBytes(connection.getOutputStream(), call.readableBytes());

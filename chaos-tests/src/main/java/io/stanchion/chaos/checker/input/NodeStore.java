@@ -6,7 +6,7 @@ import io.nats.streaming.protobuf.MsgProto;
 import io.stanchion.chaos.workload.BridgePlan;
 import io.stanchion.chaos.workload.LogFiller;
 import io.stanchion.chaos.workload.MessageStamp;
-import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.MachineState;
@@ -124,7 +124,7 @@ public record NodeStore(
     }
 
     private static boolean hasSubject(ByteString record, String subject) {
-        return StreamRecords.parse(record).subject().toStringUtf8().equals(subject);
+        return StreamRecordCursor.parse(record).subject().toStringUtf8().equals(subject);
     }
 
     /** @param isWanted takes a sequence and its record; a run may still hold messages that were removed from a stream */

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.core.account;
 
+import io.stanchion.gateway.core.ImporterResubscribeLimit;
 import io.stanchion.gateway.core.Interest;
-import io.stanchion.gateway.core.SlowImporterLimit;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
@@ -38,7 +38,7 @@ public final class Account {
     private final ClientMemoryQuota evictableMemory;
     private final AtomicInteger clients = new AtomicInteger();
     private final Set<AccountLink> links = ConcurrentHashMap.newKeySet();
-    private final SlowImporterLimit importProbation = new SlowImporterLimit(System::nanoTime);
+    private final ImporterResubscribeLimit importProbation = new ImporterResubscribeLimit(System::nanoTime);
 
     /** Guarded by the lock of {@link Accounts}. */
     private final Map<Import, ImportedService> services = new HashMap<>();
@@ -73,7 +73,7 @@ public final class Account {
         return rules.imports();
     }
 
-    public SlowImporterLimit importProbation() {
+    public ImporterResubscribeLimit importProbation() {
         return importProbation;
     }
 

@@ -5,7 +5,7 @@ import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.PublishOrder;
+import io.stanchion.gateway.core.PublishOrderBarrier;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
@@ -70,8 +70,8 @@ final class ImportedService implements Subscriber, AutoCloseable {
         public void reserve(Subject inbox) {}
 
         @Override
-        public PublishOrder publishOrder() {
-            return PublishOrder.UNKNOWN;
+        public PublishOrderBarrier publishOrder() {
+            return PublishOrderBarrier.UNKNOWN;
         }
 
         @Override

@@ -14,33 +14,33 @@ public final class AccountTimeShares implements Backlog {
 
     private static final int FULL_DELIVERIES = 4 * CONGESTED_DELIVERIES;
 
-    private final TimeShare decoding;
-    private final TimeShare input;
-    private final TimeShare output;
-    private final TimeShare cleanup;
+    private final TimeSliceScheduler decoding;
+    private final TimeSliceScheduler input;
+    private final TimeSliceScheduler output;
+    private final TimeSliceScheduler cleanup;
     private final AtomicInteger queuedDeliveries = new AtomicInteger();
 
     public AccountTimeShares(ScheduledExecutorService loop, LongSupplier nanoTime) {
-        this.decoding = new TimeShare(loop, nanoTime);
-        this.input = new TimeShare(loop, nanoTime);
-        this.output = new TimeShare(loop, nanoTime);
-        this.cleanup = new TimeShare(loop, nanoTime);
+        this.decoding = new TimeSliceScheduler(loop, nanoTime);
+        this.input = new TimeSliceScheduler(loop, nanoTime);
+        this.output = new TimeSliceScheduler(loop, nanoTime);
+        this.cleanup = new TimeSliceScheduler(loop, nanoTime);
     }
 
     /** For TLS and WebSocket. It includes the time of the operations that run at once. */
-    public TimeShare decoding() {
+    public TimeSliceScheduler decoding() {
         return decoding;
     }
 
-    public TimeShare input() {
+    public TimeSliceScheduler input() {
         return input;
     }
 
-    public TimeShare output() {
+    public TimeSliceScheduler output() {
         return output;
     }
 
-    public TimeShare cleanup() {
+    public TimeSliceScheduler cleanup() {
         return cleanup;
     }
 

@@ -125,7 +125,7 @@ public final class Backpressure {
         slowMessageBytes = Math.max(slowMessageBytes, bytes);
     }
 
-    private void add(TimeShare share, Backlog backlog, int bytes) {
+    private void add(TimeSliceScheduler share, Backlog backlog, int bytes) {
         if (isExporting) {
             addSlow(bytes);
         } else if (policy != Policy.NEVER) {
@@ -147,7 +147,7 @@ public final class Backpressure {
     }
 
     /** Returns true if the job must wait before it publishes a message of this size. */
-    boolean tryPause(TimeShare share, long nowNanos, int messageBytes) {
+    boolean tryPause(TimeSliceScheduler share, long nowNanos, int messageBytes) {
         if (policy == Policy.NEVER) {
             return false;
         }
@@ -179,7 +179,7 @@ public final class Backpressure {
     }
 
     /** Returns true if the job is not paused, or no longer. */
-    boolean tryResume(TimeShare share, long nowNanos) {
+    boolean tryResume(TimeSliceScheduler share, long nowNanos) {
         boolean isDue = nowNanos - pauseEndNanos >= 0;
         boolean isOver = switch (pause) {
             case NONE -> true;
@@ -201,7 +201,7 @@ public final class Backpressure {
         return isHeavy && backlog.isCongested() && !backlog.isOverdue();
     }
 
-    private boolean isBlocked(TimeShare share) {
+    private boolean isBlocked(TimeSliceScheduler share) {
         if (congested != null) {
             boolean isHeavy = addedBytes + nextBytes > ALLOWANCE_BYTES;
             for (Backlog backlog : congested) {

@@ -1,8 +1,8 @@
 package io.stanchion.gateway.core.flow;
 
 import io.netty.util.concurrent.FastThreadLocal;
+import io.stanchion.gateway.core.ImporterResubscribeLimit;
 import io.stanchion.gateway.core.Receiver;
-import io.stanchion.gateway.core.SlowImporterLimit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -126,7 +126,7 @@ public final class ExportFanOutLimiter {
     }
 
     private static void disconnectLargest(Map<Receiver, Integer> counted) {
-        Map<SlowImporterLimit, Integer> byAccount = new HashMap<>();
+        Map<ImporterResubscribeLimit, Integer> byAccount = new HashMap<>();
         counted.entrySet().stream().sorted(Map.Entry.comparingByValue()).forEachOrdered(each -> {
             Receiver receiver = each.getKey();
             if (byAccount.merge(receiver.probation(), each.getValue(), Integer::sum) > MATCHES_MAX) {
@@ -138,7 +138,7 @@ public final class ExportFanOutLimiter {
 
     /** A measured time may include a pause of the process. Returns the part that counts, and takes the rest out of the window. */
     private long discountPause(long nanos) {
-        long counted = Math.min(nanos, TimeShare.DEBT_NANOS_MAX);
+        long counted = Math.min(nanos, TimeSliceScheduler.DEBT_NANOS_MAX);
         beganNanos += nanos - counted;
         return counted;
     }

@@ -4,7 +4,7 @@ import io.netty.util.concurrent.FastThreadLocal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Work on an event loop that can stop between two operations, such as the input of a connection. It stops when its {@link TimeShare} is used up,
+ * Work on an event loop that can stop between two operations, such as the input of a connection. It stops when its {@link TimeSliceScheduler} is used up,
  * or for {@link Backpressure}, and the share resumes it later. Owned by the event loop.
  */
 public final class ResumableJob {
@@ -15,7 +15,7 @@ public final class ResumableJob {
 
     private final Backpressure backpressure;
     private final Runnable work;
-    private TimeShare share;
+    private TimeSliceScheduler share;
 
     /** The job that was running on this thread when this one began. */
     private @Nullable ResumableJob outer;
@@ -30,7 +30,7 @@ public final class ResumableJob {
     private volatile boolean isWaiting;
 
     /** @param work continues where it has stopped, until it is done or {@link #mayContinue} returns false */
-    public ResumableJob(TimeShare share, Backpressure.Policy policy, Runnable work) {
+    public ResumableJob(TimeSliceScheduler share, Backpressure.Policy policy, Runnable work) {
         this.share = share;
         this.backpressure = new Backpressure(policy);
         this.work = work;
@@ -58,7 +58,7 @@ public final class ResumableJob {
         return backpressure;
     }
 
-    TimeShare share() {
+    TimeSliceScheduler share() {
         return share;
     }
 
@@ -75,7 +75,7 @@ public final class ResumableJob {
 
     /** For work that cannot wait: runs it a last time, and lets its account borrow the time of its next ten turns. */
     public void finish() {
-        creditNanos = TimeShare.DEBT_NANOS_MAX;
+        creditNanos = TimeSliceScheduler.DEBT_NANOS_MAX;
         resume();
         stopWaiting();
     }
@@ -149,7 +149,7 @@ public final class ResumableJob {
     }
 
     /** Charges all further time to another share, for example after a login. */
-    public void moveTo(TimeShare other) {
+    public void moveTo(TimeSliceScheduler other) {
         if (depth > 0) {
             chargeShare();
         }

@@ -118,7 +118,7 @@ public final class Router implements MessageBus {
 
     /** Delivers to the plain subscribers of this node only. Returns false if there is none. */
     public boolean publishOnNode(Message message) {
-        LinkDelivery delivery = new LinkDelivery(message, Origin.LOCAL, match(message.subject()));
+        MessageFanOut delivery = new MessageFanOut(message, Origin.LOCAL, match(message.subject()));
         delivery.keepOnNode();
         return isInTime(message.term()) && delivery.run(List.of());
     }
@@ -144,14 +144,14 @@ public final class Router implements MessageBus {
         if (found.hasGroups()) { // each message goes to one member
             page.forEach(message -> publish(message, found));
         } else {
-            LinkDelivery.deliver(page, Origin.LOCAL, found);
+            MessageFanOut.deliver(page, Origin.LOCAL, found);
         }
     }
 
     /** Delivers messages that a peer has routed here to the plain subscribers of this node and of its leaf nodes. */
     public void deliverFromPeer(MessagePage page) {
         if (isInTime(page.term())) {
-            LinkDelivery.deliver(page, Origin.MESH, match(page.subject()));
+            MessageFanOut.deliver(page, Origin.MESH, match(page.subject()));
         }
     }
 
@@ -220,7 +220,7 @@ public final class Router implements MessageBus {
             @Nullable List<Subject> queueGroups,
             Origin origin,
             LinkServingMode services) {
-        LinkDelivery delivery = new LinkDelivery(message, origin, interests);
+        MessageFanOut delivery = new MessageFanOut(message, origin, interests);
         if (services == LinkServingMode.SERVED) {
             delivery.includeServices();
         }
@@ -462,7 +462,7 @@ public final class Router implements MessageBus {
         return nanoTime.getAsLong();
     }
 
-    /** The hot path, for a message in which no link is interested; {@link LinkDelivery} is the general one. False if nobody has taken it. */
+    /** The hot path, for a message in which no link is interested; {@link MessageFanOut} is the general one. False if nobody has taken it. */
     private static boolean deliverInCluster(Message message, Interests interests) {
         boolean taken = false;
         for (LocalInterest[] chunk : interests.plain().chunks()) {

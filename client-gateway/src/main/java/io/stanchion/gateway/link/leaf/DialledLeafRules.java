@@ -26,7 +26,7 @@ final class DialledLeafRules implements LeafRules {
      * @param hubImports what the hub lets this node subscribe to
      * @param hubExports what the hub lets this node publish
      */
-    DialledLeafRules(Account account, LeafRemote remote, SubjectRules hubImports, SubjectRules hubExports) {
+    DialledLeafRules(Account account, LeafRemoteConfig remote, SubjectRules hubImports, SubjectRules hubExports) {
         this.permissions = new Permissions(
                 LeafSubjectPermissions.narrowed(SubjectRules.ALL, remote.denyImports()),
                 LeafSubjectPermissions.narrowed(SubjectRules.ALL, remote.denyExports()),

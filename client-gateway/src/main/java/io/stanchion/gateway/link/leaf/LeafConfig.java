@@ -15,7 +15,7 @@ import java.util.List;
  */
 public record LeafConfig(
         Listener listener,
-        List<LeafRemote> remotes,
+        List<LeafRemoteConfig> remotes,
         long reconnectMillis,
         long pingIntervalMillis,
         int pingsMax,

@@ -11,11 +11,11 @@ import io.stanchion.gateway.core.router.SubjectMatch;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkAccountBinding;
 import io.stanchion.gateway.link.LinkContext;
-import io.stanchion.gateway.link.ServedLink;
+import io.stanchion.gateway.link.LinkServingState;
 import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.MessageFrame;
-import io.stanchion.gateway.wire.NatsWriter;
+import io.stanchion.gateway.wire.NatsLineEncoder;
 import org.jspecify.annotations.Nullable;
 
 /** The interest and the messages of an established leaf link, which are the same for a hub and a spoke. Owned by the link's event loop. */
@@ -53,7 +53,7 @@ final class LeafForwarder {
     }
 
     /** Announces all interest, and lets the clients behind the link reach the services. */
-    void start(ServedLink served) {
+    void start(LinkServingState served) {
         announce(loops.marker());
         binding.announce(this::announces);
         binding.setSender(served.attach(binding.accountLink(), rules.login(), rules.permissions()));
@@ -161,6 +161,6 @@ final class LeafForwarder {
 
     /** Shortened, for the log or an error. */
     static String quoted(Subject subject) {
-        return NatsWriter.quoted(LinkIdentity.printable(subject.toString()));
+        return NatsLineEncoder.quoted(LinkIdentity.printable(subject.toString()));
     }
 }

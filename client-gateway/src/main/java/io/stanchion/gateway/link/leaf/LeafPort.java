@@ -1,7 +1,7 @@
 package io.stanchion.gateway.link.leaf;
 
+import io.stanchion.gateway.link.LinkAcceptor;
 import io.stanchion.gateway.link.LinkContext;
-import io.stanchion.gateway.link.LinkListener;
 import io.stanchion.gateway.link.NodeMetadata.Topic;
 import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.link.wire.LinkProtocol;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** The port for spokes, and what all its links share: who may log in, and what INFO says. Thread-safe. */
 final class LeafPort {
     private final LinkContext context;
-    private final LinkListener listener;
+    private final LinkAcceptor listener;
     private final Function<String, LoopDetector> loopDetectors;
     private final Spokes spokes;
 
@@ -69,7 +69,7 @@ final class LeafPort {
     synchronized void open() throws IOException {
         context.server().clientPort(ConnectionType.STANDARD).listenToLogins(spokes::renewLogins);
         context.facts().listen(Topic.LEAF_URL, spokes::sendUrls);
-        listener.open(link -> new AcceptedLeaf(context, link, this));
+        listener.open(link -> new AcceptedLeafDialect(context, link, this));
         isOpen = true;
         advertise();
     }

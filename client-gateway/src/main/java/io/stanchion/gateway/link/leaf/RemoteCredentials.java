@@ -30,7 +30,7 @@ public final class RemoteCredentials {
      *
      * @throws IOException with one line that names the setting
      */
-    public static RemoteCredentials read(LeafRemote remote) throws IOException {
+    public static RemoteCredentials read(LeafRemoteConfig remote) throws IOException {
         if (!remote.credentialsFile().isEmpty()) {
             return readFile(remote.credentialsFile());
         }

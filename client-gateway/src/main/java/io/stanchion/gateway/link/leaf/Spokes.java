@@ -28,17 +28,17 @@ final class Spokes {
      */
     record Key(String account, String user, String name, String cluster, String remoteAccount) {}
 
-    private record Entry(AcceptedLeaf link, boolean isLimited) {}
+    private record Entry(AcceptedLeafDialect link, boolean isLimited) {}
 
     /** @param replaced the link that the caller must close; null if there is none */
-    record Admission(boolean isGranted, @Nullable AcceptedLeaf replaced) {}
+    record Admission(boolean isGranted, @Nullable AcceptedLeafDialect replaced) {}
 
     Spokes(LinkContext context) {
         this.context = context;
     }
 
     /** Two nodes that admit a link at the same moment may exceed the limit, as with clients. */
-    synchronized Admission admit(Key key, AcceptedLeaf link, long linksMax) {
+    synchronized Admission admit(Key key, AcceptedLeafDialect link, long linksMax) {
         boolean isLimited = linksMax < NO_LIMIT;
         if (isLimited && olderLinks(key) + linksOfOtherNodes(key.account) >= linksMax) {
             return new Admission(false, null);
@@ -51,7 +51,7 @@ final class Spokes {
     }
 
     /** Applies a changed limit. Returns false if the older links of this node use it up. */
-    synchronized boolean mayStay(Key key, AcceptedLeaf link, long linksMax) {
+    synchronized boolean mayStay(Key key, AcceptedLeafDialect link, long linksMax) {
         boolean isLimited = linksMax < NO_LIMIT;
         if (entries.replace(key, new Entry(link, !isLimited), new Entry(link, isLimited))) {
             announceCounts();
@@ -59,7 +59,7 @@ final class Spokes {
         return !isLimited || olderLinks(key) < linksMax;
     }
 
-    synchronized void remove(Key key, AcceptedLeaf link) {
+    synchronized void remove(Key key, AcceptedLeafDialect link) {
         Entry entry = entries.get(key);
         if (entry != null && entry.link.equals(link)) {
             entries.remove(key);
@@ -99,15 +99,15 @@ final class Spokes {
 
     /** Rechecks the logins of these accounts. */
     void renewLogins(Predicate<String> accounts) {
-        linksOf(accounts).forEach(AcceptedLeaf::onLoginChanged);
+        linksOf(accounts).forEach(AcceptedLeafDialect::onLoginChanged);
     }
 
     /** Tells all spokes the addresses of this cluster, if they have changed. */
     void sendUrls() {
-        linksOf(account -> true).forEach(AcceptedLeaf::onUrlsChanged);
+        linksOf(account -> true).forEach(AcceptedLeafDialect::onUrlsChanged);
     }
 
-    private synchronized List<AcceptedLeaf> linksOf(Predicate<String> accounts) {
+    private synchronized List<AcceptedLeafDialect> linksOf(Predicate<String> accounts) {
         return entries.entrySet().stream()
                 .filter(each -> accounts.test(each.getKey().account))
                 .map(each -> each.getValue().link)

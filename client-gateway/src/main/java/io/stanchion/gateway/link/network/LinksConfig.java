@@ -1,7 +1,7 @@
 package io.stanchion.gateway.link.network;
 
 import io.stanchion.gateway.link.leaf.LeafConfig;
-import io.stanchion.gateway.link.leaf.LeafRemote;
+import io.stanchion.gateway.link.leaf.LeafRemoteConfig;
 import io.stanchion.gateway.link.leaf.RemoteCredentials;
 import io.stanchion.gateway.link.route.RouteConfig;
 import io.stanchion.gateway.link.status.LinkCertificates;
@@ -10,7 +10,7 @@ import io.stanchion.gateway.link.status.LinkCertificates.OfRemote;
 import io.stanchion.gateway.link.supercluster.RemoteClusterConfig;
 import io.stanchion.gateway.link.supercluster.SuperClusterConfig;
 import io.stanchion.gateway.link.wire.LinkProtocol;
-import io.stanchion.gateway.security.tls.ClientTlsFiles;
+import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import java.io.IOException;
@@ -61,7 +61,7 @@ public record LinksConfig(
             String file = remote.files.certificate().file();
             remote.files.readExpiry().ifPresent(expiry -> remotes.add(new OfRemote(remote.protocol, file, expiry)));
         }
-        for (LeafRemote remote : leaf.remotes()) {
+        for (LeafRemoteConfig remote : leaf.remotes()) {
             RemoteCredentials.read(remote);
         }
         return new LinkCertificates(List.copyOf(ports), List.copyOf(remotes));
@@ -95,5 +95,5 @@ public record LinksConfig(
 
     private record PortTls(LinkProtocol protocol, String block, TlsSettings settings) {}
 
-    private record RemoteTls(LinkProtocol protocol, ClientTlsFiles files) {}
+    private record RemoteTls(LinkProtocol protocol, OutboundTlsSettings files) {}
 }

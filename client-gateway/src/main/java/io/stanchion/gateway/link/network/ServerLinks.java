@@ -2,7 +2,7 @@ package io.stanchion.gateway.link.network;
 
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkService;
-import io.stanchion.gateway.link.leaf.LeafNodes;
+import io.stanchion.gateway.link.leaf.LeafNodeService;
 import io.stanchion.gateway.link.route.RouteConfig;
 import io.stanchion.gateway.link.route.Routes;
 import io.stanchion.gateway.link.status.LinkCertificates;
@@ -21,7 +21,7 @@ public final class ServerLinks implements AutoCloseable {
     private final List<LinkService> services = new ArrayList<>();
 
     /** Exists even without settings, because a reload may add the first remote. */
-    private final LeafNodes leafNodes;
+    private final LeafNodeService leafNodes;
 
     private final @Nullable SuperCluster superCluster;
     private final @Nullable Routes routes;
@@ -38,7 +38,7 @@ public final class ServerLinks implements AutoCloseable {
         SuperClusterConfig ofSuperCluster = config.superCluster();
         RouteConfig ofRoutes = config.routes();
         try {
-            this.leafNodes = add(new LeafNodes(context, config.leaf()));
+            this.leafNodes = add(new LeafNodeService(context, config.leaf()));
             this.superCluster = ofSuperCluster == null ? null : add(new SuperCluster(context, ofSuperCluster));
             this.routes = ofRoutes == null ? null : add(new Routes(context, ofRoutes));
         } catch (IOException | RuntimeException e) {

@@ -54,7 +54,7 @@ final class RouteDialect implements LinkDialect {
 
     // Null until the route is registered.
     private @Nullable RoutedServer peer;
-    private @Nullable RouteAccounts accounts;
+    private @Nullable RouteAccountBinder accounts;
 
     RouteDialect(Routes routes, Link link, RouteDiallers.@Nullable Target target) {
         this.routes = routes;
@@ -212,7 +212,7 @@ final class RouteDialect implements LinkDialect {
             link.expectSpokeClusterInUnsubscribe();
         }
         peerExports = info.rules("export");
-        accounts = new RouteAccounts(context, link, described, permissions());
+        accounts = new RouteAccountBinder(context, link, described, permissions());
         onSettingsChanged(); // a reload during the handshake has not found this route
         var unused = link.roundTrip().thenRun(() -> {
             if (target != null) {

@@ -1,9 +1,9 @@
 package io.stanchion.gateway.link.route;
 
 import io.stanchion.gateway.link.Link;
+import io.stanchion.gateway.link.LinkAcceptor;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkDialect;
-import io.stanchion.gateway.link.LinkListener;
 import io.stanchion.gateway.link.LinkService;
 import io.stanchion.gateway.link.NodeMetadata.Topic;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Routes implements LinkService {
     private final LinkContext context;
-    private final LinkListener listener;
+    private final LinkAcceptor listener;
     private final RouteTable table;
     private final RouteDiallers diallers;
     private volatile RouteHandshake greeting;

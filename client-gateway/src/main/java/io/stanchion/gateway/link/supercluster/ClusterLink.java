@@ -10,8 +10,8 @@ import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkAccountBinding;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkDialect;
+import io.stanchion.gateway.link.LinkServingState;
 import io.stanchion.gateway.link.NodeMetadata;
-import io.stanchion.gateway.link.ServedLink;
 import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.proto.Login;
@@ -35,7 +35,7 @@ abstract sealed class ClusterLink implements LinkDialect permits InboundLink, Ou
 
     private volatile ClusterInfo peer = new ClusterInfo("", List.of());
     private long peerBytes;
-    private @Nullable ServedLink served;
+    private @Nullable LinkServingState served;
     private Registration accountListener = () -> {};
 
     ClusterLink(Link link, LinkContext context, LocalCluster local, RemoteClusters remotes) {
@@ -100,7 +100,8 @@ abstract sealed class ClusterLink implements LinkDialect permits InboundLink, Ou
         }
         link.acceptPeerLimits(info);
         setPeer(described);
-        ServedLink opened = context.serving().open(link, Hop.SUPER_CLUSTER, described.name(), identity.serverName());
+        LinkServingState opened =
+                context.serving().open(link, Hop.SUPER_CLUSTER, described.name(), identity.serverName());
         served = opened;
         accountListener = context.accounts().listen(account -> {
             LinkAccountBinding binding = binder.apply(account);

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.link.supercluster;
 
 import io.stanchion.gateway.link.LinkUrl;
-import io.stanchion.gateway.security.tls.ClientTlsFiles;
+import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,5 +18,5 @@ public record RemoteClusterConfig(
     }
 
     /** @param timeoutMillis the handshake timeout */
-    public record Tls(ClientTlsFiles files, long timeoutMillis) {}
+    public record Tls(OutboundTlsSettings files, long timeoutMillis) {}
 }

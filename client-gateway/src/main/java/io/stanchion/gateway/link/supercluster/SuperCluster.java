@@ -3,8 +3,8 @@ package io.stanchion.gateway.link.supercluster;
 import io.stanchion.gateway.core.Registration;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.RoutedReplyPrefix;
+import io.stanchion.gateway.link.LinkAcceptor;
 import io.stanchion.gateway.link.LinkContext;
-import io.stanchion.gateway.link.LinkListener;
 import io.stanchion.gateway.link.LinkService;
 import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
@@ -16,7 +16,7 @@ import java.util.List;
 /** This node as a member of a super-cluster: the port for inbound links, and an outbound link to each other cluster. Thread-safe. */
 public final class SuperCluster implements LinkService {
     private final LinkContext context;
-    private final LinkListener listener;
+    private final LinkAcceptor listener;
     private final LocalCluster local;
     private final RemoteClusters remotes;
 

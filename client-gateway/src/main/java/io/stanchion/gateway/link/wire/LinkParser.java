@@ -8,7 +8,7 @@ import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.link.wire.LinkSink.Violation;
 import io.stanchion.gateway.wire.IncrementalParser;
 import io.stanchion.gateway.wire.LargePayloadCollector;
-import io.stanchion.gateway.wire.NatsWriter;
+import io.stanchion.gateway.wire.NatsLineEncoder;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -250,7 +250,7 @@ public final class LinkParser extends IncrementalParser<LinkSink> {
     private void failArguments(LinkVerb verb, LinkSink sink) {
         String text = line.text(verb);
         String snippet = text.substring(0, Math.min(text.length(), SNIPPET_LENGTH_MAX));
-        fail(Violation.BAD_ARGUMENTS, verb + " has invalid arguments: " + NatsWriter.quoted(snippet), sink);
+        fail(Violation.BAD_ARGUMENTS, verb + " has invalid arguments: " + NatsLineEncoder.quoted(snippet), sink);
     }
 
     private void fail(Violation violation, String details, LinkSink sink) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public record AccountJwt(
         Jwt head,
         String token,
-        Map<String, Optional<UserPermissions>> signingKeys,
+        Map<String, Optional<UserPermissionsAndLimits>> signingKeys,
         Map<String, Long> revocations,
         @Nullable Permissions defaults,
         Limits limits,
@@ -58,7 +58,8 @@ public record AccountJwt(
                 token,
                 readSigningKeys(content.list("signing_keys")),
                 content.object("revocations").numbers(),
-                UserPermissions.read(content.object("default_permissions"), 0).permissions(),
+                UserPermissionsAndLimits.read(content.object("default_permissions"), 0)
+                        .permissions(),
                 Limits.read(content.object("limits")),
                 content.object("authorization").texts("auth_users"),
                 ImportsExports.read(content),
@@ -86,14 +87,18 @@ public record AccountJwt(
                 .build();
     }
 
-    private static Map<String, Optional<UserPermissions>> readSigningKeys(List<Object> elements) throws JwtException {
-        Map<String, Optional<UserPermissions>> keys = new LinkedHashMap<>();
+    private static Map<String, Optional<UserPermissionsAndLimits>> readSigningKeys(List<Object> elements)
+            throws JwtException {
+        Map<String, Optional<UserPermissionsAndLimits>> keys = new LinkedHashMap<>();
         for (Object element : elements) {
             if (element instanceof ClaimFields scoped) {
                 if (!scoped.text("kind").equals(USER_SCOPE)) {
                     throw new JwtException("has a signing key with an unknown scope");
                 }
-                put(scoped.text("key"), Optional.of(UserPermissions.read(scoped.object("template"), -1)), keys);
+                put(
+                        scoped.text("key"),
+                        Optional.of(UserPermissionsAndLimits.read(scoped.object("template"), -1)),
+                        keys);
             } else {
                 put(element.toString(), Optional.empty(), keys);
             }
@@ -101,7 +106,8 @@ public record AccountJwt(
         return Map.copyOf(keys);
     }
 
-    private static void put(String key, Optional<UserPermissions> scope, Map<String, Optional<UserPermissions>> keys)
+    private static void put(
+            String key, Optional<UserPermissionsAndLimits> scope, Map<String, Optional<UserPermissionsAndLimits>> keys)
             throws JwtException {
         if (Nkey.parse(Role.ACCOUNT, key) == null) {
             throw new JwtException("has a signing key that is not the public key of an account");

@@ -32,7 +32,7 @@ public final class JwtAuthenticator implements JwtVerifier {
     private final TrustedOperators trustedOperators;
     private final AccountJwtCache accounts;
     private final InstantSource clock;
-    private volatile AccountSource source = AccountSource.NONE;
+    private volatile AccountJwtFetcher source = AccountJwtFetcher.NONE;
 
     /**
      * The credentials and the address with which a client logged in.
@@ -66,7 +66,7 @@ public final class JwtAuthenticator implements JwtVerifier {
     }
 
     /** From now on, logins to an account without a valid JWT ask this source. */
-    public void fetchFrom(AccountSource accountSource) {
+    public void fetchFrom(AccountJwtFetcher accountSource) {
         source = accountSource;
     }
 
@@ -122,7 +122,7 @@ public final class JwtAuthenticator implements JwtVerifier {
         Jwt user = proof.user().head();
         checkTime(user, now, "the user JWT ", Failure.USER_EXPIRED);
         AccountJwt account = accountOf(proof.user(), now);
-        UserPermissions userPermissions = permissionsOf(proof.user(), account);
+        UserPermissionsAndLimits userPermissions = permissionsOf(proof.user(), account);
         checkProof(proof, userPermissions, account);
         Set<ConnectionType> types = checkOrigin(proof, userPermissions);
         Instant end = userPermissions.times().end(now);
@@ -146,11 +146,11 @@ public final class JwtAuthenticator implements JwtVerifier {
     }
 
     /** A bearer does not prove that it has the key in its JWT, so any signing key of the account could name the key of another user. */
-    private static String identityOf(Jwt user, UserPermissions userPermissions) {
+    private static String identityOf(Jwt user, UserPermissionsAndLimits userPermissions) {
         return userPermissions.isBearer() ? user.subject() + "@" + user.issuer() : user.subject();
     }
 
-    private static void checkProof(Proof proof, UserPermissions userPermissions, AccountJwt account)
+    private static void checkProof(Proof proof, UserPermissionsAndLimits userPermissions, AccountJwt account)
             throws JwtException {
         Jwt user = proof.user().head();
         if (!account.externalUsers().isEmpty() && !account.externalUsers().contains(user.subject())) {
@@ -168,7 +168,8 @@ public final class JwtAuthenticator implements JwtVerifier {
     }
 
     /** Returns the connection types that the user may use; empty for all. */
-    private static Set<ConnectionType> checkOrigin(Proof proof, UserPermissions userPermissions) throws JwtException {
+    private static Set<ConnectionType> checkOrigin(Proof proof, UserPermissionsAndLimits userPermissions)
+            throws JwtException {
         if (userPermissions.wantsProxy()) {
             throw new JwtException("the user may only connect through a trusted proxy, and there is none");
         }
@@ -214,12 +215,12 @@ public final class JwtAuthenticator implements JwtVerifier {
     }
 
     /** The users of a scoped signing key have the key's permissions, and none of their own. */
-    private UserPermissions permissionsOf(UserJwt user, AccountJwt account) throws JwtException {
+    private UserPermissionsAndLimits permissionsOf(UserJwt user, AccountJwt account) throws JwtException {
         String issuer = user.head().issuer();
         if (!trustedOperators.isIssuer(account, issuer)) {
             throw new JwtException("the user JWT is not signed with a key of the account");
         }
-        Optional<UserPermissions> scope = account.signingKeys().getOrDefault(issuer, Optional.empty());
+        Optional<UserPermissionsAndLimits> scope = account.signingKeys().getOrDefault(issuer, Optional.empty());
         if (scope.isEmpty()) {
             return user.permissions();
         }
@@ -229,7 +230,8 @@ public final class JwtAuthenticator implements JwtVerifier {
         return SubjectTemplate.fill(scope.get(), user.head(), account.head());
     }
 
-    private static JwtPrincipal.Limits limits(UserPermissions user, AccountJwt.Limits account, ConnectionType type) {
+    private static JwtPrincipal.Limits limits(
+            UserPermissionsAndLimits user, AccountJwt.Limits account, ConnectionType type) {
         return new JwtPrincipal.Limits(
                 type == ConnectionType.LEAFNODE ? account.leafLinks() : account.connections(),
                 lower(user.subscriptionsMax(), account.subscriptions()),

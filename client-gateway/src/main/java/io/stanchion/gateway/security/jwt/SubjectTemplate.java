@@ -2,7 +2,7 @@ package io.stanchion.gateway.security.jwt;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.security.JwtException;
-import io.stanchion.gateway.security.jwt.UserPermissions.Subjects;
+import io.stanchion.gateway.security.jwt.UserPermissionsAndLimits.Subjects;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,7 +30,7 @@ final class SubjectTemplate {
     }
 
     /** @param scope the permissions of all users of the signing key */
-    static UserPermissions fill(UserPermissions scope, Jwt user, Jwt account) throws JwtException {
+    static UserPermissionsAndLimits fill(UserPermissionsAndLimits scope, Jwt user, Jwt account) throws JwtException {
         SubjectTemplate template = new SubjectTemplate(user, account);
         return scope.withSubjects(template.fill(scope.publish()), template.fill(scope.subscribe()));
     }

@@ -10,7 +10,7 @@ import io.stanchion.gateway.security.jwt.Jwt.Kind;
  *
  * @param permissions unlimited only where the JWT says so explicitly
  */
-public record UserJwt(Jwt head, UserPermissions permissions) {
+public record UserJwt(Jwt head, UserPermissionsAndLimits permissions) {
     private static final long NO_LIMIT = -1;
 
     public static UserJwt decode(String token) throws JwtException {
@@ -19,7 +19,8 @@ public record UserJwt(Jwt head, UserPermissions permissions) {
             throw new JwtException("has an issuer_account that is not the public key of an account");
         }
         return new UserJwt(
-                head.withoutContent(), UserPermissions.read(head.content(), head.version() == 1 ? NO_LIMIT : 0));
+                head.withoutContent(),
+                UserPermissionsAndLimits.read(head.content(), head.version() == 1 ? NO_LIMIT : 0));
     }
 
     /** The public key of the account. An account may let signing keys issue JWTs in its name. */

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.security.tls;
 
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
-import io.stanchion.platform.FileAccess;
+import io.stanchion.platform.PrivateFiles;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.math.BigInteger;
@@ -174,7 +174,7 @@ public final class CertificateAuthority {
     /** Only the owner may read it, from its first byte on. */
     private static void writeKey(Path file, PrivateKey content) throws IOException {
         Files.deleteIfExists(file);
-        FileAccess.createPrivateFile(file);
+        PrivateFiles.createPrivateFile(file);
         Files.writeString(file, pem(new JcaPKCS8Generator(content, null)), StandardCharsets.US_ASCII);
     }
 

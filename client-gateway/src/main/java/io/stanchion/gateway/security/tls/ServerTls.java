@@ -41,14 +41,14 @@ public final class ServerTls {
     private final Instant expiry;
 
     /** Null for the JVM's default trust store. */
-    private final @Nullable TrustedAuthorities authorities;
+    private final @Nullable CertificateChainVerifier authorities;
 
     private ServerTls(
             TlsSettings settings,
             SSLContext context,
             SSLParameters parameters,
             List<CertifiedKey> own,
-            @Nullable TrustedAuthorities authorities) {
+            @Nullable CertificateChainVerifier authorities) {
         this.authorities = authorities;
         this.settings = settings;
         this.context = context;
@@ -80,8 +80,8 @@ public final class ServerTls {
                     new Named(block + ".cert_file", files.certificate()), new Named(block + ".key_file", files.key())));
         }
         String authorityFile = settings.authorityFile();
-        TrustedAuthorities authorities =
-                authorityFile.isEmpty() ? null : TrustedAuthorities.read(block + ".ca_file", authorityFile);
+        CertificateChainVerifier authorities =
+                authorityFile.isEmpty() ? null : CertificateChainVerifier.read(block + ".ca_file", authorityFile);
         SSLContext context;
         try {
             context = SSLContext.getInstance("TLS");

@@ -56,7 +56,7 @@ public final class TlsIdentity {
      */
     public static TlsIdentity of(Files files) throws IOException {
         CertifiedKey own = CertifiedKey.read(files.certificate(), files.key());
-        TrustedAuthorities trust = TrustedAuthorities.read(
+        CertificateChainVerifier trust = CertificateChainVerifier.read(
                 files.authority().setting(), files.authority().file());
         checkOwn(own.chain().toArray(X509Certificate[]::new), trust, files);
         return new TlsIdentity(own, trust);

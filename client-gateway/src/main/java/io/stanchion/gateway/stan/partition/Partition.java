@@ -4,7 +4,7 @@ import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.stan.ChannelNames;
-import io.stanchion.gateway.stan.ChannelOwner;
+import io.stanchion.gateway.stan.ChannelOwnershipFilter;
 import io.stanchion.gateway.stan.StanContext;
 import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.gateway.stan.StanService;
@@ -68,7 +68,7 @@ public final class Partition {
         }
     }
 
-    private final class Owner implements ChannelOwner {
+    private final class Owner implements ChannelOwnershipFilter {
         private final StanSubjects subjects;
         private final StanContext context;
         private final SessionLookup lookup;

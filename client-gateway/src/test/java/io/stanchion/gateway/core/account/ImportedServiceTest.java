@@ -14,8 +14,8 @@ import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Import.Kind;
 import io.stanchion.gateway.core.account.Import.Responses;
 import io.stanchion.gateway.core.flow.Backpressure;
-import io.stanchion.gateway.core.flow.TaskQueue;
-import io.stanchion.gateway.core.flow.TimeShare;
+import io.stanchion.gateway.core.flow.ResumableTaskQueue;
+import io.stanchion.gateway.core.flow.TimeSliceScheduler;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
@@ -75,8 +75,8 @@ class ImportedServiceTest {
         });
         shop.publish(request(SUBJECT, Subject.of("in")));
         shop.publish(request(SUBJECT, Subject.of("in")));
-        TaskQueue responder =
-                new TaskQueue(new TimeShare(new EmbeddedChannel().eventLoop(), () -> 0), Backpressure.Policy.CLIENT);
+        ResumableTaskQueue responder = new ResumableTaskQueue(
+                new TimeSliceScheduler(new EmbeddedChannel().eventLoop(), () -> 0), Backpressure.Policy.CLIENT);
 
         List.copyOf(asked).forEach(each -> responder.execute(() -> news.publish(request(each.reply(), null))));
 

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.stanchion.gateway.core.ImporterResubscribeLimit;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Receiver;
 import io.stanchion.gateway.core.Sender;
-import io.stanchion.gateway.core.SlowImporterLimit;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.Subscriber;
@@ -17,8 +17,8 @@ import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Import.Kind;
 import io.stanchion.gateway.core.account.Import.Responses;
 import io.stanchion.gateway.core.flow.Backpressure;
-import io.stanchion.gateway.core.flow.TaskQueue;
-import io.stanchion.gateway.core.flow.TimeShare;
+import io.stanchion.gateway.core.flow.ResumableTaskQueue;
+import io.stanchion.gateway.core.flow.TimeSliceScheduler;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
@@ -66,7 +66,7 @@ class ImportedStreamTest {
 
     /** Each delivery takes 10 microseconds of a manual clock. */
     private static final class Client implements Subscriber, Receiver {
-        final SlowImporterLimit probation = new SlowImporterLimit(() -> 0);
+        final ImporterResubscribeLimit probation = new ImporterResubscribeLimit(() -> 0);
         long nanos;
         boolean isDisconnected;
 
@@ -82,7 +82,7 @@ class ImportedStreamTest {
         }
 
         @Override
-        public SlowImporterLimit probation() {
+        public ImporterResubscribeLimit probation() {
             return probation;
         }
 
@@ -107,8 +107,8 @@ class ImportedStreamTest {
             assertThat(stream.subscribe(Subject.of("a"), null, client)).isNotNull();
         }
         EmbeddedChannel loop = new EmbeddedChannel();
-        TaskQueue exporter =
-                new TaskQueue(new TimeShare(loop.eventLoop(), () -> client.nanos), Backpressure.Policy.CLIENT);
+        ResumableTaskQueue exporter = new ResumableTaskQueue(
+                new TimeSliceScheduler(loop.eventLoop(), () -> client.nanos), Backpressure.Policy.CLIENT);
         Message message = new Message(Subject.of("a"), null, 0, Unpooled.EMPTY_BUFFER, null, Sender.remote(""));
 
         for (int i = 0; i < 200; i++) {

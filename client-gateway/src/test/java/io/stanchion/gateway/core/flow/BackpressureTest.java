@@ -25,7 +25,8 @@ class BackpressureTest {
     /** Offers 100 messages for a while, to a queue that nobody reads. Returns how many were sent. */
     private long flood(Backpressure.Policy policy, int millis, Runnable send) {
         loop.freezeTime();
-        TaskQueue input = new TaskQueue(new TimeShare(loop.eventLoop(), () -> nanos), policy);
+        ResumableTaskQueue input =
+                new ResumableTaskQueue(new TimeSliceScheduler(loop.eventLoop(), () -> nanos), policy);
         Collections.nCopies(100, send).forEach(input::execute);
         for (int i = 0; i < millis; i++) {
             nanos += TimeUnit.MILLISECONDS.toNanos(1);

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.stanchion.gateway.core.ImporterResubscribeLimit;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Receiver;
-import io.stanchion.gateway.core.SlowImporterLimit;
 import io.stanchion.gateway.core.Subject;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,10 +21,10 @@ import org.junit.jupiter.api.Test;
 class ExportFanOutLimiterTest {
     private final EmbeddedChannel loop = new EmbeddedChannel();
     private long nanos;
-    private final TaskQueue exporter =
-            new TaskQueue(new TimeShare(loop.eventLoop(), () -> nanos), Backpressure.Policy.CLIENT);
+    private final ResumableTaskQueue exporter =
+            new ResumableTaskQueue(new TimeSliceScheduler(loop.eventLoop(), () -> nanos), Backpressure.Policy.CLIENT);
     private final List<Client> connected = new ArrayList<>();
-    private final Map<String, SlowImporterLimit> probations = new HashMap<>();
+    private final Map<String, ImporterResubscribeLimit> probations = new HashMap<>();
 
     private final class Client implements Receiver {
         private final String account;
@@ -36,8 +36,8 @@ class ExportFanOutLimiterTest {
         }
 
         @Override
-        public SlowImporterLimit probation() {
-            return probations.computeIfAbsent(account, name -> new SlowImporterLimit(() -> nanos));
+        public ImporterResubscribeLimit probation() {
+            return probations.computeIfAbsent(account, name -> new ImporterResubscribeLimit(() -> nanos));
         }
 
         @Override

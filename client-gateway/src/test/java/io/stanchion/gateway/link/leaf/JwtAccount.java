@@ -6,7 +6,7 @@ import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.AccountJwtCache;
-import io.stanchion.gateway.security.jwt.AccountSource;
+import io.stanchion.gateway.security.jwt.AccountJwtFetcher;
 import io.stanchion.gateway.security.jwt.Issuer;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import io.stanchion.gateway.security.jwt.OperatorJwt;
@@ -32,10 +32,10 @@ final class JwtAccount {
 
     /** For our node. */
     Authenticator authenticator() throws JwtException {
-        return authenticator(AccountSource.NONE);
+        return authenticator(AccountJwtFetcher.NONE);
     }
 
-    Authenticator authenticator(AccountSource resolver) throws JwtException {
+    Authenticator authenticator(AccountJwtFetcher resolver) throws JwtException {
         TrustedOperators trusted =
                 TrustedOperators.of(List.of(OperatorJwt.decode(operator.asOperator(""))), "", Set.of());
         JwtAuthenticator verifier = new JwtAuthenticator(trusted, cache, Clock.systemUTC());

@@ -31,11 +31,11 @@ class LeafLoopTest {
         }
 
         for (int i = 0; i < servers.length; i++) {
-            LeafRemote[] hubs = servers[i]
+            LeafRemoteConfig[] hubs = servers[i]
                     .chars()
                     .skip(1)
                     .mapToObj(hub -> remote(nodes.get(hub - 'a').leafPort()).build())
-                    .toArray(LeafRemote[]::new);
+                    .toArray(LeafRemoteConfig[]::new);
             nodes.get(i).leafNodes().reconfigure(config(asHub.listener(), hubs));
         }
 

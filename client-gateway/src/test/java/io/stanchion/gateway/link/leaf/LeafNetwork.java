@@ -36,7 +36,7 @@ final class LeafNetwork implements AutoCloseable {
         return config(new Listener(LOOPBACK, -1, "", false, tls, "", authorization));
     }
 
-    static LeafConfig config(Listener listener, LeafRemote... remotes) {
+    static LeafConfig config(Listener listener, LeafRemoteConfig... remotes) {
         return new LeafConfig(listener, List.of(remotes), RECONNECT_MILLIS, 0, 0, 0);
     }
 

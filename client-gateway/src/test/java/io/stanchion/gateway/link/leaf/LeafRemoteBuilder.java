@@ -6,19 +6,19 @@ import io.stanchion.gateway.link.LinkUrl;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the values of a {@link LeafRemote}, which describes them. Not thread-safe. */
+/** Collects the values of a {@link LeafRemoteConfig}, which describes them. Not thread-safe. */
 final class LeafRemoteBuilder {
     private final List<LinkUrl> urls;
     private String account = Account.GLOBAL;
     private String credentialsFile = "";
     private String nkeySeed = "";
-    private LeafRemote.@Nullable Tls tls;
+    private LeafRemoteConfig.@Nullable Tls tls;
     private List<Subject> denyImports = List.of();
     private List<Subject> denyExports = List.of();
     private boolean noRandomize;
     private boolean ignoresDiscoveredServers;
-    private long firstInfoTimeoutMillis = LeafRemote.FIRST_INFO_TIMEOUT_MILLIS;
-    private long dialTimeoutMillis = LeafRemote.DIAL_TIMEOUT_MILLIS;
+    private long firstInfoTimeoutMillis = LeafRemoteConfig.FIRST_INFO_TIMEOUT_MILLIS;
+    private long dialTimeoutMillis = LeafRemoteConfig.DIAL_TIMEOUT_MILLIS;
 
     LeafRemoteBuilder(List<LinkUrl> urls) {
         this.urls = List.copyOf(urls);
@@ -39,7 +39,7 @@ final class LeafRemoteBuilder {
         return this;
     }
 
-    LeafRemoteBuilder tls(LeafRemote.@Nullable Tls tls) {
+    LeafRemoteBuilder tls(LeafRemoteConfig.@Nullable Tls tls) {
         this.tls = tls;
         return this;
     }
@@ -74,8 +74,8 @@ final class LeafRemoteBuilder {
         return this;
     }
 
-    LeafRemote build() {
-        return new LeafRemote(
+    LeafRemoteConfig build() {
+        return new LeafRemoteConfig(
                 urls,
                 account,
                 credentialsFile,

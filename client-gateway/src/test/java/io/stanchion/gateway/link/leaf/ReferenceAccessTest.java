@@ -25,7 +25,7 @@ import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.TestKeys;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.jwt.Issuer;
-import io.stanchion.gateway.security.tls.ClientTlsFiles;
+import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
@@ -218,12 +218,12 @@ class ReferenceAccessTest {
     }
 
     private LeafRemoteBuilder tlsRemote(TestKeys trusted, boolean isFirst) throws Exception {
-        ClientTlsFiles files = new ClientTlsFiles(
+        OutboundTlsSettings files = new OutboundTlsSettings(
                 new Named("cert_file", spokeKeys.certificateFile()),
                 new Named("key_file", spokeKeys.keyFile()),
                 new Named("ca_file", trusted.certificateFile()),
                 false);
-        return remote("localhost:" + port).tls(new LeafRemote.Tls(files, TIMEOUT_MILLIS, isFirst));
+        return remote("localhost:" + port).tls(new LeafRemoteConfig.Tls(files, TIMEOUT_MILLIS, isFirst));
     }
 
     @ParameterizedTest

@@ -26,7 +26,7 @@ final class TestLeafNode implements AutoCloseable {
     private final GatewayConfig gateway;
     private final NatsServer server;
     private final LinkContext context;
-    private final LeafNodes leafNodes;
+    private final LeafNodeService leafNodes;
     private boolean isClosed;
 
     TestLeafNode(String name, String cluster, Authenticator clients, LeafConfig config) throws IOException {
@@ -38,7 +38,7 @@ final class TestLeafNode implements AutoCloseable {
                 .build();
         server = NatsServer.start(gateway, accounts, () -> false, () -> true);
         context = new LinkContext(server, facts, () -> cluster, () -> cluster);
-        leafNodes = new LeafNodes(context, config);
+        leafNodes = new LeafNodeService(context, config);
         context.serving().assign(hub -> 1);
         leafNodes.open();
     }
@@ -55,7 +55,7 @@ final class TestLeafNode implements AutoCloseable {
         return server;
     }
 
-    LeafNodes leafNodes() {
+    LeafNodeService leafNodes() {
         return leafNodes;
     }
 

@@ -95,7 +95,7 @@ class TlsIdentityTest {
 
     @Test
     void shouldUseANewIdentityForTheNextHandshake() throws Exception {
-        ReloadableIdentity renewed = Handshakes.renewable(identity(untrusted));
+        ReloadableTlsIdentity renewed = Handshakes.renewable(identity(untrusted));
         SSLContext server = Handshakes.contextOf(renewed);
         SSLContext client = Handshakes.contextOf(Handshakes.renewable(identity(a)));
         assertThat(Handshakes.meet(client, server)).isFalse();

@@ -55,7 +55,7 @@ final class ConfigReloader {
     }
 
     /** Returns why nothing has changed; empty if the settings are in effect. */
-    String run(StanchionNode node, ProcessFiles files) {
+    String run(StanchionNode node, PidAndPortsFiles files) {
         NodeConfig next;
         try {
             next = source.load();

@@ -1,6 +1,6 @@
 package io.stanchion.node.cli;
 
-import io.stanchion.gateway.net.WarmUp;
+import io.stanchion.gateway.net.ClientPortWarmUp;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.thread.Threads;
 import java.lang.management.ManagementFactory;
@@ -15,7 +15,7 @@ import java.util.Map;
 final class LibraryPreloader {
     private static final Map<String, Runnable> LIBRARIES = Map.of(
             "load-store", Store::loadLibrary,
-            "load-sockets", WarmUp::loadSockets,
+            "load-sockets", ClientPortWarmUp::loadSockets,
             // Ratis registers each of its servers there
             "load-jmx", ManagementFactory::getPlatformMBeanServer);
 

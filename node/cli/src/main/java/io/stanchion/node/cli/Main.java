@@ -75,7 +75,7 @@ public final class Main {
 
     private static void show(ConfigLoader.ShowConfig shown, ProgramName program) {
         shown.config().report().warnings().forEach(errors()::println);
-        List<String> problems = PathValidator.problems(shown.config());
+        List<String> problems = PreflightCheck.problems(shown.config());
         if (!problems.isEmpty()) {
             refuse(program, problems);
         }

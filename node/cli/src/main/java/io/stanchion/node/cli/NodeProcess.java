@@ -14,7 +14,7 @@ import io.stanchion.node.config.NodeConfig.Store;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.lifecycle.ListenAddresses;
 import io.stanchion.node.server.DrainDeadline;
-import io.stanchion.node.server.ExternalFailure;
+import io.stanchion.node.server.ExternalFailureException;
 import io.stanchion.node.server.HeapRequirement;
 import io.stanchion.node.server.NodeSupervisor;
 import io.stanchion.node.server.StanchionNode;
@@ -68,7 +68,7 @@ final class NodeProcess implements NodeSupervisor.Host {
     private final NodeSupervisor supervisor = new NodeSupervisor(this);
     private final AtomicReference<@Nullable DrainDeadline> drainDeadline = new AtomicReference<>();
     private final AtomicReference<@Nullable StanchionNode> running = new AtomicReference<>();
-    private final ProcessFiles files;
+    private final PidAndPortsFiles files;
     private final AtomicInteger status = new AtomicInteger(STATUS_STOPPED);
     private final AtomicBoolean isFaulty = new AtomicBoolean();
     private final AtomicBoolean isCold = new AtomicBoolean(true);
@@ -81,7 +81,7 @@ final class NodeProcess implements NodeSupervisor.Host {
     NodeProcess(ProgramName program, NodeConfig config, ConfigSource source) {
         this.program = program;
         this.config = config;
-        this.files = new ProcessFiles(program);
+        this.files = new PidAndPortsFiles(program);
         this.configReloader = new ConfigReloader(config, source, endpointFile);
     }
 
@@ -318,7 +318,7 @@ final class NodeProcess implements NodeSupervisor.Host {
     public void onFault(String what, Throwable cause) {
         if (isFaulty.compareAndSet(false, true)) {
             String data = config.store() == Store.FILE ? ", its data is safe in the log" : "";
-            if (cause instanceof ExternalFailure) {
+            if (cause instanceof ExternalFailureException) {
                 log.error(LogSetup.fatal(), "STREAM: {}: {}; this node ends here{}", what, cause.getMessage(), data);
             } else {
                 log.error(LogSetup.fatal(), "STREAM: {}; this node ends here{}", what, data, cause);

@@ -51,7 +51,7 @@ final class StandbyWarmUp {
                         .clusterId(CLUSTER)
                         .dataDirectory(directory)
                         .start();
-                TrainingClient client = TrainingClient.connect(node.clientPort(), token, CLUSTER)) {
+                StanTrainingClient client = StanTrainingClient.connect(node.clientPort(), token, CLUSTER)) {
             client.work(MESSAGES);
         }
     }

@@ -22,7 +22,7 @@ class TrainingRunIT {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",
                         System.getProperty("java.class.path"),
-                        TrainingRun.class.getName(),
+                        StartupCacheTrainingRun.class.getName(),
                         directory.toString(),
                         MESSAGES)
                 .redirectErrorStream(true)

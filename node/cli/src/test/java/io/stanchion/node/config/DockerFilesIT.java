@@ -3,7 +3,7 @@ package io.stanchion.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
-import io.stanchion.node.cli.PathValidator;
+import io.stanchion.node.cli.PreflightCheck;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.Documents;
@@ -53,7 +53,7 @@ class DockerFilesIT {
                 .load("-t", "-c", mounted.toString(), "-cluster_node_id", "b");
 
         NodeConfig config = ((ConfigLoader.ShowConfig) checked).config();
-        assertThat(PathValidator.problems(config)).isEmpty();
+        assertThat(PreflightCheck.problems(config)).isEmpty();
         assertThat(config.cluster().members()).hasSize(3);
         assertThat(config.cluster().security().isOn()).isTrue();
     }

@@ -3,7 +3,7 @@ package io.stanchion.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.stanchion.node.cli.PathValidator;
+import io.stanchion.node.cli.PreflightCheck;
 import io.stanchion.node.config.settings.ConfigLoader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +20,7 @@ class LegacyConfigFileTest {
 
     @Test
     void shouldRecognizeTheOldStore() throws Exception {
-        assertThat(PathValidator.problems(check("")))
+        assertThat(PreflightCheck.problems(check("")))
                 .singleElement()
                 .asString()
                 .contains(OLD_STORE, "-wait_for_import");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.security.tls.CertificateAuthority;
 import io.stanchion.gateway.security.tls.CertificateAuthority.Names;
-import io.stanchion.node.cli.PathValidator;
+import io.stanchion.node.cli.PreflightCheck;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.Documents;
@@ -66,7 +66,7 @@ record RenderedChart(String manifests, Path directory) {
 
         NodeConfig config = ((ConfigLoader.ShowConfig) loader(pod).load(arguments.toArray(String[]::new))).config();
 
-        assertThat(PathValidator.problems(config)).isEmpty();
+        assertThat(PreflightCheck.problems(config)).isEmpty();
         return config;
     }
 

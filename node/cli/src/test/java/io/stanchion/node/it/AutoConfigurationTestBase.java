@@ -9,7 +9,7 @@ import io.nats.streaming.Options;
 import io.nats.streaming.StreamingConnection;
 import io.stanchion.embedded.NodeListener;
 import io.stanchion.embedded.Stanchion;
-import io.stanchion.node.config.settings.AutoConfiguration;
+import io.stanchion.node.config.settings.DiscoveryConfigBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -150,7 +150,7 @@ abstract class AutoConfigurationTestBase {
         }
 
         String id() {
-            return AutoConfiguration.nodeIdOf(data());
+            return DiscoveryConfigBuilder.nodeIdOf(data());
         }
 
         String address() {

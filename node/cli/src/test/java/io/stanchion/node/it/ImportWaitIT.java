@@ -12,7 +12,7 @@ import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.nats.client.Connection;
 import io.nats.streaming.StreamingConnection;
-import io.stanchion.node.admin.ImportWait;
+import io.stanchion.node.admin.ImportClientGate;
 import io.stanchion.node.cli.command.ImportCommand;
 import io.stanchion.testkit.LoopbackPorts;
 import java.io.IOException;
@@ -45,8 +45,8 @@ class ImportWaitIT {
         try (TestCluster cluster = TestCluster.startWith(top, 1, List.of(WAIT_FOR_IMPORT));
                 StanClients clients = new StanClients(cluster)) {
             TestNode node = cluster.nodes().get(0);
-            assertThat(node.page("/healthz").path("error").asText()).isEqualTo(ImportWait.REASON);
-            assertThat(node.page("/readyz").path("error").asText()).isEqualTo(ImportWait.REASON);
+            assertThat(node.page("/healthz").path("error").asText()).isEqualTo(ImportClientGate.REASON);
+            assertThat(node.page("/readyz").path("error").asText()).isEqualTo(ImportClientGate.REASON);
             assertThat(node.page("/readyz?allow-import-wait=true")
                             .path("status")
                             .asText())
@@ -67,7 +67,7 @@ class ImportWaitIT {
             cluster.awaitImportWait();
             assertThat(importInto(cluster, "--keep-waiting").status()).isZero();
             assertThat(importInto(cluster, "--without-durables").status()).isZero();
-            assertThat(node.health()).isEqualTo(ImportWait.REASON);
+            assertThat(node.health()).isEqualTo(ImportClientGate.REASON);
             assertClosed(node.clientPort());
 
             assertThat(importInto(cluster).out()).contains("the cluster serves clients");

@@ -76,7 +76,7 @@ class SessionConformanceIT extends ConformanceTestBase {
         if (topology == Topology.LEADER_LOST) {
             world().disturb(topology);
         } else {
-            // ConnectRequestsTest shows, with manual timers, that another ID does not wait for the check.
+            // StanConnectHandlerTest shows, with manual timers, that another ID does not wait for the check.
             assertThat(session(connection(topology), unused()).clientId()).isNotEmpty();
         }
 

@@ -4,7 +4,7 @@ import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.stanchion.node.admin.ImportWait;
+import io.stanchion.node.admin.ImportClientGate;
 import io.stanchion.node.cli.command.ClusterCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -257,7 +257,7 @@ final class TestCluster implements AutoCloseable {
     void awaitImportWait() {
         nodes.stream()
                 .filter(TestNode::isRunning)
-                .forEach(node -> await().until(node::health, ImportWait.REASON::equals));
+                .forEach(node -> await().until(node::health, ImportClientGate.REASON::equals));
     }
 
     /** Client URLs of all nodes, the preferred one first. */

@@ -324,7 +324,7 @@ class ArchitectureTest {
                     "it depends on the operating system",
                     access -> Set.of("createSymbolicLink", "getPosixFilePermissions", "ATOMIC_MOVE")
                             .contains(access.getName())))
-            .because("FileAccess and FileOperations also work on Windows");
+            .because("PrivateFiles and FileOperations also work on Windows");
 
     @ArchTest
     static final ArchRule threadsHaveOneFactory = noClasses()

@@ -7,12 +7,12 @@ import com.google.common.jimfs.Feature;
 import com.google.common.jimfs.Jimfs;
 import io.stanchion.gateway.security.tls.CertificateAuthority;
 import io.stanchion.gateway.security.tls.CertificateAuthority.Names;
+import io.stanchion.node.storage.AtomicFileWriter;
 import io.stanchion.node.storage.DirectoryLock;
-import io.stanchion.node.storage.DurableFile;
 import io.stanchion.node.storage.MemoryStore;
 import io.stanchion.node.storage.PrivateDirectory;
-import io.stanchion.platform.FileAccess;
 import io.stanchion.platform.FileOperations;
+import io.stanchion.platform.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.Files;
@@ -59,8 +59,8 @@ class WindowsFileSystemTest {
         PrivateDirectory.createChild(data.resolve("raft"));
 
         try (DirectoryLock lock = DirectoryLock.take(data)) {
-            DurableFile.replace(data.resolve("identity"), "old");
-            DurableFile.replace(data.resolve("identity"), "new");
+            AtomicFileWriter.replace(data.resolve("identity"), "old");
+            AtomicFileWriter.replace(data.resolve("identity"), "new");
             FileOperations.syncDirectory(data);
         }
 
@@ -81,9 +81,9 @@ class WindowsFileSystemTest {
 
     @Test
     void shouldNotTakeADirectoryThatOthersCanReadForPrivate() throws IOException {
-        assertThat(FileAccess.isPrivateDirectory(FileAccess.createPrivateTempDirectory(programData, "run")))
+        assertThat(PrivateFiles.isPrivateDirectory(PrivateFiles.createPrivateTempDirectory(programData, "run")))
                 .isTrue();
-        assertThat(FileAccess.isPrivateDirectory(programData)).isFalse();
+        assertThat(PrivateFiles.isPrivateDirectory(programData)).isFalse();
     }
 
     @Test

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A request of this node's gateway that is not answered yet. Guarded by the lock of its {@link CallForwarder}. */
+/** A request of this node's gateway that is not answered yet. Guarded by the lock of its {@link LeaderCallForwarder}. */
 final class PendingCall {
     /** Clients usually wait five seconds, and should learn why they get no result. */
     static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(4);
@@ -87,7 +87,7 @@ final class PendingCall {
                 ? LeaderReply.newBuilder()
                         .setFailure(LeaderReply.Failure.EXPIRED)
                         .build()
-                : CallForwarder.UNAVAILABLE;
+                : LeaderCallForwarder.UNAVAILABLE;
     }
 
     /** The result of this call if its leader changes; null if the call is sent again. */

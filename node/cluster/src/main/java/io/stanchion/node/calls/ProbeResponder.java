@@ -3,15 +3,15 @@ package io.stanchion.node.calls;
 import io.stanchion.proto.jetstream.LeaderFrame;
 import java.util.function.BooleanSupplier;
 
-/** Answers the questions of a leader: {@link TermProbes} and {@link CatalogBarriers}. Nodes without JetStream answer too. Thread-safe. */
+/** Answers the questions of a leader: {@link ReadIndexProbes} and {@link FollowerApplyBarriers}. Nodes without JetStream answer too. Thread-safe. */
 public final class ProbeResponder {
     private static final long POLL_MILLIS = 2;
 
-    private final CallContext context;
+    private final LeaderCallContext context;
     private final BooleanSupplier hasClients;
 
     /** @param hasClients whether this node serves JetStream clients. If not, no leader has to wait for it */
-    public ProbeResponder(CallContext context, BooleanSupplier hasClients) {
+    public ProbeResponder(LeaderCallContext context, BooleanSupplier hasClients) {
         this.context = context;
         this.hasClients = hasClients;
     }
@@ -26,7 +26,7 @@ public final class ProbeResponder {
                                     .setTerm(context.term().getAsLong())
                                     .build());
         } else if (frame.getAwaitIndex() != 0) {
-            answerWhenApplied(leader, frame.getAwaitIndex(), CatalogBarriers.WAIT_MILLIS_MAX);
+            answerWhenApplied(leader, frame.getAwaitIndex(), FollowerApplyBarriers.WAIT_MILLIS_MAX);
         }
     }
 

@@ -41,7 +41,7 @@ final class ReplyOutbox {
     /** A link that is replaced drops its tasks. So a drain that has not finished after this time is scheduled again. */
     private static final long LOST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final CallContext context;
+    private final LeaderCallContext context;
     private final String gateway;
 
     // Guarded by this.
@@ -67,7 +67,7 @@ final class ReplyOutbox {
         }
     }
 
-    ReplyOutbox(CallContext context, String gateway) {
+    ReplyOutbox(LeaderCallContext context, String gateway) {
         this.context = context;
         this.gateway = gateway;
     }
@@ -92,7 +92,9 @@ final class ReplyOutbox {
         enqueue(
                 request.getAccount(),
                 isRefused
-                        ? reply.toBuilder().setReply(CallForwarder.UNAVAILABLE).build()
+                        ? reply.toBuilder()
+                                .setReply(LeaderCallForwarder.UNAVAILABLE)
+                                .build()
                         : reply);
     }
 

@@ -1,8 +1,8 @@
 package io.stanchion.node.cluster;
 
 import io.stanchion.node.config.PeerSecurity;
-import io.stanchion.platform.FileAccess;
 import io.stanchion.platform.FileOperations;
+import io.stanchion.platform.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ public record AdminAddressFile(int port, String secret) {
     }
 
     void write(Path directory) throws IOException {
-        Path written = FileAccess.createPrivateTempFile(directory, NAME, ".new");
+        Path written = PrivateFiles.createPrivateTempFile(directory, NAME, ".new");
         Files.writeString(written, port + " " + secret + "\n");
         FileOperations.rename(written, directory.resolve(NAME));
     }

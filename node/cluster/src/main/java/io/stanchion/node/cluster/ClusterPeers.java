@@ -5,7 +5,7 @@ import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.security.tls.TlsIdentity;
-import io.stanchion.node.calls.CallTransport;
+import io.stanchion.node.calls.LeaderCallTransport;
 import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.peer.AdminCalls;
@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * components, with no peers. Thread-safe, except where a method says otherwise.
  */
 public final class ClusterPeers
-        implements Membership.Peers, QuorumMonitor.Contacts, MeshFrameSender, CallTransport, AutoCloseable {
+        implements Membership.Peers, QuorumMonitor.Contacts, MeshFrameSender, LeaderCallTransport, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterPeers.class);
 
     private static final String LOOPBACK = "127.0.0.1";

@@ -3,7 +3,7 @@ package io.stanchion.node.cluster;
 import io.stanchion.node.cluster.TransfereeSelector.Candidate;
 import io.stanchion.node.peer.NodeStats;
 import io.stanchion.node.raft.RaftNode;
-import io.stanchion.raftsm.ratis.RaftIds;
+import io.stanchion.raftsm.ratis.RaftPeerIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -71,7 +71,7 @@ final class FollowerStates {
     Contact contactWith(String nodeId) {
         Contact best = Contact.SILENT;
         for (ServerRpcProto follower : followers) {
-            if (RaftIds.nodeId(follower.getId()).equals(nodeId)) {
+            if (RaftPeerIds.nodeId(follower.getId()).equals(nodeId)) {
                 Contact contact = contact(follower.getLastRpcElapsedTimeMs());
                 best = contact.compareTo(best) < 0 ? contact : best;
             }
@@ -90,7 +90,7 @@ final class FollowerStates {
     List<Candidate> candidates(Function<String, NodeStats> stats) {
         List<Candidate> candidates = new ArrayList<>();
         for (int i = 0; i < followers.size(); i++) {
-            String id = RaftIds.nodeId(followers.get(i).getId());
+            String id = RaftPeerIds.nodeId(followers.get(i).getId());
             boolean isMatchKnown = matches.length == followers.size();
             candidates.add(new Candidate(
                     id,

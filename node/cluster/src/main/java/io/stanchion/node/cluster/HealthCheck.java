@@ -1,6 +1,6 @@
 package io.stanchion.node.cluster;
 
-import io.stanchion.node.lifecycle.NodeEvents;
+import io.stanchion.node.lifecycle.NodeEventListener;
 import io.stanchion.node.raft.RaftNode;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -16,7 +16,7 @@ public final class HealthCheck {
     private final Supplier<String> clientsReason;
     private final Supplier<String> publishRefusal;
     private final BooleanSupplier isInstallOverdue;
-    private final NodeEvents events;
+    private final NodeEventListener events;
     private volatile boolean retiring;
     private long notRunningSeconds;
     private boolean restarting;
@@ -34,7 +34,7 @@ public final class HealthCheck {
             Supplier<String> clientsReason,
             Supplier<String> publishRefusal,
             BooleanSupplier isInstallOverdue,
-            NodeEvents events) {
+            NodeEventListener events) {
         this.isStandalone = isStandalone;
         this.raft = raft;
         this.membership = membership;

@@ -1,7 +1,7 @@
 package io.stanchion.node.cluster;
 
 import io.stanchion.node.raft.RaftNode;
-import io.stanchion.raftsm.ratis.RaftIds;
+import io.stanchion.raftsm.ratis.RaftPeerIds;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +71,7 @@ final class LeadershipTransfer {
     }
 
     private boolean isStoppingToo(RaftPeerId transferee) {
-        return node.statsOf(RaftIds.nodeId(transferee)).stopping();
+        return node.statsOf(RaftPeerIds.nodeId(transferee)).stopping();
     }
 
     /**
@@ -82,7 +82,7 @@ final class LeadershipTransfer {
      * @throws IOException if this node does not lead, if there is no such member, or if that member does not become leader
      */
     String transfer(String nodeId) throws IOException {
-        RaftServer.Division running = RaftAdminRequest.leading(node);
+        RaftServer.Division running = RatisAdminClient.leading(node);
         if (nodeId.equals(node.nodeId())) {
             return nodeId;
         }
@@ -93,7 +93,7 @@ final class LeadershipTransfer {
             requireAbleToLead(running, nodeId);
         }
         transferTo(running, transferee);
-        return RaftIds.nodeId(transferee);
+        return RaftPeerIds.nodeId(transferee);
     }
 
     /** Writes pause during a transfer, so the transferee must be reachable and nearly caught up. */
@@ -130,10 +130,10 @@ final class LeadershipTransfer {
      * @throws IOException as {@link #transfer}, and if no member is eligible
      */
     String transferAmong(Predicate<String> isEligible) throws IOException {
-        RaftServer.Division running = RaftAdminRequest.leading(node);
+        RaftServer.Division running = RatisAdminClient.leading(node);
         RaftPeerId transferee = requireTransferee(running, isEligible);
         transferTo(running, transferee);
-        return RaftIds.nodeId(transferee);
+        return RaftPeerIds.nodeId(transferee);
     }
 
     private RaftPeerId requireTransferee(RaftServer.Division running, Predicate<String> isEligible) throws IOException {
@@ -167,10 +167,10 @@ final class LeadershipTransfer {
     private void awaitTransferee(
             RaftServer.Division running, RaftPeerId transferee, CompletableFuture<RaftClientReply> reply)
             throws IOException {
-        String nodeId = RaftIds.nodeId(transferee);
+        String nodeId = RaftPeerIds.nodeId(transferee);
         for (long waited = POLL_MILLIS; ; waited += POLL_MILLIS) {
             try {
-                RaftAdminRequest.await(reply, POLL_MILLIS, "node " + nodeId + " did not become leader in time");
+                RatisAdminClient.await(reply, POLL_MILLIS, "node " + nodeId + " did not become leader in time");
                 return;
             } catch (IOException e) {
                 if (!(e.getCause() instanceof TimeoutException) || waited > TRANSFER_MILLIS + 500) {
@@ -196,7 +196,7 @@ final class LeadershipTransfer {
     private static Optional<RaftPeerId> peer(RaftServer.Division running, String nodeId) {
         return running.getRaftConf().getCurrentPeers().stream()
                 .map(RaftPeer::getId)
-                .filter(id -> RaftIds.nodeId(id).equals(nodeId))
+                .filter(id -> RaftPeerIds.nodeId(id).equals(nodeId))
                 .findFirst();
     }
 

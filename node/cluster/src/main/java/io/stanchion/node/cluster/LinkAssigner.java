@@ -1,10 +1,10 @@
 package io.stanchion.node.cluster;
 
+import io.stanchion.gateway.link.LinkServingCoordinator;
 import io.stanchion.gateway.link.NodeMetadata;
-import io.stanchion.gateway.link.ServedLinks;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.node.lifecycle.DoublingTimeout;
-import io.stanchion.node.lifecycle.PeriodicTask;
+import io.stanchion.node.lifecycle.FailureLoggingTask;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.model.LinkAssignment;
@@ -41,10 +41,10 @@ public final class LinkAssigner {
     private final RaftAdmin group;
     private final ReplicatedLog raftLog;
     private final ReplicaView replica;
-    private final ServedLinks serving;
+    private final LinkServingCoordinator serving;
     private final NodeMetadata facts;
     private final long incarnation;
-    private final ServingNodeSelector selector;
+    private final LinkNodeSelector selector;
     private final DoublingTimeout missingLinks = new DoublingTimeout();
     private final CountDownLatch handedOver = new CountDownLatch(1);
     private Map<String, Long> epochs = Map.of();
@@ -58,7 +58,7 @@ public final class LinkAssigner {
             RaftAdmin group,
             ReplicatedLog raftLog,
             ReplicaView replica,
-            ServedLinks serving,
+            LinkServingCoordinator serving,
             NodeMetadata facts,
             long incarnation) {
         this.raft = raft;
@@ -68,13 +68,13 @@ public final class LinkAssigner {
         this.serving = serving;
         this.facts = facts;
         this.incarnation = incarnation;
-        this.selector = new ServingNodeSelector(raft.nodeId());
+        this.selector = new LinkNodeSelector(raft.nodeId());
     }
 
     /** Any thread. A node without links takes part, too: it may become the leader of nodes that have some. */
     public void start(ScheduledExecutorService timers) {
         serving.distrustAssignmentsIf(() -> System.nanoTime() - leaderSeenNanos > LEADERLESS_NANOS_MAX);
-        PeriodicTask.schedule(timers, "assigning the links", this::poll, 0, POLL_MILLIS);
+        FailureLoggingTask.schedule(timers, "assigning the links", this::poll, 0, POLL_MILLIS);
     }
 
     /** Any thread. Blocks until other nodes serve the links of this stopping node, as far as they have these links; two seconds at most. */

@@ -3,8 +3,8 @@ package io.stanchion.node.cluster;
 import io.stanchion.node.cluster.discovery.Discovery;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
-import io.stanchion.node.storage.LogCheck;
 import io.stanchion.node.storage.QuarantineDirectory;
+import io.stanchion.node.storage.RaftLogStartupCheck;
 import io.stanchion.proto.peer.PeerStateReply;
 import io.stanchion.proto.peer.Watermark;
 import io.stanchion.raftsm.ratis.GroupMember;
@@ -46,7 +46,7 @@ public final class Membership {
     private final PeerAddresses others;
     private final Peers peers;
     private final BooleanSupplier stopped;
-    private final RollbackDetector rollbackDetector;
+    private final DataLossDetector rollbackDetector;
     private final long timeoutNanos;
     private final EncryptionKeyCheck keys;
     private final PeerProbe peerProbe;
@@ -130,7 +130,7 @@ public final class Membership {
         this.others = others;
         this.peers = peers;
         this.stopped = stopped;
-        this.rollbackDetector = new RollbackDetector(data, others, peers, stopped);
+        this.rollbackDetector = new DataLossDetector(data, others, peers, stopped);
         this.keys = new EncryptionKeyCheck(data);
         this.peerProbe = new PeerProbe(data, others, peers, stopped, keys);
         this.monitor = new MembershipMonitor(data, self, others, stopped, rollbackDetector, peerProbe, this::waitFor);
@@ -208,8 +208,8 @@ public final class Membership {
         }
         boolean wasMember = data.stage() == DataDirectory.Stage.MEMBER || data.stage() == DataDirectory.Stage.MOVING;
         if (data.hasLog()) {
-            LogCheck.LogRange logRange = data.log().inspect();
-            if (!wasMember || !logRange.isNothing() || LogCheck.hasMetadata(data.raft())) {
+            RaftLogStartupCheck.LogRange logRange = data.log().inspect();
+            if (!wasMember || !logRange.isNothing() || RaftLogStartupCheck.hasMetadata(data.raft())) {
                 if (!rollbackDetector.compare(logRange, idsInLog(), this::waitFor)) {
                     throw removed();
                 }
@@ -243,7 +243,7 @@ public final class Membership {
     /** Waits for a leader. A deposed leader may still have an outdated list of members, so one answer without this node is not enough. */
     private boolean isRemovedAccordingToLeader() throws DataDirectoryException, InterruptedException {
         int leftOut = 0;
-        while (leftOut <= RollbackDetector.ROUNDS_LEFT_OUT) {
+        while (leftOut <= DataLossDetector.ROUNDS_LEFT_OUT) {
             PeerStateReply leaders = peerProbe.askLeader();
             if (leaders != null && (leaders.getAwaited() || !peerProbe.excludesSelf(leaders))) {
                 return false;

@@ -31,7 +31,7 @@ final class MembershipMonitor {
     private final GroupMember self;
     private final PeerAddresses others;
     private final BooleanSupplier stopped;
-    private final RollbackDetector rollbackDetector;
+    private final DataLossDetector rollbackDetector;
     private final PeerProbe peerProbe;
     private final Consumer<String> progress;
 
@@ -56,7 +56,7 @@ final class MembershipMonitor {
             GroupMember self,
             PeerAddresses others,
             BooleanSupplier stopped,
-            RollbackDetector rollbackDetector,
+            DataLossDetector rollbackDetector,
             PeerProbe peerProbe,
             Consumer<String> progress) {
         this.data = data;

@@ -1,7 +1,7 @@
 package io.stanchion.node.cluster;
 
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.lifecycle.NodeEvents;
+import io.stanchion.node.lifecycle.NodeEventListener;
 import io.stanchion.node.lifecycle.RestartingTask;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.node.storage.DiskSpaceMonitor;
@@ -22,7 +22,7 @@ public final class MembershipTask {
     private final RaftNode raft;
     private final Membership membership;
     private final LocalRole localRole;
-    private final NodeEvents events;
+    private final NodeEventListener events;
     private final Quarantine quarantine;
 
     /** @param events notified when the node was removed, must restart, or has failed */
@@ -31,7 +31,7 @@ public final class MembershipTask {
             RaftNode raft,
             Membership membership,
             DiskSpaceMonitor disk,
-            NodeEvents events,
+            NodeEventListener events,
             Quarantine quarantine) {
         this.config = config;
         this.raft = raft;

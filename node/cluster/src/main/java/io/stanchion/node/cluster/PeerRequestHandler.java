@@ -90,7 +90,7 @@ public final class PeerRequestHandler implements PeerService {
 
     @Override
     public BackupSource backups() {
-        return new ReplicaBackups(data, machine, raft, isDiskShort);
+        return new ReplicaBackupSource(data, machine, raft, isDiskShort);
     }
 
     @Override

@@ -70,13 +70,13 @@ public final class RaftAdmin {
 
     /** The other members, as this leader sees them. */
     public List<TransfereeSelector.Candidate> followers() throws IOException {
-        return FollowerStates.of(node, RaftAdminRequest.leading(node)).candidates(node::statsOf);
+        return FollowerStates.of(node, RatisAdminClient.leading(node)).candidates(node::statsOf);
     }
 
     /** Whether this node leads, and has waited in vain for an answer of that node. */
     public boolean isSilent(String nodeId) {
         try {
-            return FollowerStates.of(node, RaftAdminRequest.leading(node)).contactWith(nodeId)
+            return FollowerStates.of(node, RatisAdminClient.leading(node)).contactWith(nodeId)
                     == FollowerStates.Contact.SILENT;
         } catch (IOException e) {
             return false;
@@ -92,7 +92,7 @@ public final class RaftAdmin {
      *     another node with the same ID
      */
     public void removeVoter(String nodeId) throws IOException {
-        RaftServer.Division running = RaftAdminRequest.leading(node);
+        RaftServer.Division running = RatisAdminClient.leading(node);
         MemberList present = members(running);
         MemberList left = present.without(nodeId);
         if (left.size() < present.size()) {
@@ -130,7 +130,7 @@ public final class RaftAdmin {
 
     /** Adds a node on request of an operator, after that node has confirmed its name and address. */
     public void add(GroupMember asked, PeerIdentifier peerIdentifier) throws IOException {
-        RaftServer.Division running = RaftAdminRequest.leading(node);
+        RaftServer.Division running = RatisAdminClient.leading(node);
         MemberList present = members(running);
         if (present.contains(asked)) {
             return;
@@ -149,7 +149,7 @@ public final class RaftAdmin {
      * @throws IOException as {@link #add}, and if such a member still answers
      */
     public void admit(GroupMember joining) throws IOException {
-        RaftServer.Division running = RaftAdminRequest.leading(node);
+        RaftServer.Division running = RatisAdminClient.leading(node);
         MemberList present = members(running);
         if (present.contains(joining)) {
             return;
@@ -173,7 +173,7 @@ public final class RaftAdmin {
      * @throws IOException as {@link #add}, and if the node is not a member
      */
     public void move(GroupMember moved) throws IOException {
-        RaftServer.Division running = RaftAdminRequest.leading(node);
+        RaftServer.Division running = RatisAdminClient.leading(node);
         MemberList present = members(running);
         if (present.contains(moved)) {
             return;
@@ -194,7 +194,7 @@ public final class RaftAdmin {
      * @throws IOException if the remaining members would have no majority
      */
     public void remove(String nodeId) throws IOException {
-        RaftServer.Division running = RaftAdminRequest.leading(node);
+        RaftServer.Division running = RatisAdminClient.leading(node);
         MemberList present = members(running);
         MemberList left = present.without(nodeId);
         present.requireMember(nodeId);
@@ -213,7 +213,7 @@ public final class RaftAdmin {
      * @throws IOException as {@link #add} and {@link #remove}
      */
     public void replace(String oldNodeId, GroupMember asked, PeerIdentifier peerIdentifier) throws IOException {
-        RaftServer.Division running = RaftAdminRequest.leading(node);
+        RaftServer.Division running = RatisAdminClient.leading(node);
         MemberList present = members(running);
         MemberList left = present.without(oldNodeId);
         if (left.size() == present.size() && present.contains(asked)) {
@@ -301,7 +301,7 @@ public final class RaftAdmin {
 
     /** IDs of members that do not answer this leader, or have not done so yet. */
     List<String> silentMembers() throws IOException {
-        RaftServer.Division running = RaftAdminRequest.leading(node);
+        RaftServer.Division running = RatisAdminClient.leading(node);
         return absent(running, members(running));
     }
 
@@ -316,7 +316,7 @@ public final class RaftAdmin {
                 .setServersInNewConf(next.toRaft())
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                 .build();
-        RaftAdminRequest.await(
+        RatisAdminClient.await(
                 node.ask((server, origin) -> server.setConfigurationAsync(new SetConfigurationRequest(
                         origin.client(), origin.server(), origin.group(), origin.callId(), change))),
                 TimeUnit.SECONDS.toMillis(CHANGE_SECONDS),

@@ -55,7 +55,7 @@ record VoteFloor(LogPosition position, long term, String obstacle) {
 
     /** An earlier version does not report its log, so only its answer as the leader counts. */
     private static LogReport reportIn(String voter, PeerStateReply answer, long ownTerm) {
-        return !answer.hasLog() && RollbackDetector.isLeadersList(voter, answer)
+        return !answer.hasLog() && DataLossDetector.isLeadersList(voter, answer)
                 ? LogReport.newBuilder()
                         .setState(LogReport.State.LEADING)
                         .setTerm(ownTerm)

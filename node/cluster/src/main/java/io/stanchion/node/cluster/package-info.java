@@ -9,7 +9,7 @@
  *   <li>{@link io.stanchion.node.cluster.Membership} decides at each start whether this node may vote. A node that may not vote asks the
  *       leader to remove it from the group, and then to add it again without data. {@code MembershipMonitor} exchanges reports with the other
  *       members while this node runs.
- *   <li>{@code RollbackDetector} and {@code PeerWatermarks} detect lost data: each node regularly reports to the others how far its log is, and
+ *   <li>{@code DataLossDetector} and {@code PeerWatermarks} detect lost data: each node regularly reports to the others how far its log is, and
  *       compares its log with what they remember when it starts.
  *   <li>{@link io.stanchion.node.cluster.Quarantine} quarantines the data of a running node when corruption is found.
  *   <li>{@link io.stanchion.node.cluster.RaftAdmin} changes the members and transfers leadership. It works on the leader only.

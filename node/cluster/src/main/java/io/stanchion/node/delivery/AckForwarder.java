@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Connects the uncommitted acks of all nodes with the leader. Implements both sides: it forwards the acks of this node's clients to the
  * leader, and represents all gateways when this node leads. Thread-safe.
  */
-public final class AckForwarder implements UncommittedAcks.LeaderPath, AckSources {
+public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryGateways {
     private static final int SOON_MILLIS = 5;
 
     private final String nodeId;

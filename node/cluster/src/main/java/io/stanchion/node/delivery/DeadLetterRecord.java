@@ -5,7 +5,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import io.stanchion.gateway.wire.Json;
-import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Records;
 import io.stanchion.proto.stan.MsgProto;
@@ -65,12 +65,17 @@ final class DeadLetterRecord {
 
     /** The same for a large message. The letter refers to the chunks of the message. */
     static ByteString of(
-            ExhaustedMessage message, String clientId, long timestampNanos, LargeRecord original, long bytesMax) {
+            ExhaustedMessage message,
+            String clientId,
+            long timestampNanos,
+            LargeMessageReference original,
+            long bytesMax) {
         ByteString withoutData =
                 of(message, clientId, timestampNanos, original.reply(), bytesMax - original.dataBytes());
         return withoutData.isEmpty()
                 ? withoutData
-                : new LargeRecord(original.dataId(), original.dataBytes(), Records.first(withoutData)).toRun();
+                : new LargeMessageReference(original.dataId(), original.dataBytes(), Records.first(withoutData))
+                        .toRun();
     }
 
     /** The reply subject, which may be long, is the first name that is left out. */
@@ -79,7 +84,8 @@ final class DeadLetterRecord {
             throws IOException {
         Deque<String> keys = new ArrayDeque<>(names.keySet());
         ByteString origin = ByteString.copyFromUtf8(origin(message, timestampNanos, names));
-        while (origin.size() + (long) data.size() > bytesMax || origin.size() > LargeRecord.INLINE_BYTES_MAX) {
+        while (origin.size() + (long) data.size() > bytesMax
+                || origin.size() > LargeMessageReference.INLINE_BYTES_MAX) {
             if (keys.isEmpty()) {
                 return ByteString.EMPTY;
             }

@@ -5,7 +5,7 @@ import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.stan.DeliverySize;
 import io.stanchion.gateway.stan.StanCounters;
-import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.command.CommandProto;
@@ -122,7 +122,7 @@ final class DeadLetters {
             }
 
             @Override
-            public void onLargeMessage(long sequence, long timestampNanos, LargeRecord original) {
+            public void onLargeMessage(long sequence, long timestampNanos, LargeMessageReference original) {
                 letter.setChannel(channel)
                         .setRecord(DeadLetterRecord.of(message, client, timestampNanos, original, bytesMax));
             }

@@ -12,8 +12,8 @@ import io.stanchion.raftsm.delivery.ConsumerStatus;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.DeliverySink;
 import io.stanchion.raftsm.delivery.Dispatchers;
-import io.stanchion.raftsm.delivery.MemberBuffer;
 import io.stanchion.raftsm.delivery.MemberPrefetch;
+import io.stanchion.raftsm.delivery.MemberPrefetchHandle;
 import io.stanchion.raftsm.delivery.SkippedMessages;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * subscriber receives which message. This class sends the messages, tracks ack deadlines, and reports progress to the log. Owned by the
  * thread {@code leader-term}.
  */
-final class Deliveries implements DeliverySink, InboxMonitor.Listener {
+final class Deliveries implements DeliverySink, SubscriberReconnectMonitor.Listener {
     /** Gateways give up on a request before these times, and then accept further ones. So older requests are dropped, which bounds the queue. */
     private static final long QUERY_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
@@ -61,10 +61,10 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
     private final Clocks clocks;
 
     private final Dispatchers dispatchers;
-    private final ProgressReporter reports;
-    private final InboxMonitor inboxes;
+    private final DeliveryProgressProposer reports;
+    private final SubscriberReconnectMonitor inboxes;
     private final DeliveryRunner runner;
-    private final GroupPrefetcher groupPrefetcher;
+    private final QueueGroupPrefetcher groupPrefetcher;
     private final Predicate<Delivery> isPending;
     private final StanCounters counters;
     private final ThreadOwner owner = new ThreadOwner();
@@ -116,9 +116,9 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
         dispatchers.limitMemory(settings.machine().getMaxMemoryBytes());
         DeadLetters deadLetters = new DeadLetters(term.number(), () -> rules, dispatchers, proposer, context);
         this.isPending = dispatchers::isPending;
-        this.reports = new ProgressReporter(dispatchers, deadLetters, proposer, context.acks(), clocks);
+        this.reports = new DeliveryProgressProposer(dispatchers, deadLetters, proposer, context.acks(), clocks);
         RemotePrefetchBuffers buffers = new RemotePrefetchBuffers(term.number(), context.acks());
-        this.inboxes = new InboxMonitor(
+        this.inboxes = new SubscriberReconnectMonitor(
                 clocks,
                 tasks,
                 buffers,
@@ -133,7 +133,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
                 trace,
                 mayDeliver);
         this.groupPrefetcher =
-                new GroupPrefetcher(buffers, new DeliveryPage(context.reader()), runner, counters, trace);
+                new QueueGroupPrefetcher(buffers, new DeliveryPage(context.reader()), runner, counters, trace);
         groupPrefetcher.setEnabled(settings.queueGroupPrefetch());
         this.newJetStream = given -> new JetStreamDeliveries(
                 term,
@@ -353,7 +353,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
                 : Optional.empty();
     }
 
-    ProgressReporter reports() {
+    DeliveryProgressProposer reports() {
         return reports;
     }
 
@@ -403,7 +403,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
     }
 
     @Override
-    public MemberBuffer openBuffer(Delivery first, MemberPrefetch owner) {
+    public MemberPrefetchHandle openBuffer(Delivery first, MemberPrefetch owner) {
         return groupPrefetcher.open(first, owner);
     }
 

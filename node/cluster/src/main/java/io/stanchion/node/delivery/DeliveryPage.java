@@ -6,10 +6,10 @@ import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
-import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Recipient;
-import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.Varints;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.state.SequenceSpan;
@@ -129,7 +129,7 @@ final class DeliveryPage implements MessageReader.ReferenceSink {
     }
 
     @Override
-    public void onLargeMessage(long sequence, long timestampNanos, LargeRecord record) {
+    public void onLargeMessage(long sequence, long timestampNanos, LargeMessageReference record) {
         if (large == null && wanted.contains(sequence)) {
             large = LargeMessage.ofStreaming(channel, sequence, timestampNanos, redeliveryCount, record);
         }
@@ -140,7 +140,7 @@ final class DeliveryPage implements MessageReader.ReferenceSink {
         if (large != null || !wanted.contains(sequence)) {
             return;
         }
-        ByteString record = StreamRecords.withoutStreamFields(stored);
+        ByteString record = StreamRecordCursor.withoutStreamFields(stored);
         int at = bytes(count);
         int endMax = at + channelField.length + record.size() + OVERHEAD_BYTES_MAX;
         if (endMax > bytes.length) {

@@ -53,7 +53,7 @@ final class DeliveryRunner {
     /** Backlogs of subscriptions whose connection or node is congested. */
     private final Map<Long, SubscriptionBacklog> backpressured = new LinkedHashMap<>();
 
-    private final InboxMonitor inboxes;
+    private final SubscriberReconnectMonitor inboxes;
     private final DeliveryTrace trace;
     private final BooleanSupplier mayDeliver;
 
@@ -63,7 +63,7 @@ final class DeliveryRunner {
             LeaderContext context,
             Mailbox mailbox,
             Prefetcher prefetcher,
-            InboxMonitor inboxes,
+            SubscriberReconnectMonitor inboxes,
             DeliveryTrace trace,
             BooleanSupplier mayDeliver) {
         this.term = term;

@@ -8,7 +8,7 @@ import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
@@ -51,12 +51,12 @@ final class JetStreamDeliveries implements JetStreamSink {
     private final MessageReader reader;
     private final JetStreamConsumers consumers;
     private final PageLoader loader;
-    private final ScanQueue scans;
+    private final ConsumerScanScheduler scans;
     private final ExecutorService scanThreads =
-            FairExecutor.newPool(Threads.numberedDaemons("consumer-scan"), ScanQueue.THREADS);
-    private final Map<String, MatchingBudget> matchingByAccount = new HashMap<>();
+            FairExecutor.newPool(Threads.numberedDaemons("consumer-scan"), ConsumerScanScheduler.THREADS);
+    private final Map<String, FilterTimeBudget> matchingByAccount = new HashMap<>();
     private final LargeDeliveries large;
-    private final ViewLookups views;
+    private final ViewMessageFinder views;
     private final Outbox.PageBuffer buffer = new Outbox.PageBuffer();
 
     /** On the log's clock. */
@@ -114,15 +114,15 @@ final class JetStreamDeliveries implements JetStreamSink {
         reader = leader.reader;
         consumers = new JetStreamConsumers(leader.dispatchers, term.number(), leader.clocks::logNanos, this);
         loader = new PageLoader(reader, leader.mailbox, this::onLoaded);
-        scans = new ScanQueue(scanThreads, leader.mailbox, leader.clocks::monotonicNanos);
+        scans = new ConsumerScanScheduler(scanThreads, leader.mailbox, leader.clocks::monotonicNanos);
         steps = new TimeSlicedQueue<>(leader.clocks, leader.mayDeliver, this::run);
         // Each iteration flushes the outboxes, and the consumers poll a congested destination.
         large = new LargeDeliveries(reader, leader.largeMemory, loader.threads(), leader.mailbox::post, outbox -> {});
-        views = new ViewLookups(
+        views = new ViewMessageFinder(
                 context.streams(), loader.threads(), leader.mailbox, new SkippedMessages(leader.dispatchers));
     }
 
-    ViewLookups views() {
+    ViewMessageFinder views() {
         return views;
     }
 
@@ -313,7 +313,7 @@ final class JetStreamDeliveries implements JetStreamSink {
         }
     }
 
-    private ScanQueue.Scan newScan(ScanRequest request, Consumer<ScanResult> onResult) {
+    private ConsumerScanScheduler.Scan newScan(ScanRequest request, Consumer<ScanResult> onResult) {
         return work -> {
             ScanResult result = context.streams()
                     .readSnapshot(request.channelId(), content -> ConsumerScan.run(request, content, work));
@@ -331,8 +331,8 @@ final class JetStreamDeliveries implements JetStreamSink {
         return matchingOf(account).tryRun(estimatedNanos, task);
     }
 
-    private MatchingBudget matchingOf(String account) {
-        return matchingByAccount.computeIfAbsent(account, first -> new MatchingBudget(leader.clocks::monotonicNanos));
+    private FilterTimeBudget matchingOf(String account) {
+        return matchingByAccount.computeIfAbsent(account, first -> new FilterTimeBudget(leader.clocks::monotonicNanos));
     }
 
     @Override
@@ -361,7 +361,7 @@ final class JetStreamDeliveries implements JetStreamSink {
             }
 
             @Override
-            public void onLargeMessage(long sequence, long timestampNanos, LargeRecord record) {
+            public void onLargeMessage(long sequence, long timestampNanos, LargeMessageReference record) {
                 visitor.onRecord(sequence, timestampNanos, record.reply(), record);
             }
         });

@@ -2,7 +2,7 @@ package io.stanchion.node.delivery;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
-import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.store.MessageReader;
 
@@ -13,10 +13,10 @@ import io.stanchion.raftsm.store.MessageReader;
  * @param head what the subscriber gets before the data
  * @param tail what it gets after the data
  */
-record LargeMessage(String channel, long sequence, ByteString head, LargeRecord record, ByteString tail) {
+record LargeMessage(String channel, long sequence, ByteString head, LargeMessageReference record, ByteString tail) {
     /** The message as a pb.MsgProto. */
     static LargeMessage ofStreaming(
-            String channel, long sequence, long timestampNanos, int redeliveryCount, LargeRecord record) {
+            String channel, long sequence, long timestampNanos, int redeliveryCount, LargeMessageReference record) {
         ByteString head = MsgProto.newBuilder()
                 .setSequence(sequence)
                 .setSubject(channel)

@@ -19,7 +19,7 @@ import java.util.function.LongFunction;
 public record LeaderContext(
         AccountBuses clients,
         ReplicatedLog log,
-        AckSources acks,
+        DeliveryGateways acks,
         BooleanSupplier isHeard,
         MessageReader reader,
         StanCounters counters,

@@ -58,7 +58,7 @@ final class LeaderTerm implements Runnable {
     private final Proposer proposer;
     private final TermProposals proposals;
     private final Deliveries deliveries;
-    private final ChannelMonitor channels;
+    private final IdleChannelMonitor channels;
     private final ClientHeartbeats heartbeats;
     private final PauseDetector pauseDetector;
     private final LeaderLease lease;
@@ -77,7 +77,7 @@ final class LeaderTerm implements Runnable {
         this.effects = new EffectQueue(settings.effectsMax());
         this.proposer = new Proposer(context.log(), this::post);
         this.proposals = new TermProposals(term, settings, proposer, clocks);
-        this.channels = new ChannelMonitor(proposer, clocks);
+        this.channels = new IdleChannelMonitor(proposer, clocks);
         this.heartbeats = new ClientHeartbeats(settings, context.clients(), proposer, this::post, clocks);
         this.pauseDetector = new PauseDetector(settings.pauseThresholdNanos(), proposer, clocks);
         this.lease = new LeaderLease(context.isHeard(), settings.electionNanosMin(), clocks);

@@ -4,12 +4,12 @@ import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.JetStreamDelivery;
-import io.stanchion.gateway.core.JetStreamPage;
+import io.stanchion.gateway.core.JetStreamPageFormat;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
-import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.raftsm.delivery.jetstream.Destination;
 import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
 import io.stanchion.raftsm.delivery.jetstream.StatusMessage;
@@ -79,11 +79,11 @@ final class Outbox {
         }
 
         private void add(OutgoingMessage message) {
-            int end = length() + JetStreamPage.LENGTHS_BYTES + message.size();
+            int end = length() + JetStreamPageFormat.LENGTHS_BYTES + message.size();
             if (end > bytes.length) {
                 bytes = Arrays.copyOf(bytes, 2 * end);
             }
-            int at = JetStreamPage.writeLengths(
+            int at = JetStreamPageFormat.writeLengths(
                     bytes,
                     length(),
                     message.subject().size(),
@@ -116,7 +116,7 @@ final class Outbox {
 
     @SuppressWarnings("ReferenceEquality") // most messages have the very same destination as the one before
     void add(Destination destination, OutgoingMessage message) {
-        LargeRecord large = message.large();
+        LargeMessageReference large = message.large();
         if (large == null && message.size() <= SMALL_BYTES_MAX) {
             if (buffer.owner != this
                     || (destination != buffer.destination && !destination.equals(buffer.destination))) {

@@ -33,7 +33,7 @@ final class RemotePrefetchBuffers {
     static final int MESSAGE_OVERHEAD_BYTES = 96;
 
     private final long term;
-    private final AckSources gateways;
+    private final DeliveryGateways gateways;
     private final Map<User, Long> bytesByUser = new HashMap<>();
     private long bytes;
     private long lastNumber;
@@ -45,7 +45,7 @@ final class RemotePrefetchBuffers {
     private record User(String account, String name) {}
 
     /** @param term of this leader */
-    RemotePrefetchBuffers(long term, AckSources gateways) {
+    RemotePrefetchBuffers(long term, DeliveryGateways gateways) {
         this.term = term;
         this.gateways = gateways;
     }

@@ -27,7 +27,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
     private static final long TIMEOUT_NANOS = 500_000_000L;
 
     /**
-     * While the kept frames take more heap, further acks are {@link OpenAckLimits limited}, and merged until the next poll. They are not held back
+     * While the kept frames take more heap, further acks are {@link AckOverflowQuota limited}, and merged until the next poll. They are not held back
      * longer, because the kept frames may wait for the turns of one account only.
      */
     static final int KEPT_BYTES_MAX = MemoryPool.UNCOMMITTED_ACKS.fixedBytes() / 2;
@@ -43,7 +43,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
 
     // Guarded by the lock
     private Map<String, AckRanges> open = new HashMap<>();
-    private final OpenAckLimits limits = new OpenAckLimits();
+    private final AckOverflowQuota limits = new AckOverflowQuota();
     private final TreeMap<Long, Sent> kept = new TreeMap<>();
     private long keptBytes;
     private long nextNumber;
@@ -55,7 +55,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         long bytes() {
             long bytes = FRAME_BYTES;
             for (AckProto ack : frame.getAcksList()) {
-                bytes += OpenAckLimits.bytesOfInbox(ack.getAckInbox()) + (long) Long.BYTES * ack.getRangesCount();
+                bytes += AckOverflowQuota.bytesOfInbox(ack.getAckInbox()) + (long) Long.BYTES * ack.getRangesCount();
             }
             return bytes;
         }

@@ -10,9 +10,9 @@ import io.stanchion.gateway.security.tls.NativeCryptography;
 import io.stanchion.thread.Threads;
 import java.util.List;
 
-/** The event loops of a gRPC server whose connections are counted by a {@link ConnectionQuota} before anything is read from them. */
+/** The event loops of a gRPC server whose connections are counted by a {@link TlsHandshakeQuota} before anything is read from them. */
 final class ConnectionLimitedPort implements AutoCloseable {
-    private final ConnectionQuota quota = new ConnectionQuota();
+    private final TlsHandshakeQuota quota = new TlsHandshakeQuota();
     private final EventLoopGroup accepting = newLoops("peer-accept", 1);
     private final EventLoopGroup serving =
             newLoops("peer-io", Runtime.getRuntime().availableProcessors());

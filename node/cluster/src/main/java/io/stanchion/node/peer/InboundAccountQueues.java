@@ -1,8 +1,8 @@
 package io.stanchion.node.peer;
 
 import io.stanchion.gateway.core.flow.Backpressure;
-import io.stanchion.gateway.core.flow.TaskQueue;
-import io.stanchion.gateway.core.flow.TimeShare;
+import io.stanchion.gateway.core.flow.ResumableTaskQueue;
+import io.stanchion.gateway.core.flow.TimeSliceScheduler;
 import io.stanchion.proto.peer.Hello;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,10 +22,10 @@ final class InboundAccountQueues {
     private final ScheduledExecutorService loop;
     private final LongSupplier nanoTime;
     private final Consumer<RuntimeException> onFailure;
-    private final Map<String, TaskQueue> byAccount = new HashMap<>();
+    private final Map<String, ResumableTaskQueue> byAccount = new HashMap<>();
 
     /** The inboxes that have got tasks since the last {@link #run}. */
-    private final List<TaskQueue> filled = new ArrayList<>();
+    private final List<ResumableTaskQueue> filled = new ArrayList<>();
 
     private boolean mayQueue;
     private int queuedTasks;
@@ -51,9 +51,9 @@ final class InboundAccountQueues {
             task.run();
             return;
         }
-        TaskQueue inbox = byAccount.computeIfAbsent(
+        ResumableTaskQueue inbox = byAccount.computeIfAbsent(
                 RoutedMessageEncoder.accountName(account),
-                name -> new TaskQueue(new TimeShare(loop, nanoTime), Backpressure.Policy.SERVER));
+                name -> new ResumableTaskQueue(new TimeSliceScheduler(loop, nanoTime), Backpressure.Policy.SERVER));
         if (inbox.isEmpty()) {
             filled.add(inbox);
         }
@@ -72,7 +72,7 @@ final class InboundAccountQueues {
 
     /** Runs a task after the present tasks of all accounts. */
     void addToAll(Runnable task) {
-        List<TaskQueue> busy =
+        List<ResumableTaskQueue> busy =
                 byAccount.values().stream().filter(inbox -> !inbox.isEmpty()).toList();
         AtomicInteger left = new AtomicInteger(busy.size() + 1);
         Runnable countDown = () -> {
@@ -86,7 +86,7 @@ final class InboundAccountQueues {
 
     /** To be called after each frame. */
     void run() {
-        filled.forEach(TaskQueue::run);
+        filled.forEach(ResumableTaskQueue::run);
         filled.clear();
     }
 }

@@ -89,7 +89,7 @@ public final class PeerServer implements AutoCloseable {
                 .executor(GrpcThreads.POOL)
                 .addTransportFilter(meshOnLoop)
                 .callExecutor(meshOnLoop)
-                .intercept(new CallerAddress())
+                .intercept(new CallerAddressInterceptor())
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .flowControlWindow(FLOW_CONTROL_WINDOW)
                 .permitKeepAliveTime(500, TimeUnit.MILLISECONDS)
@@ -172,7 +172,8 @@ public final class PeerServer implements AutoCloseable {
                 return;
             }
             slow.execute(new BackupSender(
-                    service.backups(), request, CallerAddress.present(), (ServerCallStreamObserver<CheckpointChunk>)
+                    service.backups(), request, CallerAddressInterceptor.present(), (ServerCallStreamObserver<
+                                    CheckpointChunk>)
                             receiver));
         }
 
@@ -254,7 +255,7 @@ public final class PeerServer implements AutoCloseable {
                 caller.onError(refusal(objection));
                 return;
             }
-            String who = request.getCaller() + " (" + CallerAddress.present() + ")";
+            String who = request.getCaller() + " (" + CallerAddressInterceptor.present() + ")";
             slow.execute(() -> {
                 ChangeReply reply;
                 try {
@@ -285,7 +286,9 @@ public final class PeerServer implements AutoCloseable {
             }
             AdminRequest located = request.getPassedOn()
                     ? request
-                    : request.toBuilder().setAddress(CallerAddress.present()).build();
+                    : request.toBuilder()
+                            .setAddress(CallerAddressInterceptor.present())
+                            .build();
             slow.execute(() -> {
                 AdminReply reply;
                 try {
@@ -314,7 +317,7 @@ public final class PeerServer implements AutoCloseable {
                 caller.onError(refusal(objection));
                 return;
             }
-            String who = "node " + request.getNodeId() + " (" + CallerAddress.present() + ")";
+            String who = "node " + request.getNodeId() + " (" + CallerAddressInterceptor.present() + ")";
             slow.execute(() -> {
                 MemberReply.Builder reply = MemberReply.newBuilder();
                 try {

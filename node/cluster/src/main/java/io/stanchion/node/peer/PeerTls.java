@@ -9,7 +9,7 @@ import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.stanchion.gateway.net.Transport;
-import io.stanchion.gateway.security.tls.ReloadableIdentity;
+import io.stanchion.gateway.security.tls.ReloadableTlsIdentity;
 import io.stanchion.gateway.security.tls.TlsErrors;
 import io.stanchion.gateway.security.tls.TlsIdentity;
 import io.stanchion.gateway.service.RateLimitedLogger;
@@ -65,14 +65,14 @@ public final class PeerTls {
 
     private static final Duration EXPIRY_NOTICE = Duration.ofDays(30);
 
-    private final @Nullable ReloadableIdentity identity;
+    private final @Nullable ReloadableTlsIdentity identity;
 
-    private PeerTls(@Nullable ReloadableIdentity identity) {
+    private PeerTls(@Nullable ReloadableTlsIdentity identity) {
         this.identity = identity;
     }
 
     public static PeerTls with(TlsIdentity identity) {
-        return new PeerTls(new ReloadableIdentity(identity, PeerTls::logRejectedCertificate));
+        return new PeerTls(new ReloadableTlsIdentity(identity, PeerTls::logRejectedCertificate));
     }
 
     private static void logRejectedCertificate(String server, CertificateException reason) {
@@ -91,7 +91,7 @@ public final class PeerTls {
 
     /** Uses another identity for all connections that are opened from now on. Returns whether the certificate has changed. */
     public boolean renew(TlsIdentity next) {
-        ReloadableIdentity present = present();
+        ReloadableTlsIdentity present = present();
         X509Certificate before = present.certificate();
         present.reload(next);
         return !before.equals(next.certificate());
@@ -125,7 +125,7 @@ public final class PeerTls {
         return present().trustManager();
     }
 
-    private ReloadableIdentity present() {
+    private ReloadableTlsIdentity present() {
         if (identity == null) {
             throw new IllegalStateException("connections between nodes are not secured");
         }
@@ -159,7 +159,7 @@ public final class PeerTls {
                 : Optional.of(new Security(
                         newContext(false, ApplicationProtocolConfig.DISABLED),
                         newContext(true, ApplicationProtocolConfig.DISABLED),
-                        new ConnectionQuota()));
+                        new TlsHandshakeQuota()));
     }
 
     /**

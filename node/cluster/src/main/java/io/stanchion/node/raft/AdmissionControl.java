@@ -15,12 +15,12 @@ final class AdmissionControl {
 
     private final BatchSettings settings;
     private final ProposalQueue waiting;
-    private final ProposalMemory memory;
+    private final ProposalMemoryQuota memory;
 
     private volatile Refusal.Code publishRefusal = Refusal.Code.NONE;
-    private volatile StoreConstraints store = StoreConstraints.NONE;
+    private volatile StoreAdmissionPolicy store = StoreAdmissionPolicy.NONE;
 
-    AdmissionControl(BatchSettings settings, ProposalQueue waiting, ProposalMemory memory) {
+    AdmissionControl(BatchSettings settings, ProposalQueue waiting, ProposalMemoryQuota memory) {
         this.settings = settings;
         this.waiting = waiting;
         this.memory = memory;
@@ -30,7 +30,7 @@ final class AdmissionControl {
         publishRefusal = reason;
     }
 
-    void constrainBy(StoreConstraints constraints) {
+    void constrainBy(StoreAdmissionPolicy constraints) {
         store = constraints;
     }
 

@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
  * The gateway's access to the replicated log. A request passes these parts in order:
  *
  * <ol>
- *   <li>{@link AdmissionControl} queues or refuses it, and {@link ProposalMemory} pauses clients while too much is queued.
+ *   <li>{@link AdmissionControl} queues or refuses it, and {@link ProposalMemoryQuota} pauses clients while too much is queued.
  *   <li>{@link ProposalQueue} decides whose request is next, and {@link GroupCommit} when the queued requests become a batch.
  *   <li>{@link BatchSender} numbers the batch, and submits it until the state machine has answered.
  * </ol>
@@ -39,7 +39,7 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
     private final Runnable help;
 
     private final ProposalQueue waiting = new ProposalQueue();
-    private final ProposalMemory memory;
+    private final ProposalMemoryQuota memory;
     private final AdmissionControl admission;
     private final GroupCommit groupCommit;
     private final BatchSender sender;
@@ -63,7 +63,7 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
             BiConsumer<String, Throwable> onFault) {
         this.settings = settings;
         this.nanoTime = nanoTime;
-        this.memory = new ProposalMemory(settings, waiting);
+        this.memory = new ProposalMemoryQuota(settings, waiting);
         this.admission = new AdmissionControl(settings, waiting, memory);
         this.groupCommit = new GroupCommit(settings, waiting);
         this.sender = new BatchSender(gateway, incarnation, settings, submitter, nanoTime, this::onAnswer);
@@ -116,7 +116,7 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
         admission.refusePublishes(reason);
     }
 
-    public void constrainBy(StoreConstraints store) {
+    public void constrainBy(StoreAdmissionPolicy store) {
         admission.constrainBy(store);
     }
 
@@ -140,7 +140,7 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
         return memory.bytes();
     }
 
-    public ProposalMemory memory() {
+    public ProposalMemoryQuota memory() {
         return memory;
     }
 

@@ -29,8 +29,8 @@ final class LogBatch {
     private static final Refusal COMMIT_UNKNOWN = Refusals.of(Refusal.Code.DATABASE_COMMIT_UNKNOWN);
 
     private final List<BatchPart> parts = new ArrayList<>();
-    private final Map<String, ChannelRun> openRuns = new LinkedHashMap<>();
-    private final Map<String, StreamRun> openStreamRuns = new HashMap<>();
+    private final Map<String, ChannelAppendBuilder> openRuns = new LinkedHashMap<>();
+    private final Map<String, StreamAppendBuilder> openStreamRuns = new HashMap<>();
 
     /** When the connection of each publisher was accepted. */
     private final Map<String, Long> connections = new HashMap<>();
@@ -74,17 +74,17 @@ final class LogBatch {
         if (upload == null) {
             openRun(publication.channel()).add(publication);
         } else {
-            parts.add(new ChannelRun(publication, upload));
+            parts.add(new ChannelAppendBuilder(publication, upload));
         }
     }
 
     private void add(StreamPublication publication, @Nullable LargeMessageUpload upload) {
         connections.putIfAbsent(publication.publisher(), 0L);
-        StreamRun open = openStreamRuns.get(publication.channel());
+        StreamAppendBuilder open = openStreamRuns.get(publication.channel());
         if (upload == null && open != null && open.tryAdd(publication)) {
             return;
         }
-        StreamRun run = new StreamRun(publication, upload);
+        StreamAppendBuilder run = new StreamAppendBuilder(publication, upload);
         parts.add(run);
         if (upload == null) {
             openStreamRuns.put(publication.channel(), run);
@@ -111,10 +111,10 @@ final class LogBatch {
         return before != null && before != next.connectedNanos();
     }
 
-    private ChannelRun openRun(String channel) {
-        ChannelRun run = openRuns.get(channel);
+    private ChannelAppendBuilder openRun(String channel) {
+        ChannelAppendBuilder run = openRuns.get(channel);
         if (run == null) {
-            run = new ChannelRun(channel);
+            run = new ChannelAppendBuilder(channel);
             openRuns.put(channel, run);
             parts.add(run);
         }
@@ -231,7 +231,7 @@ final class LogBatch {
     /** Tells the publishers of this sealed batch, once, that the store has not confirmed their messages. The batch may still be applied. */
     void abandonPublishes() {
         for (BatchPart part : parts) {
-            if (part instanceof ChannelRun run) {
+            if (part instanceof ChannelAppendBuilder run) {
                 run.abandon(COMMIT_UNKNOWN);
             }
         }

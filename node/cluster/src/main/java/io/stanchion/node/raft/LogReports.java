@@ -1,8 +1,8 @@
 package io.stanchion.node.raft;
 
 import io.stanchion.node.storage.DataDirectory;
-import io.stanchion.node.storage.LogCheck;
-import io.stanchion.node.storage.LogMarks;
+import io.stanchion.node.storage.RaftLogStartupCheck;
+import io.stanchion.node.storage.RaftLogWatermarks;
 import io.stanchion.proto.peer.EntryPosition;
 import io.stanchion.proto.peer.LogReport;
 import io.stanchion.raftsm.store.LogPosition;
@@ -19,20 +19,21 @@ public final class LogReports {
 
     /** The report of a node whose Raft server has not started yet. */
     public static LogReport beforeStart(DataDirectory data) throws IOException {
-        Optional<LogCheck.LogRange> range = data.log().atStart();
+        Optional<RaftLogStartupCheck.LogRange> range = data.log().atStart();
         if (data.stage() == DataDirectory.Stage.REJOINING
                 || !data.quarantineReason().isEmpty()
                 || !data.hasLog()
                 || (data.stage() == DataDirectory.Stage.JOINING
                         && data.members().isEmpty())
-                || range.filter(LogCheck.LogRange::isNothing).isPresent()) {
+                || range.filter(RaftLogStartupCheck.LogRange::isNothing).isPresent()) {
             return of(LogReport.State.UNUSABLE, data.marks().committed().term(), LogPosition.NONE, data.marks());
         }
         return range.map(read -> of(LogReport.State.USABLE, read.term(), read.end(), data.marks()))
                 .orElse(LogReport.getDefaultInstance());
     }
 
-    static LogReport whileRunning(RaftServer.Division running, BooleanSupplier isHeardByMajority, LogMarks marks) {
+    static LogReport whileRunning(
+            RaftServer.Division running, BooleanSupplier isHeardByMajority, RaftLogWatermarks marks) {
         LogReport.State state = running.getInfo().isLeaderReady() && isHeardByMajority.getAsBoolean()
                 ? LogReport.State.LEADING
                 : LogReport.State.USABLE;
@@ -43,7 +44,7 @@ public final class LogReports {
     }
 
     /** @param end of the log, which a checkpoint may have overtaken */
-    private static LogReport of(LogReport.State state, long term, LogPosition end, LogMarks marks) {
+    private static LogReport of(LogReport.State state, long term, LogPosition end, RaftLogWatermarks marks) {
         return LogReport.newBuilder()
                 .setState(state)
                 .setTerm(term)

@@ -1,6 +1,6 @@
 package io.stanchion.node.raft;
 
-import io.stanchion.node.storage.LogMarks;
+import io.stanchion.node.storage.RaftLogWatermarks;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.transport.RequestGuard;
 import java.io.IOException;
@@ -15,16 +15,16 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the {@link LogMarks} of a follower, and refuses the requests that contradict them. Raft assumes that no disk forgets anything. If
+ * Keeps the {@link RaftLogWatermarks} of a follower, and refuses the requests that contradict them. Raft assumes that no disk forgets anything. If
  * one has, a leader may lack committed entries, and Ratis would overwrite their last copy or reject that leader silently. Thread-safe.
  */
 final class LostCommitGuard implements RequestGuard {
-    private final LogMarks marks;
+    private final RaftLogWatermarks marks;
     private final Consumer<LostCommitsException> onLoss;
     private final AtomicReference<@Nullable LostCommitsException> loss = new AtomicReference<>();
 
     /** @param onLoss called once, when a leader lacks committed entries. All entries are refused from then on */
-    LostCommitGuard(LogMarks marks, Consumer<LostCommitsException> onLoss) {
+    LostCommitGuard(RaftLogWatermarks marks, Consumer<LostCommitsException> onLoss) {
         this.marks = marks;
         this.onLoss = onLoss;
     }

@@ -57,12 +57,12 @@ sealed interface ProposalItem {
     String account();
 
     /** Why the store can never hold the result; NONE if it can. */
-    Refusal.Code refusalBy(StoreConstraints constraints);
+    Refusal.Code refusalBy(StoreAdmissionPolicy constraints);
 
     /** The work was refused and will never be done. */
     void refuse(Refusal reason);
 
-    private static Refusal.Code refusalOf(AppendableMessage publication, StoreConstraints constraints) {
+    private static Refusal.Code refusalOf(AppendableMessage publication, StoreAdmissionPolicy constraints) {
         ByteBuf data = publication.largeData();
         return constraints.refusalOf(
                 publication.channel(), publication.recordBytes() + (data == null ? 0 : data.readableBytes()));
@@ -111,7 +111,7 @@ sealed interface ProposalItem {
         }
 
         @Override
-        public Refusal.Code refusalBy(StoreConstraints constraints) {
+        public Refusal.Code refusalBy(StoreAdmissionPolicy constraints) {
             return refusalOf(publication, constraints);
         }
 
@@ -158,7 +158,7 @@ sealed interface ProposalItem {
         }
 
         @Override
-        public Refusal.Code refusalBy(StoreConstraints constraints) {
+        public Refusal.Code refusalBy(StoreAdmissionPolicy constraints) {
             return refusalOf(publication, constraints);
         }
 
@@ -243,7 +243,7 @@ sealed interface ProposalItem {
         }
 
         @Override
-        public Refusal.Code refusalBy(StoreConstraints constraints) {
+        public Refusal.Code refusalBy(StoreAdmissionPolicy constraints) {
             return constraints.refusalOf(proto);
         }
 

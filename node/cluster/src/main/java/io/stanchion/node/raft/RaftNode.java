@@ -6,15 +6,15 @@ import io.stanchion.node.peer.NodeStats;
 import io.stanchion.node.peer.PeerTls;
 import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.node.storage.DataDirectory;
-import io.stanchion.node.storage.LogCheck;
+import io.stanchion.node.storage.RaftLogStartupCheck;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.peer.LogReport;
 import io.stanchion.proto.peer.Watermark;
 import io.stanchion.raftsm.correction.SnapshotRequests;
 import io.stanchion.raftsm.ratis.GroupMember;
-import io.stanchion.raftsm.ratis.RaftIds;
+import io.stanchion.raftsm.ratis.RaftPeerIds;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
-import io.stanchion.raftsm.transport.RaftTransport;
+import io.stanchion.raftsm.transport.NettyRpcType;
 import io.stanchion.raftsm.transport.TransportSettings;
 import io.stanchion.thread.Threads;
 import java.io.IOException;
@@ -96,7 +96,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
         this.data = data;
         this.machine = machine;
         this.readiness = new ReplicaReadiness(machine::appliedIndex);
-        this.groupId = RaftGroupId.valueOf(RaftIds.groupId(settings.clusterId()));
+        this.groupId = RaftGroupId.valueOf(RaftPeerIds.groupId(settings.clusterId()));
     }
 
     /**
@@ -122,7 +122,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
         }
         wasStarted = true;
         RaftServer built = RaftServer.newBuilder()
-                .setParameters(RaftTransport.use(properties, transport.with(addresses::relocate)))
+                .setParameters(NettyRpcType.use(properties, transport.with(addresses::relocate)))
                 .setServerId(RaftPeerId.valueOf(raftId))
                 .setGroup(RaftGroup.valueOf(groupId, voters))
                 .setStateMachine(machine)
@@ -148,9 +148,9 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
 
     /** Checks that the opened database was built from this log. A node that starts without data has nothing to check. */
     public void compareWithLog(long position, boolean isInstalled) throws CorruptDataException {
-        LogCheck.LogRange logRange = data.log().atStart().orElse(null);
+        RaftLogStartupCheck.LogRange logRange = data.log().atStart().orElse(null);
         if (division == null && logRange != null && !logRange.isNothing()) {
-            LogCheck.compare(logRange, position, isInstalled);
+            RaftLogStartupCheck.compare(logRange, position, isInstalled);
         }
     }
 
@@ -196,7 +196,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
             // through the division: the server-level call hands each request to another thread and waits for it
             CompletableFuture<RaftClientReply> reply = leader.equals(running.getId())
                     ? ((RaftClientAsynchronousProtocol) running).submitClientRequestAsync(request)
-                    : RaftTransport.submit(present, request);
+                    : NettyRpcType.submit(present, request);
             return reply.handle(RaftNode::answer);
         } catch (IOException | RuntimeException e) {
             return unavailable(String.valueOf(e));
@@ -257,7 +257,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
     public boolean heldLeaseAt(long nanos) {
         long leaseNanos = TimeUnit.MILLISECONDS.toNanos(settings.elections().minMillis()) * 3 / 4;
         RaftServer.Division running = division;
-        return running != null && isLeader() && RaftTransport.isConfirmedAfter(running, nanos - leaseNanos);
+        return running != null && isLeader() && NettyRpcType.isConfirmedAfter(running, nanos - leaseNanos);
     }
 
     /** Whether there is a leader that hears a majority, as far as this node knows. Without one, nothing can be stored. */
@@ -274,7 +274,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
     public String leader() {
         RaftServer.Division running = division;
         RaftPeerId leader = running == null ? null : running.getInfo().getLeaderId();
-        return leader == null ? "" : RaftIds.nodeId(leader);
+        return leader == null ? "" : RaftPeerIds.nodeId(leader);
     }
 
     /** Leader, Follower or Candidate. */
@@ -329,7 +329,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
             return Optional.empty();
         }
         for (int i = 0; i < followers.size() && followers.size() == matches.length; i++) {
-            if (RaftIds.nodeId(followers.get(i).getId()).equals(nodeId) && matches[i] >= 0) {
+            if (RaftPeerIds.nodeId(followers.get(i).getId()).equals(nodeId) && matches[i] >= 0) {
                 return Optional.of(Watermark.newBuilder()
                         .setTerm(role.getLeaderInfo().getTerm())
                         .setIndex(matches[i])

@@ -1,6 +1,6 @@
 package io.stanchion.node.raft;
 
-import io.stanchion.raftsm.ratis.RaftIds;
+import io.stanchion.raftsm.ratis.RaftPeerIds;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
@@ -38,7 +38,7 @@ final class ReplicaReadiness {
                 running.getStateMachine().getLastAppliedTermIndex().getTerm()
                         == running.getInfo().getCurrentTerm();
         String lacking =
-                catchUp.lacks(commitOf(running, RaftIds.nodeId(leader)), appliedIndex.getAsLong(), isTermApplied);
+                catchUp.lacks(commitOf(running, RaftPeerIds.nodeId(leader)), appliedIndex.getAsLong(), isTermApplied);
         if (!lacking.isEmpty()) {
             return lacking;
         }
@@ -55,7 +55,7 @@ final class ReplicaReadiness {
 
     private static OptionalLong commitOf(RaftServer.Division running, String nodeId) {
         return running.getCommitInfos().stream()
-                .filter(commit -> RaftIds.nodeId(commit.getServer()).equals(nodeId))
+                .filter(commit -> RaftPeerIds.nodeId(commit.getServer()).equals(nodeId))
                 .mapToLong(CommitInfoProto::getCommitIndex)
                 .findFirst();
     }

@@ -1,6 +1,6 @@
 package io.stanchion.node.raft;
 
-import io.stanchion.raftsm.ratis.RaftIds;
+import io.stanchion.raftsm.ratis.RaftPeerIds;
 import java.util.Collection;
 import java.util.Set;
 import org.apache.ratis.protocol.RaftPeer;
@@ -26,7 +26,7 @@ public record Voters(RaftNode node) {
     private static boolean isMajority(Set<String> nodeIds, Collection<RaftPeer> voters) {
         int count = 0;
         for (RaftPeer voter : voters) {
-            count += nodeIds.contains(RaftIds.nodeId(voter.getId())) ? 1 : 0;
+            count += nodeIds.contains(RaftPeerIds.nodeId(voter.getId())) ? 1 : 0;
         }
         return 2 * count > voters.size();
     }

@@ -1,9 +1,9 @@
 package io.stanchion.node.storage;
 
-import io.stanchion.node.config.io.OldServerStore;
+import io.stanchion.node.config.io.OldFileStoreDetector;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.ratis.GroupMember;
-import io.stanchion.raftsm.ratis.RaftIds;
+import io.stanchion.raftsm.ratis.RaftPeerIds;
 import io.stanchion.raftsm.store.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * identity   who owns this directory, and how often it was started
  * cipher     only if the data is encrypted: recognises the right key
  * lock       held while a process uses the directory
- * raft/      the Raft log and votes; {@link StoredLog} has more files about it
+ * raft/      the Raft log and votes; {@link RaftLogDirectory} has more files about it
  * db/        RocksDB
  * install/   a checkpoint that is being pulled
  * serve/     checkpoints that other nodes are copying
@@ -43,8 +43,8 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
     private static final List<String> DATA = List.of("raft", "db", "install", "serve");
     private static final List<String> OWN_FILES = List.of(
             Identity.FILE,
-            Identity.FILE + DurableFile.NEXT,
-            CipherFile.NAME,
+            Identity.FILE + AtomicFileWriter.NEXT,
+            EncryptionKeyCheckFile.NAME,
             ACCOUNTS,
             DirectoryLock.FILE,
             "raft",
@@ -60,7 +60,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
     private final long earlierIncarnation;
     private final Lock quarantineLock = new ReentrantLock();
     private final QuarantineDirectory quarantine;
-    private final StoredLog storedLog;
+    private final RaftLogDirectory storedLog;
     private volatile String quarantineReason;
 
     /** The membership stage of the node that owns this directory. */
@@ -85,7 +85,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
         this.root = root;
         this.lock = lock;
         this.identity = new IdentityFile(root, found);
-        this.storedLog = new StoredLog(root, identity);
+        this.storedLog = new RaftLogDirectory(root, identity);
         this.earlierIncarnation = found.incarnations().compared();
     }
 
@@ -105,12 +105,12 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
             Identity found = Identity.read(root, clusterId, nodeId);
             found.check(root, clusterId, nodeId);
             if (Files.exists(root.resolve(Identity.FILE))) {
-                CipherFile.check(root, encryption);
+                EncryptionKeyCheckFile.check(root, encryption);
             } else {
-                CipherFile.begin(root, encryption);
+                EncryptionKeyCheckFile.begin(root, encryption);
             }
             PrivateDirectory.restrict(root, DataDirectory::isOwn);
-            DataDirectory opened = new DataDirectory(root, lock, found, CipherFile.checkOf(encryption));
+            DataDirectory opened = new DataDirectory(root, lock, found, EncryptionKeyCheckFile.checkOf(encryption));
             opened.identity.change(self -> self.with(self.incarnations()
                     .plus(Math.max(nowMillis, self.incarnations().incarnation() + 1))));
             return opened;
@@ -137,7 +137,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
             refuseForeignFiles(root);
             Identity.read(root, clusterId, nodeId).check(root, clusterId, nodeId);
             if (Files.exists(root.resolve(Identity.FILE))) {
-                CipherFile.check(root, encryption);
+                EncryptionKeyCheckFile.check(root, encryption);
             }
             for (Path directory : missing) { // the innermost first
                 Files.delete(directory);
@@ -163,7 +163,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
     }
 
     static void createWritable(Path root) throws DataDirectoryException {
-        Optional<String> refusal = OldServerStore.refusal(root.toFile());
+        Optional<String> refusal = OldFileStoreDetector.refusal(root.toFile());
         if (refusal.isPresent()) {
             throw new DataDirectoryException(refusal.get());
         }
@@ -197,7 +197,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
 
     private static boolean isOwn(String name) {
         return OWN_FILES.contains(name)
-                || StoredLog.isOwn(name)
+                || RaftLogDirectory.isOwn(name)
                 || QuarantineDirectory.isOwn(name)
                 || SharedDirectoryLock.isOwn(name);
     }
@@ -266,17 +266,17 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
         return isFilled(raft());
     }
 
-    public StoredLog log() {
+    public RaftLogDirectory log() {
         return storedLog;
     }
 
-    public LogMarks marks() {
+    public RaftLogWatermarks marks() {
         return storedLog.marks();
     }
 
     /** The members according to the Raft log; empty if it holds none. */
     public List<GroupMember> members() throws IOException {
-        return LogCheck.members(raft());
+        return RaftLogStartupCheck.members(raft());
     }
 
     public Stage stage() {
@@ -287,7 +287,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
         identity.change(self -> self.with(next));
     }
 
-    /** The peer ID of this node in the Raft group, see {@link RaftIds}. */
+    /** The peer ID of this node in the Raft group, see {@link RaftPeerIds}. */
     public String raftId() {
         return identity.present().peerId().id();
     }
@@ -322,7 +322,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
     }
 
     private static Identity.PeerId newName(Identity self, String address) {
-        return new Identity.PeerId(RaftIds.newId(self.owner().nodeId()), address);
+        return new Identity.PeerId(RaftPeerIds.newId(self.owner().nodeId()), address);
     }
 
     /** Why this data must not be used; empty if it may be. Any thread. */

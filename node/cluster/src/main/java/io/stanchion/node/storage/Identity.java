@@ -1,7 +1,7 @@
 package io.stanchion.node.storage;
 
 import io.stanchion.node.config.ClusterConfig;
-import io.stanchion.node.config.io.OldServerStore;
+import io.stanchion.node.config.io.OldFileStoreDetector;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.CharacterCodingException;
@@ -32,7 +32,7 @@ public record Identity(
         DataDirectory.Stage stage,
         Map<String, String> knownNodes,
         Map<String, Long> peerIncarnations) {
-    public static final String FILE = OldServerStore.IDENTITY_FILE;
+    public static final String FILE = OldFileStoreDetector.IDENTITY_FILE;
 
     /** Placeholder for the directory ID of a node that this node waits for, see {@link DataDirectory#await}. */
     static final String AWAITED = "awaited";
@@ -58,7 +58,7 @@ public record Identity(
      * @param incarnation the present one, or the last one
      * @param compared the last one whose data passed the comparison with the other nodes, or was marked as not to be used
      * @param logSince the one in which the Raft log was last started anew; 0 if it never was
-     * @param hasMarks whether the log has {@link LogMarks}. An earlier version drops this, and so invalidates the marks that it ignores
+     * @param hasMarks whether the log has {@link RaftLogWatermarks}. An earlier version drops this, and so invalidates the marks that it ignores
      */
     record Incarnations(long incarnation, long compared, long logSince, boolean hasMarks) {
         /** Assigns the current process a greater number. */
@@ -256,7 +256,7 @@ public record Identity(
 
     void write(Path root) throws DataDirectoryException {
         try {
-            DurableFile.replace(root.resolve(FILE), withChecksum(text()));
+            AtomicFileWriter.replace(root.resolve(FILE), withChecksum(text()));
         } catch (AtomicMoveNotSupportedException e) {
             throw new DataDirectoryException(
                     "the file system of data directory " + root

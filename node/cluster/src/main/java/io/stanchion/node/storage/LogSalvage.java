@@ -60,7 +60,7 @@ public final class LogSalvage {
      */
     public static void readMessages(Path root, Encryption encryption, MessageSink sink) throws IOException {
         LogMessageExtractor messages = new LogMessageExtractor(encryption);
-        for (LogSegmentFile segment : LogCheck.segments(logOf(root))) {
+        for (LogSegmentFile segment : RaftLogStartupCheck.segments(logOf(root))) {
             segment.readPastDamage((bytes, entry) -> {
                 for (LogMessageExtractor.Published message : messages.read(bytes.parse(entry))) {
                     sink.accept(message);
@@ -80,14 +80,14 @@ public final class LogSalvage {
     }
 
     private static Path logOf(Path root) throws IOException {
-        return LogCheck.current(DataDirectory.logIn(root))
+        return RaftLogStartupCheck.current(DataDirectory.logIn(root))
                 .orElseThrow(() -> new IOException(root + " has no Raft log"));
     }
 
     /** Replaces the log. It is in doubt afterwards, so a member of a cluster gets what is missing from the other nodes. */
     public Result run() throws IOException {
         Path old = logOf(data.root());
-        Path work = data.root().resolve(DIRECTORY_PREFIX + "log" + DurableFile.NEXT);
+        Path work = data.root().resolve(DIRECTORY_PREFIX + "log" + AtomicFileWriter.NEXT);
         try {
             Directories.delete(work); // of an interrupted attempt
             build(old, Files.createDirectories(work.resolve(data.raft().relativize(old))));
@@ -99,7 +99,7 @@ public final class LogSalvage {
     }
 
     private void build(Path old, Path target) throws IOException {
-        for (LogSegmentFile segment : LogCheck.segments(old)) {
+        for (LogSegmentFile segment : RaftLogStartupCheck.segments(old)) {
             long first = end.index() + 1;
             ByteArrayOutputStream kept = new ByteArrayOutputStream();
             repaired += segment.readPastDamage((bytes, entry) -> keep(bytes, entry, kept));
@@ -112,16 +112,16 @@ public final class LogSalvage {
                     "the database in " + data.root()
                             + " cannot be used, and the log lacks its first entry; restore a backup, and read the later messages with \"stanchion recover messages\"");
         }
-        LogCheck.writeVote(target, Math.max(highestTerm, termIn(old)), data.raftId());
+        RaftLogStartupCheck.writeVote(target, Math.max(highestTerm, termIn(old)), data.raftId());
         LogEntryProto members = configuration != null
                 ? configuration
                 : LogEntryProto.newBuilder()
                         .setTerm(database.term())
                         .setIndex(database.index())
-                        .setConfigurationEntry(LogCheck.readConfiguration(old))
+                        .setConfigurationEntry(RaftLogStartupCheck.readConfiguration(old))
                         .build();
         if (members.getConfigurationEntry().getPeersCount() > 0) {
-            Files.write(target.resolve(LogCheck.CONFIGURATION), members.toByteArray());
+            Files.write(target.resolve(RaftLogStartupCheck.CONFIGURATION), members.toByteArray());
         }
         Directories.sync(target);
     }
@@ -145,7 +145,7 @@ public final class LogSalvage {
 
     private static long termIn(Path directory) throws IOException {
         try {
-            return LogCheck.term(directory, true);
+            return RaftLogStartupCheck.term(directory, true);
         } catch (CorruptDataException e) {
             return 0; // the entries and the other nodes know the term
         }

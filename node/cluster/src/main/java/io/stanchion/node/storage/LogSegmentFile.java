@@ -87,7 +87,7 @@ record LogSegmentFile(Path path, long start, long end) {
     }
 
     Content readToFirstProblem(EntryReader reader) throws IOException {
-        byte[] bytes = LogCheck.readAll(path);
+        byte[] bytes = RaftLogStartupCheck.readAll(path);
         LogSegmentScanner segment = new LogSegmentScanner(bytes);
         long last = start - 1;
         long term = 0;
@@ -125,7 +125,7 @@ record LogSegmentFile(Path path, long start, long end) {
      * @return the number of entries that had a wrong bit
      */
     int readPastDamage(EntryReader reader) throws IOException {
-        LogSegmentScanner segment = new LogSegmentScanner(LogCheck.readAll(path));
+        LogSegmentScanner segment = new LogSegmentScanner(RaftLogStartupCheck.readAll(path));
         int repaired = 0;
         long index = start;
         int offset = HEADER.length;

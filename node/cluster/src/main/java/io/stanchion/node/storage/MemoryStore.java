@@ -1,8 +1,8 @@
 package io.stanchion.node.storage;
 
 import io.stanchion.node.config.io.IoErrors;
-import io.stanchion.platform.FileAccess;
 import io.stanchion.platform.Platform;
+import io.stanchion.platform.PrivateFiles;
 import io.stanchion.raftsm.store.Directories;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -102,7 +102,7 @@ public final class MemoryStore implements AutoCloseable {
             lockFile.close();
             return null;
         }
-        Path directory = FileAccess.createNewPrivateDirectory(base.resolve(name));
+        Path directory = PrivateFiles.createNewPrivateDirectory(base.resolve(name));
         log.debug("memory store in {}", directory);
         return new MemoryStore(directory, lockFile);
     }

@@ -1,7 +1,7 @@
 package io.stanchion.node.storage;
 
 import io.stanchion.node.config.io.IoErrors;
-import io.stanchion.platform.FileAccess;
+import io.stanchion.platform.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -25,7 +25,7 @@ public final class PrivateDirectory {
             Files.createDirectories(parent);
         }
         if (!Files.isDirectory(directory)) {
-            FileAccess.createPrivateDirectory(directory);
+            PrivateFiles.createPrivateDirectory(directory);
         }
     }
 
@@ -37,7 +37,7 @@ public final class PrivateDirectory {
      * @param isOwn whether a file with this name belongs to this program
      */
     public static void restrict(Path directory, Predicate<String> isOwn) throws IOException {
-        if (!FileAccess.isOpenToAll(directory)) {
+        if (!PrivateFiles.isOpenToAll(directory)) {
             return;
         }
         if (isShared(directory) || !holdsOnly(directory, isOwn)) {
@@ -45,7 +45,7 @@ public final class PrivateDirectory {
             return;
         }
         try {
-            FileAccess.makePrivate(directory);
+            PrivateFiles.makePrivate(directory);
         } catch (FileSystemException e) {
             log.info("other users can enter {}, and this user cannot change its mode: {}", directory, IoErrors.of(e));
         }
@@ -53,7 +53,7 @@ public final class PrivateDirectory {
 
     private static boolean isShared(Path directory) throws IOException {
         File home = new File(System.getProperty("user.home"));
-        return FileAccess.isSticky(directory)
+        return PrivateFiles.isSticky(directory)
                 || directory.toRealPath().toString().equals(home.getCanonicalPath());
     }
 
@@ -66,7 +66,7 @@ public final class PrivateDirectory {
     /** Creates a subdirectory that the group can read, unless it exists. So the mode of the parent decides whether the group has access. */
     public static void createChild(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
-            Files.createDirectories(directory, FileAccess.mode(directory, "rwxr-x---"));
+            Files.createDirectories(directory, PrivateFiles.mode(directory, "rwxr-x---"));
         }
     }
 }

@@ -56,7 +56,7 @@ public final class QuarantineDirectory {
 
     static boolean isOwn(String fileName) {
         return fileName.equals(MARK)
-                || fileName.equals(MARK + DurableFile.NEXT)
+                || fileName.equals(MARK + AtomicFileWriter.NEXT)
                 || fileName.startsWith(ALARM)
                 || fileName.startsWith(DIRECTORY_PREFIX);
     }
@@ -86,7 +86,7 @@ public final class QuarantineDirectory {
 
     private static void writeOnce(Path file, String reason, Instant now) throws IOException {
         if (!Files.exists(file)) {
-            DurableFile.replace(file, TIME.format(now) + "\n" + reason.replaceAll("\\R", " ") + "\n");
+            AtomicFileWriter.replace(file, TIME.format(now) + "\n" + reason.replaceAll("\\R", " ") + "\n");
         }
     }
 
@@ -171,7 +171,7 @@ public final class QuarantineDirectory {
         if (Files.exists(directory)) {
             return setAside(data, reason, now.plusSeconds(1));
         }
-        DurableFile.replace(data.resolve(REASON), TIME.format(now) + "\n" + reason + "\n");
+        AtomicFileWriter.replace(data.resolve(REASON), TIME.format(now) + "\n" + reason + "\n");
         FileOperations.rename(data, directory);
         FileOperations.syncDirectory(directory.resolveSibling("."));
         return directory;

@@ -58,7 +58,7 @@ public final class Scrubber implements AutoCloseable {
     /** Returns what is corrupt; empty if nothing is, or if the round was interrupted. */
     public String round(Throttle throttle) throws InterruptedException {
         try {
-            for (LogSegmentFile segment : LogCheck.closedSegments(data.raft())) {
+            for (LogSegmentFile segment : RaftLogStartupCheck.closedSegments(data.raft())) {
                 readTwice(segment);
                 throttle.acquire(segment.bytes());
             }

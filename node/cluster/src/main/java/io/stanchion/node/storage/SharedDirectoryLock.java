@@ -30,7 +30,7 @@ public final class SharedDirectoryLock implements StoreLock {
 
     static final String LOCK_FILE = "ft-lock";
     static final String OWNER_FILE = "ft-owner";
-    private static final String SEGMENT_COPY = "ft-segment" + DurableFile.NEXT;
+    private static final String SEGMENT_COPY = "ft-segment" + AtomicFileWriter.NEXT;
 
     /** Longer than the interval of {@link #verify}, so that {@link #guardWrite} rarely reads the file. Adds to each failover. */
     static final Duration LEASE = Duration.ofMillis(400);
@@ -123,7 +123,7 @@ public final class SharedDirectoryLock implements StoreLock {
     /** Replaces the open segment with a copy. A write that the old owner had begun then goes to a file that is no longer part of the log. */
     private void detachOpenSegment() throws IOException {
         Path copy = root.resolve(SEGMENT_COPY);
-        for (LogSegmentFile segment : LogCheck.openSegments(DataDirectory.logIn(root))) {
+        for (LogSegmentFile segment : RaftLogStartupCheck.openSegments(DataDirectory.logIn(root))) {
             try {
                 Files.copy(segment.path(), copy, StandardCopyOption.REPLACE_EXISTING);
                 try (FileChannel file = FileChannel.open(copy, StandardOpenOption.WRITE)) {

@@ -63,11 +63,11 @@ class CallsTest {
         return LeaderRequest.newBuilder().setConsumer(request).build();
     }
 
-    private final class Node implements CallTransport, LeaderRequestHandler {
+    private final class Node implements LeaderCallTransport, LeaderRequestHandler {
         final String id;
-        final CallForwarder forwarder;
-        final CallServer server;
-        final CallContext context;
+        final LeaderCallForwarder forwarder;
+        final LeaderCallServer server;
+        final LeaderCallContext context;
         final ProbeResponder answers;
         final List<ConsumerRequest> received = new ArrayList<>();
         final List<NumberedReply> receivedReplies = new ArrayList<>();
@@ -93,7 +93,7 @@ class CallsTest {
                 timers.add(new Due(nowMillis + millis, task));
                 return () -> {};
             };
-            this.context = new CallContext(
+            this.context = new LeaderCallContext(
                     id,
                     this,
                     () -> leader,
@@ -102,9 +102,9 @@ class CallsTest {
                     () -> applied,
                     manual,
                     () -> nowMillis * 1_000_000);
-            this.server = new CallServer(
+            this.server = new LeaderCallServer(
                     context, this, reply -> nodes.get(id).forwarder.onReplies(List.of(reply)));
-            this.forwarder = new CallForwarder(context, frame -> server.onFrame(id, frame), 10_000, 1);
+            this.forwarder = new LeaderCallForwarder(context, frame -> server.onFrame(id, frame), 10_000, 1);
             this.answers = new ProbeResponder(context, () -> true);
             nodes.put(id, this);
         }
@@ -389,7 +389,7 @@ class CallsTest {
     void shouldAnswerAShortQueryWhileEndlessQueriesOfManyAccountsRun() {
         CountDownLatch answered = new CountDownLatch(1);
         ReceivedCall.Replies path = new ReceivedCall.Replies((request, reply) -> {}, account -> true);
-        try (ReadQueue reads = new ReadQueue(a.context, (call, isInterrupted) -> {
+        try (LeaderQueryScheduler reads = new LeaderQueryScheduler(a.context, (call, isInterrupted) -> {
             if (call.number() > 0) {
                 await().pollInterval(Duration.ofMillis(1)).until(isInterrupted::getAsBoolean);
                 throw new CancellationException();
@@ -430,7 +430,7 @@ class CallsTest {
 
         a.applied = 6;
         b.call(BARRIER);
-        pass(CatalogBarriers.WAIT_MILLIS_MAX);
+        pass(FollowerApplyBarriers.WAIT_MILLIS_MAX);
         assertThat(answeredBy()).containsExactly("NONE", "NONE");
     }
 

@@ -3,7 +3,7 @@ package io.stanchion.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.node.storage.DataDirectory;
-import io.stanchion.node.storage.LogCheck;
+import io.stanchion.node.storage.RaftLogStartupCheck;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -57,7 +57,7 @@ class CorruptDirectoryIT {
             data.log().allowCuttingDamagedTail();
             data.log().inspect();
         }
-        assertThat(LogCheck.read(harmed.directory().resolve("raft")))
-                .isEqualTo(LogCheck.read(stopped.directory().resolve("raft")));
+        assertThat(RaftLogStartupCheck.read(harmed.directory().resolve("raft")))
+                .isEqualTo(RaftLogStartupCheck.read(stopped.directory().resolve("raft")));
     }
 }

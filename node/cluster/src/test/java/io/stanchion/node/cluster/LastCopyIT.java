@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.stanchion.node.raft.LostCommitsException;
 import io.stanchion.node.storage.DataDirectory;
-import io.stanchion.node.storage.LogCheck;
-import io.stanchion.node.storage.StoredLog;
+import io.stanchion.node.storage.RaftLogDirectory;
+import io.stanchion.node.storage.RaftLogStartupCheck;
 import io.stanchion.raftsm.store.CheckpointSource;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.testkit.InSuite;
@@ -77,7 +77,7 @@ class LastCopyIT {
 
     @Test
     void shouldNotOverwriteTheLastCopyAfterAnOperatorHasForcedAVote() throws Exception {
-        LogCheck.LogRange before = LogCheck.read(DataDirectory.logIn(leader.directory()));
+        RaftLogStartupCheck.LogRange before = RaftLogStartupCheck.read(DataDirectory.logIn(leader.directory()));
         forceElection();
 
         leader.start();
@@ -85,7 +85,9 @@ class LastCopyIT {
         await().until(() -> !leader.faults.isEmpty());
         leader.stop();
         assertThat(leader.faults.remove(0)).startsWith("the cluster has lost committed entries");
-        assertThat(LogCheck.read(DataDirectory.logIn(leader.directory())).end()).isEqualTo(before.end());
+        assertThat(RaftLogStartupCheck.read(DataDirectory.logIn(leader.directory()))
+                        .end())
+                .isEqualTo(before.end());
     }
 
     @Test
@@ -96,15 +98,17 @@ class LastCopyIT {
         try (DataDirectory data = leader.openDirectory()) {
             CheckpointSource source = (nodeId, index, target) -> LogPosition.NONE;
             TestMember caller = group.follower();
-            assertThatThrownBy(() -> new GuardedCheckpoints(source, caller, data, leader).pull(successor, 0, directory))
+            assertThatThrownBy(
+                            () -> new StaleCheckpointGuard(source, caller, data, leader).pull(successor, 0, directory))
                     .hasCauseInstanceOf(LostCommitsException.class);
         }
         assertThat(leader.faults.remove(0)).startsWith("the cluster has lost committed entries");
     }
 
     private TestMember forceElection() throws Exception {
-        assertThatThrownBy(() -> StoredLog.forceVote(leader.directory())).hasMessageContaining("is not in doubt");
-        StoredLog.forceVote(rolledBack.directory());
+        assertThatThrownBy(() -> RaftLogDirectory.forceVote(leader.directory()))
+                .hasMessageContaining("is not in doubt");
+        RaftLogDirectory.forceVote(rolledBack.directory());
         started.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         return group.awaitLeader();
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.stanchion.node.raft.LogReports;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.LogFiles;
-import io.stanchion.node.storage.StoredLog;
+import io.stanchion.node.storage.RaftLogDirectory;
 import io.stanchion.proto.peer.EntryPosition;
 import io.stanchion.proto.peer.LogReport;
 import io.stanchion.raftsm.cipher.Encryption;
@@ -42,7 +42,7 @@ class LogInDoubtTest extends MembershipFixture {
         others.node("c").isUp = false;
         assertThatThrownBy(membership("b", "c")::mayVote).isInstanceOf(InterruptedException.class);
 
-        StoredLog.forceVote(directory);
+        RaftLogDirectory.forceVote(directory);
         membership("b", "c").mayVote();
 
         assertThat(data.marks().doubt()).isEmpty();
@@ -53,7 +53,7 @@ class LogInDoubtTest extends MembershipFixture {
     @ValueSource(strings = {"corrupt", "deleted", "caught up"})
     void shouldForgetAForcedVoteOnceTheLogIs(String state) throws Exception {
         startWith("a", "b");
-        StoredLog.forceVote(directory);
+        RaftLogDirectory.forceVote(directory);
         switch (state) {
             case "corrupt" -> data.markForQuarantine("a wrong checksum");
             case "deleted" -> data.deleteLog();

@@ -8,7 +8,7 @@ import io.stanchion.node.config.ElectionTimeouts;
 import io.stanchion.node.raft.TestPublication;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
-import io.stanchion.node.storage.LogCheck;
+import io.stanchion.node.storage.RaftLogStartupCheck;
 import io.stanchion.raftsm.ratis.GroupMember;
 import io.stanchion.raftsm.ratis.LogBudget;
 import io.stanchion.raftsm.store.CorruptStoreException;
@@ -205,7 +205,8 @@ class RaftNodeIT extends RaftGroupTestBase {
         List<GroupMember> voters = voters("a", "b");
         start(LogBudget.defaults(), voters, new ElectionTimeouts(3_600_000, 7_200_000));
         TestMember.together(members, TestMember::stop);
-        assertThat(LogCheck.read(DataDirectory.logIn(directory.resolve("a"))).isNothing())
+        assertThat(RaftLogStartupCheck.read(DataDirectory.logIn(directory.resolve("a")))
+                        .isNothing())
                 .isTrue();
 
         start(LogBudget.defaults(), voters, TestMember.ELECTIONS);

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stanchion.node.raft.LogReports;
 import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.node.storage.DataDirectory;
-import io.stanchion.node.storage.LogCheck;
 import io.stanchion.node.storage.LogFiles;
 import io.stanchion.node.storage.MemoryStore;
+import io.stanchion.node.storage.RaftLogStartupCheck;
 import io.stanchion.proto.peer.PeerStateReply;
 import io.stanchion.proto.peer.Watermark;
 import io.stanchion.raftsm.cipher.Encryption;
@@ -202,7 +202,7 @@ class RecoveryCasesTest {
         }
 
         LogPosition end() {
-            return data.log().atStart().map(LogCheck.LogRange::end).orElse(LogPosition.NONE);
+            return data.log().atStart().map(RaftLogStartupCheck.LogRange::end).orElse(LogPosition.NONE);
         }
 
         boolean grants(Node candidate) {

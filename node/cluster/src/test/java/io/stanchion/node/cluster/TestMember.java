@@ -103,7 +103,7 @@ final class TestMember implements RoleListener, Membership.Peers, GroupRole, Mem
                 Clock.systemUTC(),
                 System::nanoTime,
                 this,
-                new GuardedCheckpoints(this::pull, this, data, this),
+                new StaleCheckpointGuard(this::pull, this, data, this),
                 () -> false,
                 () -> raft.takeSnapshot()));
         raft = new RaftNode(settings, data, machine, other -> NodeStats.UNKNOWN, PeerTls.OFF);

@@ -122,7 +122,7 @@ class AccountTurnsTest {
                         new MemberState(id, 3, "inbox", "ack." + id, 10_000, 30 * SECOND, true, false)))
                 .toArray(Effect[]::new));
         commitReports(5);
-        leader.standStill(ProgressReporter.INTERVAL_NANOS);
+        leader.standStill(DeliveryProgressProposer.INTERVAL_NANOS);
         leader.perform(new MessagesChanged(11, 1, 1));
         leader.perform(new MessagesChanged(10, 1, 1));
         List<String> recorded = new ArrayList<>();
@@ -142,7 +142,7 @@ class AccountTurnsTest {
     @Test
     void shouldWaitForTheStreamingConsumersOfTheHomeAccountUnderItsJetStreamName() {
         commitReports(5);
-        leader.standStill(ProgressReporter.INTERVAL_NANOS);
+        leader.standStill(DeliveryProgressProposer.INTERVAL_NANOS);
         leader.perform(LeaderFixture.stored(1));
 
         assertThat(leader.term.deliveries().reports().hasUnreported("$G")).isTrue();

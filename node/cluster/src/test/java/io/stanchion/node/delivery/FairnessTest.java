@@ -15,7 +15,7 @@ final class FairnessTest {
 
     @Test
     void shouldLimitWhatAnAccountFollowsInOneIteration() {
-        MatchingBudget budget = new MatchingBudget(() -> nowNanos);
+        FilterTimeBudget budget = new FilterTimeBudget(() -> nowNanos);
 
         assertThat(IntStream.range(0, 1_000).filter(i -> budget.tryFollow(1, MILLIS)))
                 .hasSize(100);
@@ -25,7 +25,7 @@ final class FairnessTest {
     @ParameterizedTest
     @ValueSource(longs = {MILLIS, MILLIS / 10})
     void shouldGiveMatchingABurstAndThenAQuarterOfTheTimeWhateverItsEstimateIs(long estimatedNanos) {
-        MatchingBudget budget = new MatchingBudget(() -> nowNanos);
+        FilterTimeBudget budget = new FilterTimeBudget(() -> nowNanos);
         nowNanos += 10_000 * MILLIS;
         assertThat(matchedMillis(budget, estimatedNanos)).isBetween(65L, 67L);
 
@@ -36,7 +36,7 @@ final class FairnessTest {
 
     @Test
     void shouldResumeMatchingSoonAfterAPauseOfTheProcess() {
-        MatchingBudget budget = new MatchingBudget(() -> nowNanos);
+        FilterTimeBudget budget = new FilterTimeBudget(() -> nowNanos);
         budget.tryRun(MILLIS, () -> nowNanos += 60_000 * MILLIS);
         assertThat(matchedMillis(budget, MILLIS)).isZero();
 
@@ -45,7 +45,7 @@ final class FairnessTest {
         assertThat(matchedMillis(budget, MILLIS)).isPositive();
     }
 
-    private long matchedMillis(MatchingBudget budget, long estimatedNanos) {
+    private long matchedMillis(FilterTimeBudget budget, long estimatedNanos) {
         return IntStream.range(0, 1_000)
                 .filter(i -> budget.tryRun(estimatedNanos, () -> nowNanos += MILLIS))
                 .count();

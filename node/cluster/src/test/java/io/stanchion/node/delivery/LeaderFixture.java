@@ -46,7 +46,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A term that the test drives by hand: its time, its log, its store; on a real router. */
-final class LeaderFixture implements ReplicatedLog, AckSources, MessageReader {
+final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageReader {
     static final long MILLI = 1_000_000L;
     static final long SECOND = 1_000 * MILLI;
     static final long TERM = 7;

@@ -204,7 +204,7 @@ class LeaderTermTest {
         leader.perform(LeaderFixture.subscribed(1, "inbox", 1), LeaderFixture.subscribed(2, "inbox", 1));
         leader.acknowledge(1, 1, 1, 7);
         leader.acknowledge(2, 1, 1, 8);
-        leader.pass(ProgressReporter.INTERVAL_NANOS);
+        leader.pass(DeliveryProgressProposer.INTERVAL_NANOS);
 
         assertThat(leader.proposed).filteredOn(CommandProto::hasProgress).hasSize(1);
         assertThat(leader.recorded).isEmpty();
@@ -223,7 +223,7 @@ class LeaderTermTest {
         assertThat(leader.recorded).isEmpty();
 
         leader.perform(new Effect.TermBegun(0, List.of()));
-        leader.pass(ProgressReporter.INTERVAL_NANOS);
+        leader.pass(DeliveryProgressProposer.INTERVAL_NANOS);
         assertThat(leader.recorded).containsExactly("b [7]");
     }
 
@@ -233,9 +233,9 @@ class LeaderTermTest {
         leader.subscribe("inbox");
         leader.perform(LeaderFixture.subscribed(1, "inbox", 1));
         leader.acknowledge(1, 1, 1, 7);
-        leader.pass(ProgressReporter.INTERVAL_NANOS);
+        leader.pass(DeliveryProgressProposer.INTERVAL_NANOS);
         leader.refuse();
-        leader.pass(ProgressReporter.INTERVAL_NANOS);
+        leader.pass(DeliveryProgressProposer.INTERVAL_NANOS);
         leader.answer();
 
         assertThat(leader.recorded).containsExactly("b [7]");

@@ -79,7 +79,7 @@ final class MemoryCostTest {
                     subscribe(group);
                     subscribe(group);
                     close(first);
-                    leader.pass(ProgressReporter.INTERVAL_NANOS);
+                    leader.pass(DeliveryProgressProposer.INTERVAL_NANOS);
                     answerLeader();
                 },
                 2);
@@ -197,7 +197,7 @@ final class MemoryCostTest {
 
     /** Puts the reports of the leader into the log. */
     private void answerLeader() {
-        leader.pass(ProgressReporter.INTERVAL_NANOS);
+        leader.pass(DeliveryProgressProposer.INTERVAL_NANOS);
         while (!leader.proposed.isEmpty()) {
             apply(leader.proposed.remove(0).toBuilder());
             leader.answer();

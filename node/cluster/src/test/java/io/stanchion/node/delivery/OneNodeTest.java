@@ -18,7 +18,7 @@ import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.AckSink;
-import io.stanchion.gateway.service.ExposedChannels;
+import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.gateway.stan.SessionView;
 import io.stanchion.gateway.stan.StanContext;
 import io.stanchion.gateway.stan.StanCounters;
@@ -119,7 +119,7 @@ class OneNodeTest {
                 sessions,
                 inbox -> null,
                 channel -> List.of(),
-                ExposedChannels.NONE,
+                JetStreamChannelView.NONE,
                 () -> true,
                 MemoryPlan.ofWholeHeap());
         new StanService(new StanSubjects("c", StanSubjects.DISCOVER_PREFIX), context, new StanCounters()).start();
@@ -448,7 +448,7 @@ class OneNodeTest {
         }
     };
 
-    private final AckSources keepers = new AckSources() {
+    private final DeliveryGateways keepers = new DeliveryGateways() {
         @Override
         public Set<String> ask(long leading) {
             return Set.of();

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * Three nodes in one thread, on a clock of their own. The machine, the leader's term, the routers, the uncommitted acks and the prefetch
  * buffers are the real ones; the connections between the nodes are queues that may stall and break.
  */
-final class SimulatedCluster implements AckSources {
+final class SimulatedCluster implements DeliveryGateways {
     private static final long LOOK_NANOS = 250 * MILLI;
     private static final int NEVER_MILLIS = 100_000_000;
 

@@ -1,7 +1,7 @@
 package io.stanchion.node.delivery;
 
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.PublishOrder;
+import io.stanchion.gateway.core.PublishOrderBarrier;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.proto.Login;
@@ -27,8 +27,8 @@ record StubSender(String user) implements Sender {
     public void reserve(Subject inbox) {}
 
     @Override
-    public PublishOrder publishOrder() {
-        return PublishOrder.UNKNOWN;
+    public PublishOrderBarrier publishOrder() {
+        return PublishOrderBarrier.UNKNOWN;
     }
 
     @Override

@@ -177,7 +177,7 @@ class UncommittedAcksTest {
         book.ack(INBOX, 2, "");
 
         assertThat(book.uncommitted(INBOX).getRangesList()).containsExactly(1L, 1L);
-        assertThat(book.framesForNewLeader(2).get(0).getSerializedSize()).isLessThan(OpenAckLimits.INBOX_BYTES_MAX);
+        assertThat(book.framesForNewLeader(2).get(0).getSerializedSize()).isLessThan(AckOverflowQuota.INBOX_BYTES_MAX);
     }
 
     @Test
@@ -187,7 +187,7 @@ class UncommittedAcksTest {
         for (int i = 0; i < 2_000; i++) {
             book.ack(i + "x".repeat(4_000), 1, "eve");
         }
-        for (int i = 1; i <= OpenAckLimits.ACKS_MAX; i++) {
+        for (int i = 1; i <= AckOverflowQuota.ACKS_MAX; i++) {
             book.ack("flood", i, "eve");
         }
 

@@ -10,7 +10,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
-import io.stanchion.gateway.core.flow.TimeShare;
+import io.stanchion.gateway.core.flow.TimeSliceScheduler;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.memory.MemoryPlan;
@@ -242,7 +242,7 @@ class InboundMeshStreamIT {
     private Received subscribeSlowly() {
         loop.freezeTime();
         router.subscribe(Subject.of("slow"), null, SubscriptionScope.CLUSTER, message -> {
-            nowNanos += TimeShare.TURN_NANOS;
+            nowNanos += TimeSliceScheduler.TURN_NANOS;
             return true;
         });
         return subscribe("slow");

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.flow.Backpressure;
-import io.stanchion.gateway.core.flow.TaskQueue;
-import io.stanchion.gateway.core.flow.TimeShare;
+import io.stanchion.gateway.core.flow.ResumableTaskQueue;
+import io.stanchion.gateway.core.flow.TimeSliceScheduler;
 import io.stanchion.testkit.Timeouts;
 import java.io.IOException;
 import java.util.List;
@@ -43,7 +43,7 @@ class MeshFloodIT {
                     && a.accounts.named("SHOP").router().hasInterest(Subject.of("orders")));
             Object connection = a.destination("flood");
 
-            TaskQueue input = new TaskQueue(new TimeShare(loop, System::nanoTime), policy);
+            ResumableTaskQueue input = new ResumableTaskQueue(new TimeSliceScheduler(loop, System::nanoTime), policy);
             for (int i = 0; i < MESSAGES; i++) {
                 input.add(() -> a.publish("flood", PAYLOAD));
                 input.add(() -> a.publishIn("SHOP", "orders", "small"));

@@ -22,7 +22,7 @@ public final class StalledHandshakes implements AutoCloseable {
     /** Opens more connections than the port keeps. */
     public static StalledHandshakes exceedingQuota(int port) throws IOException {
         StalledHandshakes unauthenticated = new StalledHandshakes();
-        for (int i = 0; i < ConnectionQuota.HANDSHAKES_MAX + SURPLUS; i++) {
+        for (int i = 0; i < TlsHandshakeQuota.HANDSHAKES_MAX + SURPLUS; i++) {
             unauthenticated.sockets.add(
                     SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
         }

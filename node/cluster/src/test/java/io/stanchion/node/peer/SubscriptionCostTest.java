@@ -6,14 +6,14 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.stanchion.gateway.connection.ClientPortSettings;
 import io.stanchion.gateway.connection.ConnectionLimits;
-import io.stanchion.gateway.connection.GatewayState;
+import io.stanchion.gateway.connection.GatewayContext;
 import io.stanchion.gateway.connection.NatsSocketHandler;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.router.SubscriptionHeapCost;
 import io.stanchion.gateway.security.User.ConnectionType;
-import io.stanchion.gateway.websocket.UpgradeRequest;
+import io.stanchion.gateway.websocket.UpgradeClientInfo;
 import io.stanchion.gateway.wire.ServerInfo;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.peer.Interest;
@@ -80,12 +80,12 @@ class SubscriptionCostTest {
     }
 
     private EmbeddedChannel connect() {
-        GatewayState gateway =
-                new GatewayState(here, ConnectionLimits.defaults(), 1, 0, () -> false, () -> true, () -> 0);
+        GatewayContext gateway =
+                new GatewayContext(here, ConnectionLimits.defaults(), 1, 0, () -> false, () -> true, () -> 0);
         ClientPortSettings port = gateway.newPort(
                 ConnectionType.STANDARD,
                 new ServerInfo("N", "n", "2", "", 1, 1_000, "", List.of(), false, ServerInfo.Requirements.NONE, null));
-        EmbeddedChannel client = new EmbeddedChannel(new NatsSocketHandler(gateway, port, UpgradeRequest.UNKNOWN));
+        EmbeddedChannel client = new EmbeddedChannel(new NatsSocketHandler(gateway, port, UpgradeClientInfo.UNKNOWN));
         send(client, "CONNECT {\"verbose\":false}");
         return client;
     }

@@ -18,7 +18,7 @@ class StoreOutageTest extends LogFixture {
         turn();
         leader.open().get(0).applyAndAnswer();
         turn();
-        log.constrainBy(new StoreConstraints() {
+        log.constrainBy(new StoreAdmissionPolicy() {
             @Override
             public Refusal.Code publishRefusal() {
                 return isDown ? Refusal.Code.DATABASE_UNAVAILABLE : Refusal.Code.NONE;

@@ -111,10 +111,10 @@ class DamagedLogTest {
     @Test
     void shouldBeInDoubtWhenItsMarksAreDamagedOrGone() throws IOException {
         writeLog(LAST, CLUSTER);
-        Files.write(root.resolve(LogMarksFile.NAME), new byte[512]);
+        Files.write(root.resolve(RaftLogWatermarksFile.NAME), new byte[512]);
         assertThat(doubtAtStart()).contains("is corrupt");
 
-        Files.delete(root.resolve(LogMarksFile.NAME));
+        Files.delete(root.resolve(RaftLogWatermarksFile.NAME));
         assertThat(doubtAtStart()).contains("cannot be read");
     }
 
@@ -158,7 +158,7 @@ class DamagedLogTest {
         }
         try (DataDirectory data = open()) {
             assertThat(data.marks().termStarts())
-                    .hasSize(LogMarksFile.TERM_STARTS_MAX)
+                    .hasSize(RaftLogWatermarksFile.TERM_STARTS_MAX)
                     .endsWith(new LogPosition(49, 98));
         }
     }

@@ -55,7 +55,7 @@ public final class LogFiles {
         members.forEach(id ->
                 group.addPeers(new GroupMember(id, id, 4300, 4301).toRaft().getRaftPeerProto()));
         Files.write(
-                current.resolve(LogCheck.CONFIGURATION),
+                current.resolve(RaftLogStartupCheck.CONFIGURATION),
                 LogEntryProto.newBuilder().setConfigurationEntry(group).build().toByteArray());
         data.log().skipToTerm(1);
         data.enter(DataDirectory.Stage.MEMBER);
@@ -97,11 +97,11 @@ public final class LogFiles {
     }
 
     private static void leaveOpen(Path root, String bootId) throws IOException {
-        LogMarksFile.Content closed = LogMarksFile.read(root, bootId);
-        LogMarksFile.create(
+        RaftLogWatermarksFile.Content closed = RaftLogWatermarksFile.read(root, bootId);
+        RaftLogWatermarksFile.create(
                         root,
                         bootId,
-                        new LogMarksFile.Content(
+                        new RaftLogWatermarksFile.Content(
                                 closed.confirmed(), closed.committed(), closed.termStarts(), "", false))
                 .close();
     }

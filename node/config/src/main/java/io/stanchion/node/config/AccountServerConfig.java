@@ -1,6 +1,6 @@
 package io.stanchion.node.config;
 
-import io.stanchion.gateway.security.tls.ClientTlsFiles;
+import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
 import io.stanchion.node.config.type.Secret;
 import java.net.URI;
@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param login {@code user:password} for HTTP basic authentication; empty for none
  * @param tls applies to an https URL
  */
-public record AccountServerConfig(URI url, Secret login, ClientTlsFiles tls) {
+public record AccountServerConfig(URI url, Secret login, OutboundTlsSettings tls) {
     /** Empty unless the text is an http or https URL without a query. */
     public static Optional<AccountServerConfig> parse(String text) {
         try {
@@ -44,15 +44,16 @@ public record AccountServerConfig(URI url, Secret login, ClientTlsFiles tls) {
     }
 
     /** The values of the block {@code resolver_tls}; a file is empty if it is not set. */
-    public static ClientTlsFiles tls(String certificateFile, String keyFile, String authorityFile, boolean isInsecure) {
-        return new ClientTlsFiles(
+    public static OutboundTlsSettings tls(
+            String certificateFile, String keyFile, String authorityFile, boolean isInsecure) {
+        return new OutboundTlsSettings(
                 new Named("resolver_tls.cert_file", certificateFile),
                 new Named("resolver_tls.key_file", keyFile),
                 new Named("resolver_tls.ca_file", authorityFile),
                 isInsecure);
     }
 
-    public AccountServerConfig with(ClientTlsFiles files) {
+    public AccountServerConfig with(OutboundTlsSettings files) {
         return new AccountServerConfig(url, login, files);
     }
 

@@ -58,7 +58,7 @@ public final class AdminCommands {
     private static final int PATTERNS_MAX = 100;
 
     private final ReplicatedLog replicated;
-    private final OldServerCheck opening;
+    private final OldServerStoppedCheck opening;
     private final FeatureLevelUpgrader level;
     private final ReplicaView replica;
     private final StreamCommands streams;
@@ -74,7 +74,7 @@ public final class AdminCommands {
      */
     public AdminCommands(
             ReplicatedLog replicated,
-            OldServerCheck opening,
+            OldServerStoppedCheck opening,
             FeatureLevelUpgrader level,
             ReplicaView replica,
             StreamInventory streams,

@@ -39,7 +39,7 @@ public final class AdminQueries {
     private final ReplicaView replica;
     private final ChannelInventory inventory;
     private final StreamQueries streams;
-    private final StoredMessages messages;
+    private final StoredMessageReader messages;
     private final BooleanSupplier isHeardByMajority;
 
     /** @param isHeardByMajority whether this node, as the leader, hears from a majority */
@@ -48,7 +48,7 @@ public final class AdminQueries {
             ReplicaView replica,
             ChannelInventory inventory,
             StreamInventory streams,
-            StoredMessages messages,
+            StoredMessageReader messages,
             BooleanSupplier isHeardByMajority) {
         this.clusterId = clusterId;
         this.replica = replica;

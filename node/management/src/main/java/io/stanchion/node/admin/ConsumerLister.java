@@ -1,6 +1,6 @@
 package io.stanchion.node.admin;
 
-import io.stanchion.gateway.service.LeaderCalls;
+import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;
 import io.stanchion.proto.jetstream.ListQuery;
@@ -24,16 +24,16 @@ final class ConsumerLister {
 
     private static final long LISTING_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
-    private final LeaderCalls leader;
+    private final LeaderRpcClient leader;
     private final long deadlineNanos = System.nanoTime() + LISTING_NANOS_MAX;
     private final Queue<Page> wanted = new ArrayDeque<>();
-    private final List<StreamConsumer> found = new ArrayList<>();
+    private final List<StreamConsumerSnapshot> found = new ArrayList<>();
 
     private record Page(StoredStream stream, int offset) {}
 
     private record Requested(Page page, CompletableFuture<LeaderReply> reply) {}
 
-    ConsumerLister(LeaderCalls leader) {
+    ConsumerLister(LeaderRpcClient leader) {
         this.leader = leader;
     }
 
@@ -42,7 +42,8 @@ final class ConsumerLister {
      *
      * @throws TimeoutException if there is no leader, or it is overloaded
      */
-    List<StreamConsumer> list(List<StoredStream> streams, int max) throws InterruptedException, TimeoutException {
+    List<StreamConsumerSnapshot> list(List<StoredStream> streams, int max)
+            throws InterruptedException, TimeoutException {
         streams.stream()
                 .filter(stream -> stream.state().getConsumerCount() > 0)
                 .forEach(stream -> wanted.add(new Page(stream, 0)));
@@ -55,7 +56,7 @@ final class ConsumerLister {
                 add(requested.page, await(requested.reply));
             }
         }
-        return found.stream().sorted(StreamConsumer.BY_NAME).limit(max).toList();
+        return found.stream().sorted(StreamConsumerSnapshot.BY_NAME).limit(max).toList();
     }
 
     private Requested request(Page page) {
@@ -86,7 +87,7 @@ final class ConsumerLister {
 
     /** The reply for a stream that was deleted meanwhile has no consumers. */
     private void add(Page page, QueryReply reply) {
-        reply.getConsumersList().forEach(info -> found.add(new StreamConsumer(page.stream, info)));
+        reply.getConsumersList().forEach(info -> found.add(new StreamConsumerSnapshot(page.stream, info)));
         int next = page.offset + reply.getConsumersCount();
         if (reply.getConsumersCount() > 0 && next < reply.getTotal()) {
             wanted.add(new Page(page.stream, next));

@@ -1,6 +1,6 @@
 package io.stanchion.node.admin;
 
-import io.stanchion.gateway.service.LeaderCalls;
+import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.AccountUsage;
@@ -52,7 +52,7 @@ public interface JetStreamView {
     /** Only the leader knows the state of the other members. */
     ClusterInfo cluster();
 
-    LeaderCalls leader();
+    LeaderRpcClient leader();
 
     MessageCounters traffic();
 }

@@ -12,7 +12,7 @@ import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.node.audit.AuditLog;
 import io.stanchion.node.peer.AdminCalls;
-import io.stanchion.node.peer.MembershipCall;
+import io.stanchion.node.peer.MembershipChangeCall;
 import io.stanchion.node.peer.PeerAddress;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.node.raft.RaftSettings;
@@ -170,7 +170,8 @@ public final class NatsMembershipRequests implements AutoCloseable {
         StatusReply members = StatusReply.newBuilder()
                 .addAllMembers(raft.members().stream().map(GroupMember::toProto).toList())
                 .build();
-        new MembershipCall(calls, request, List.of(new PeerAddress("", self.host(), self.peerPort())), members).make();
+        new MembershipChangeCall(calls, request, List.of(new PeerAddress("", self.host(), self.peerPort())), members)
+                .make();
     }
 
     private ChangeRequest.Builder add(String nodeId) throws AdminException {

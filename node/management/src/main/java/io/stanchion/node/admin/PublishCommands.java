@@ -1,8 +1,8 @@
 package io.stanchion.node.admin;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.LargeMessageUpload;
-import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.Records;
 import io.stanchion.proto.admin.MessagePart;
 import io.stanchion.proto.admin.PublishRequest;
@@ -39,7 +39,7 @@ record PublishCommands(List<CommandProto> commands, int messages) {
             return ofPart(request.getChannel(), request.getPart(), ByteString.copyFrom(payloads));
         }
         for (ByteString payload : payloads) {
-            checkSize(payload.size(), Math.min(max, LargeRecord.INLINE_BYTES_MAX));
+            checkSize(payload.size(), Math.min(max, LargeMessageReference.INLINE_BYTES_MAX));
         }
         if (request.getSerializedSize() > REQUEST_BYTES_MAX) {
             throw new AdminException(
@@ -58,7 +58,7 @@ record PublishCommands(List<CommandProto> commands, int messages) {
                 && offset % LargeMessageUpload.CHUNK_BYTES == 0
                 && !data.isEmpty()
                 && data.size() == upload.chunkBytes(offset);
-        if (!isChunk || upload.bytes() <= LargeRecord.INLINE_BYTES_MAX) {
+        if (!isChunk || upload.bytes() <= LargeMessageReference.INLINE_BYTES_MAX) {
             throw new AdminException(
                     Refused.INVALID,
                     "only a message above 1 MB has parts, and each but the last has " + LargeMessageUpload.CHUNK_BYTES

@@ -29,13 +29,13 @@ final class StreamConsumerDiagnosis {
     /** Clients choose the number and the length of subjects. */
     private static final int SUBJECTS_CHARS_MAX = 200;
 
-    private final StreamConsumer consumer;
+    private final StreamConsumerSnapshot consumer;
     private final ConsumerInfo info;
     private final StreamConsumerSummary summary;
     private final String title;
     private final List<String> sentences = new ArrayList<>();
 
-    private StreamConsumerDiagnosis(StreamConsumer consumer, StreamConsumerSummary summary) {
+    private StreamConsumerDiagnosis(StreamConsumerSnapshot consumer, StreamConsumerSummary summary) {
         this.consumer = consumer;
         this.info = consumer.info();
         this.summary = summary;
@@ -53,7 +53,7 @@ final class StreamConsumerDiagnosis {
                 + ". A consumer that is not durable is deleted when no client uses it.";
     }
 
-    static Progress progressOf(StreamConsumer consumer, long nowNanos) {
+    static Progress progressOf(StreamConsumerSnapshot consumer, long nowNanos) {
         ConsumerInfo info = consumer.info();
         ConsumerActivity activity = info.getActivity();
         long activeNanos = Math.max(
@@ -71,7 +71,7 @@ final class StreamConsumerDiagnosis {
     }
 
     /** @param matchesNothing whether it is known that no stored message matches the filter */
-    static String of(StreamConsumer consumer, StreamConsumerSummary summary, BooleanSupplier matchesNothing) {
+    static String of(StreamConsumerSnapshot consumer, StreamConsumerSummary summary, BooleanSupplier matchesNothing) {
         StreamConsumerDiagnosis diagnosis = new StreamConsumerDiagnosis(consumer, summary);
         if (consumer.lag() == 0) {
             diagnosis.explainCaughtUp(matchesNothing);

@@ -61,7 +61,8 @@ public final class StreamInventory {
      *
      * @throws TimeoutException if there is no leader, or it is overloaded
      */
-    public List<StreamConsumer> consumers(List<StoredStream> streams) throws InterruptedException, TimeoutException {
+    public List<StreamConsumerSnapshot> consumers(List<StoredStream> streams)
+            throws InterruptedException, TimeoutException {
         return new ConsumerLister(view.leader()).list(streams, CONSUMERS_MAX);
     }
 
@@ -91,13 +92,13 @@ public final class StreamInventory {
     }
 
     /** The age of the lag is unknown for the consumers that are reached after a second of reading. */
-    public List<StreamConsumerSummary> summaries(List<StreamConsumer> consumers) {
+    public List<StreamConsumerSummary> summaries(List<StreamConsumerSnapshot> consumers) {
         BooleanSupplier mayRead = newReadLimit();
         return consumers.stream().map(consumer -> summary(consumer, mayRead)).toList();
     }
 
     /** As {@link #summaries}, with an explanation of each consumer. */
-    public List<StreamConsumerSummary> explained(List<StreamConsumer> consumers) {
+    public List<StreamConsumerSummary> explained(List<StreamConsumerSnapshot> consumers) {
         BooleanSupplier mayRead = newReadLimit();
         return consumers.stream().map(consumer -> explained(consumer, mayRead)).toList();
     }
@@ -107,14 +108,14 @@ public final class StreamInventory {
         return () -> System.nanoTime() - began < READ_NANOS_MAX;
     }
 
-    private StreamConsumerSummary explained(StreamConsumer consumer, BooleanSupplier mayRead) {
+    private StreamConsumerSummary explained(StreamConsumerSnapshot consumer, BooleanSupplier mayRead) {
         StreamConsumerSummary summary = summary(consumer, mayRead);
         BooleanSupplier matchesNothing = () -> firstMatch(consumer, 1, mayRead).equals(OptionalLong.of(0));
         String explanation = StreamConsumerDiagnosis.of(consumer, summary, matchesNothing);
         return summary.toBuilder().setExplanation(explanation).build();
     }
 
-    private StreamConsumerSummary summary(StreamConsumer consumer, BooleanSupplier mayRead) {
+    private StreamConsumerSummary summary(StreamConsumerSnapshot consumer, BooleanSupplier mayRead) {
         ConsumerInfo info = consumer.info();
         StreamConsumerSummary.Builder summary = StreamConsumerSummary.newBuilder()
                 .setAccount(consumer.stream().account())
@@ -140,13 +141,13 @@ public final class StreamInventory {
     }
 
     /** 0 if it is unknown. */
-    private long lagMillis(StreamConsumer consumer, BooleanSupplier mayRead) {
+    private long lagMillis(StreamConsumerSnapshot consumer, BooleanSupplier mayRead) {
         long oldest = firstMatch(consumer, consumer.lagFrom(), mayRead).orElse(0);
         long nanos = oldest == 0 ? 0 : storedTimes.nanosOf(consumer.stream().id(), oldest, mayRead);
         return nanos == 0 ? 0 : Math.max(1, millisSince(nanos));
     }
 
-    private OptionalLong firstMatch(StreamConsumer consumer, long from, BooleanSupplier mayRead) {
+    private OptionalLong firstMatch(StreamConsumerSnapshot consumer, long from, BooleanSupplier mayRead) {
         return mayRead.getAsBoolean()
                 ? view.firstMatch(consumer.stream().id(), SubjectFilter.of(consumer.filters()), from)
                 : OptionalLong.empty();

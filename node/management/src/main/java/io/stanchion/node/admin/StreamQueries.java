@@ -35,7 +35,7 @@ final class StreamQueries {
     void listConsumers(StreamConsumersRequest request, AdminReply.Builder reply)
             throws AdminException, InterruptedException {
         List<StoredStream> streams = find(request.getStream());
-        List<StreamConsumer> consumers = consumersOf(streams);
+        List<StreamConsumerSnapshot> consumers = consumersOf(streams);
         int explained = request.getExplained() ? Math.min(consumers.size(), EXPLAINED_MAX) : 0;
         List<StreamConsumerSummary> summaries = new ArrayList<>(inventory.explained(consumers.subList(0, explained)));
         summaries.addAll(inventory.summaries(consumers.subList(explained, consumers.size())));
@@ -53,11 +53,11 @@ final class StreamQueries {
      */
     List<String> explain(String name, String consumer) throws AdminException, InterruptedException {
         List<StoredStream> streams = find(name);
-        List<StreamConsumer> all = consumersOf(streams);
+        List<StreamConsumerSnapshot> all = consumersOf(streams);
         if (all.isEmpty()) {
             return streams.stream().map(StreamConsumerDiagnosis::ofUnread).toList();
         }
-        List<StreamConsumer> asked = all.stream()
+        List<StreamConsumerSnapshot> asked = all.stream()
                 .filter(each -> consumer.isEmpty() || each.name().equals(consumer))
                 .limit(EXPLAINED_MAX)
                 .toList();
@@ -68,7 +68,9 @@ final class StreamQueries {
                     "stream " + name + " has no consumer \"" + consumer + "\""
                             + HumanFormat.didYouMean(
                                     consumer,
-                                    all.stream().map(StreamConsumer::name).toList(),
+                                    all.stream()
+                                            .map(StreamConsumerSnapshot::name)
+                                            .toList(),
                                     listing));
         }
         return inventory.explained(asked).stream()
@@ -123,7 +125,8 @@ final class StreamQueries {
                 .toList();
     }
 
-    private List<StreamConsumer> consumersOf(List<StoredStream> streams) throws AdminException, InterruptedException {
+    private List<StreamConsumerSnapshot> consumersOf(List<StoredStream> streams)
+            throws AdminException, InterruptedException {
         if (!streams.isEmpty() && !inventory.isServed()) {
             throw new AdminException(
                     Refused.UNAVAILABLE,

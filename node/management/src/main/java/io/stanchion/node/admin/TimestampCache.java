@@ -1,7 +1,7 @@
 package io.stanchion.node.admin;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.raftsm.store.MessageReader;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -64,7 +64,7 @@ final class TimestampCache {
                 }
 
                 @Override
-                public void onLargeMessage(long sequence, long nanos, LargeRecord record) {
+                public void onLargeMessage(long sequence, long nanos, LargeMessageReference record) {
                     found.set(nanos);
                 }
             });

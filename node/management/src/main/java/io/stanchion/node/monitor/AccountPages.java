@@ -34,7 +34,7 @@ final class AccountPages {
         if (!name.isEmpty() && !accounts.contains(name)) {
             throw new BadQueryException("Account " + name + " does not exist");
         }
-        return JsonRecords.page(
+        return RecordJsonWriter.page(
                 nodeInfo.memory(),
                 new Accountz(
                         nodeInfo.names().serverId(),

@@ -104,7 +104,7 @@ final class AdminApi {
             access.checkOrigin(request);
             String word = word(request);
             return switch (word) {
-                case "" -> page(JsonRecords.compact(index()));
+                case "" -> page(RecordJsonWriter.compact(index()));
                 case WHO_AM_I -> whoAmI(request);
                 default -> {
                     NamedAdminRequest named = NamedAdminRequest.of(word)
@@ -170,7 +170,7 @@ final class AdminApi {
     }
 
     private static Page refusal(int status, String reason, String kind) {
-        String body = JsonRecords.compact(new Refusal(reason, kind));
+        String body = RecordJsonWriter.compact(new Refusal(reason, kind));
         Map<String, String> headers = new HashMap<>(HEADERS);
         if (status == Page.UNAUTHORIZED) {
             headers.put("www-authenticate", "Basic realm=\"Stanchion\", charset=\"UTF-8\"");
@@ -190,7 +190,7 @@ final class AdminApi {
             }
             reason = String.valueOf(e.getMessage());
         }
-        return page(JsonRecords.compact(new WhoAmI(!operator.isEmpty(), operator, access.hasAdmins(), reason)));
+        return page(RecordJsonWriter.compact(new WhoAmI(!operator.isEmpty(), operator, access.hasAdmins(), reason)));
     }
 
     private Index index() {

@@ -5,7 +5,7 @@ import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.FailedLoginLogger;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.wire.Credentials;
-import io.stanchion.gateway.wire.NatsWriter;
+import io.stanchion.gateway.wire.NatsLineEncoder;
 import io.stanchion.node.config.AdminConfig;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -148,7 +148,7 @@ final class AdminApiAuthorizer {
     void countFailedLogin(ApiRequest request) {
         loginThrottle.add(request.client());
         String address = request.client().getHostAddress();
-        String user = NatsWriter.quoted(credentials(request).user());
+        String user = NatsLineEncoder.quoted(credentials(request).user());
         failedLogins.write(address, address + " - monitoring - authentication error - User " + user);
     }
 

@@ -13,7 +13,7 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON of the pages of {@link ConnectionPages}, for {@link JsonRecords}. Lists are iterators, so that their elements are made only while the
+ * The JSON of the pages of {@link ConnectionPages}, for {@link RecordJsonWriter}. Lists are iterators, so that their elements are made only while the
  * page is below its size limit.
  */
 final class ConnectionJson {

@@ -82,7 +82,7 @@ final class ConnectionPages {
         Iterator<Connection> connections = page.stream()
                 .map(status -> connection(status, now, withUser ? Login.of(status) : null, subscriptions))
                 .iterator();
-        return JsonRecords.page(
+        return RecordJsonWriter.page(
                 nodeInfo.memory(),
                 new Connz(nodeInfo.names().serverId(), now, page.size(), all.size(), offset, limit, connections));
     }
@@ -221,7 +221,7 @@ final class ConnectionPages {
                 .map(status -> new AccountInterest(status.account(), interest(status)))
                 .iterator();
         SubscriptionCounters counters = SubscriptionCounters.of(count, gateway);
-        return JsonRecords.page(
+        return RecordJsonWriter.page(
                 nodeInfo.memory(),
                 new Subsz(nodeInfo.names().serverId(), clock.instant(), counters, all.size(), offset, limit, page));
     }

@@ -54,7 +54,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private final AdminApi api;
     private final PageThreads threads;
     private final IdleConnections idle;
-    private final RequestThrottle throttle;
+    private final HttpDecoderFlowControl throttle;
     private @Nullable Future<?> deadline;
 
     /** Cancels a queued login. */
@@ -68,7 +68,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     /** When the current request arrived. Read by the thread that builds the answer. */
     private long arrivalNanos;
 
-    HttpConnection(Pages pages, AdminApi api, PageThreads threads, IdleConnections idle, RequestThrottle throttle) {
+    HttpConnection(
+            Pages pages, AdminApi api, PageThreads threads, IdleConnections idle, HttpDecoderFlowControl throttle) {
         this.throttle = throttle;
         this.idle = idle;
         this.pages = pages;
@@ -233,7 +234,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
      */
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event instanceof RequestThrottle.Refusal refusal) {
+        if (event instanceof HttpDecoderFlowControl.Refusal refusal) {
             refuse(ctx, refusal.status());
         } else if (event instanceof SslCloseCompletionEvent) {
             isLastRequest = true;

@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
-/** The JSON of {@link JetStreamPages}, for {@link JsonRecords}. Streams and consumers are written as in the API of JetStream. */
+/** The JSON of {@link JetStreamPages}, for {@link RecordJsonWriter}. Streams and consumers are written as in the API of JetStream. */
 final class JetStreamJson {
     private JetStreamJson() {}
 

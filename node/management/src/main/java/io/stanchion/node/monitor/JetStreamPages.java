@@ -3,13 +3,13 @@ package io.stanchion.node.monitor;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stanchion.gateway.jetstream.ApiJson;
-import io.stanchion.gateway.jetstream.ClusterJson;
 import io.stanchion.gateway.jetstream.ConsumerInfoJson;
+import io.stanchion.gateway.jetstream.RaftGroupInfoJson;
 import io.stanchion.gateway.jetstream.StreamInfoJson;
 import io.stanchion.node.admin.JetStreamView;
 import io.stanchion.node.admin.JetStreamView.ApiRequests;
 import io.stanchion.node.admin.StoredStream;
-import io.stanchion.node.admin.StreamConsumer;
+import io.stanchion.node.admin.StreamConsumerSnapshot;
 import io.stanchion.node.admin.StreamInventory;
 import io.stanchion.node.monitor.JetStreamJson.AccountDetail;
 import io.stanchion.node.monitor.JetStreamJson.Api;
@@ -86,7 +86,7 @@ public final class JetStreamPages {
         SortedSet<String> accounts = new TreeSet<>(view.accounts().keySet());
         streams.forEach(stream -> accounts.add(stream.account()));
         List<AccountDetail> details = details(selected(accounts, query, options), streams, options);
-        return JsonRecords.page(
+        return RecordJsonWriter.page(
                 nodeInfo.memory(),
                 new Jsz(
                         stats(accounts),
@@ -122,7 +122,7 @@ public final class JetStreamPages {
             throw new BadQueryException("account \"" + account + "\" "
                     + (node.accounts().contains(account) ? "not jetstream enabled" : "not found"));
         }
-        return JsonRecords.page(
+        return RecordJsonWriter.page(
                 nodeInfo.memory(),
                 details(List.of(account), inventory.streams(), Options.of(query))
                         .get(0));
@@ -184,7 +184,8 @@ public final class JetStreamPages {
             return null;
         }
         ClusterInfo cluster = view.cluster();
-        JsonNode replicas = isLeader() ? ApiJson.tree(ClusterJson.of(cluster)).get("replicas") : null;
+        JsonNode replicas =
+                isLeader() ? ApiJson.tree(RaftGroupInfoJson.of(cluster)).get("replicas") : null;
         return new Meta(cluster.getName(), cluster.getLeader(), node.leader(), replicas, others + 1, 0);
     }
 
@@ -198,7 +199,7 @@ public final class JetStreamPages {
                 .filter(stream -> listsStreams && wanted.contains(stream.account()))
                 .toList();
         Map<String, List<StoredStream>> streams = listed.stream().collect(Collectors.groupingBy(StoredStream::account));
-        Map<Long, List<StreamConsumer>> consumers = consumersOf(options.consumers ? listed : List.of()).stream()
+        Map<Long, List<StreamConsumerSnapshot>> consumers = consumersOf(options.consumers ? listed : List.of()).stream()
                 .collect(Collectors.groupingBy(consumer -> consumer.stream().id()));
         SortedMap<String, ApiRequests> requests = view.accounts();
         ClusterInfo cluster = view.cluster();
@@ -215,7 +216,7 @@ public final class JetStreamPages {
     }
 
     /** Empty without a leader, so that the rest of the page is still shown. */
-    private List<StreamConsumer> consumersOf(List<StoredStream> streams) {
+    private List<StreamConsumerSnapshot> consumersOf(List<StoredStream> streams) {
         try {
             return node.leader().isEmpty() ? List.of() : inventory.consumers(streams);
         } catch (TimeoutException e) {
@@ -239,7 +240,8 @@ public final class JetStreamPages {
                 new Api(requests.total(), requests.errors()));
     }
 
-    private JsonNode detail(StoredStream stream, List<StreamConsumer> consumers, ClusterInfo cluster, Options options) {
+    private JsonNode detail(
+            StoredStream stream, List<StreamConsumerSnapshot> consumers, ClusterInfo cluster, Options options) {
         ObjectNode info = ApiJson.tree(StreamInfoJson.of(stream.info(), cluster, ""));
         info.remove(options.config ? List.of("ts") : List.of("ts", "config"));
         ObjectNode detail = info.objectNode().put("name", stream.name()).setAll(info);
@@ -247,7 +249,7 @@ public final class JetStreamPages {
         if (namesGroups) {
             detail.put("stream_raft_group", cluster.getName());
         }
-        for (StreamConsumer consumer : consumers) {
+        for (StreamConsumerSnapshot consumer : consumers) {
             detail.withArrayProperty("consumer_detail").add(detail(consumer, cluster, options));
             if (namesGroups) {
                 detail.withArrayProperty("consumer_raft_groups")
@@ -260,7 +262,7 @@ public final class JetStreamPages {
     }
 
     /** A deliver subject is an inbox, which restricted users must not learn. */
-    private JsonNode detail(StreamConsumer consumer, ClusterInfo cluster, Options options) {
+    private JsonNode detail(StreamConsumerSnapshot consumer, ClusterInfo cluster, Options options) {
         ObjectNode info = ApiJson.tree(ConsumerInfoJson.of(consumer.info(), cluster));
         ObjectNode config = info.withObjectProperty("config");
         if (!options.config) {

@@ -1,6 +1,6 @@
 package io.stanchion.node.monitor;
 
-import io.stanchion.gateway.security.ClientNetwork;
+import io.stanchion.gateway.security.AddressLimitKey;
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -21,7 +21,7 @@ final class LoginThrottle {
     private final LongSupplier nanoTime;
     private final Object lock = new Object();
 
-    /** When the last wrong login from a {@link ClientNetwork} ceases to count. The one that failed longest ago comes first. Guarded by the lock. */
+    /** When the last wrong login from an {@link AddressLimitKey} ceases to count. The one that failed longest ago comes first. Guarded by the lock. */
     private final Map<Long, Long> countedUntil = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
@@ -57,6 +57,6 @@ final class LoginThrottle {
     }
 
     private static long network(InetAddress client) {
-        return ClientNetwork.of(client.getAddress());
+        return AddressLimitKey.of(client.getAddress());
     }
 }

@@ -54,7 +54,7 @@ public final class MonitorServer implements AutoCloseable {
             new MultiThreadIoEventLoopGroup(1, Threads.numberedDaemons("monitor-io"), NioIoHandler.newFactory());
     private final ChannelGroup sockets = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final IdleConnections idle = new IdleConnections();
-    private final RequestMemory memory = new RequestMemory();
+    private final HttpRequestMemoryQuota memory = new HttpRequestMemoryQuota();
     private final PageThreads threads = new PageThreads(CONNECTIONS_MAX);
 
     /** Called for each connection, because a reload may have changed the certificate. Returns null for plain HTTP. */
@@ -139,7 +139,7 @@ public final class MonitorServer implements AutoCloseable {
             engine.setNeedClientAuth(false); // that is for clients of the other port
             socket.pipeline().addLast(new SslHandler(engine));
         }
-        RequestThrottle throttle = new RequestThrottle(memory);
+        HttpDecoderFlowControl throttle = new HttpDecoderFlowControl(memory);
         socket.pipeline()
                 .addLast(throttle)
                 .addLast(new HttpServerCodec(LINE_BYTES_MAX, HEADERS_BYTES_MAX, CHUNK_BYTES_MAX))

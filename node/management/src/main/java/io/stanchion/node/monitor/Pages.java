@@ -34,9 +34,9 @@ public final class Pages {
 
     private final ServerPages server;
     private final ConnectionPages clients;
-    private final NetworkPages network;
+    private final ServerLinkPages network;
     private final AccountPages accounts;
-    private final AccountStatistics traffic;
+    private final AccountStatsPage traffic;
     private final StreamingPages streaming;
     private final Map<String, LongAdder> requests = new ConcurrentSkipListMap<>();
     private final NodeInfo nodeInfo;
@@ -51,9 +51,9 @@ public final class Pages {
         this.node = node;
         this.server = new ServerPages(nodeInfo, here, node, clock, this::requests);
         this.clients = new ConnectionPages(nodeInfo, node, clock);
-        this.network = new NetworkPages(nodeInfo, node, clock);
+        this.network = new ServerLinkPages(nodeInfo, node, clock);
         this.accounts = new AccountPages(nodeInfo, node, clock);
-        this.traffic = new AccountStatistics(nodeInfo, node, clock);
+        this.traffic = new AccountStatsPage(nodeInfo, node, clock);
         this.streaming = new StreamingPages(nodeInfo, node, clock);
     }
 

@@ -16,7 +16,7 @@ import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
-import io.stanchion.gateway.websocket.HandshakeRules;
+import io.stanchion.gateway.websocket.HandshakeSettings;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The JSON of the pages of {@link ServerPages}, for {@link JsonRecords}. Timeouts and intervals are in nanoseconds, or in seconds as a double. */
+/** The JSON of the pages of {@link ServerPages}, for {@link RecordJsonWriter}. Timeouts and intervals are in nanoseconds, or in seconds as a double. */
 final class ServerJson {
     private ServerJson() {}
 
@@ -187,7 +187,7 @@ final class ServerJson {
             boolean compression)
             implements Section {
         static WebSocket of(WebSocketConfig config) {
-            HandshakeRules rules = config.handshake();
+            HandshakeSettings rules = config.handshake();
             return new WebSocket(
                     config.host(),
                     config.port(),

@@ -10,7 +10,7 @@ import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.wire.Json;
-import io.stanchion.node.admin.ImportWait;
+import io.stanchion.node.admin.ImportClientGate;
 import io.stanchion.node.monitor.JetStreamPages.Missing;
 import io.stanchion.node.monitor.QueryParameters.BadQueryException;
 import io.stanchion.node.monitor.ServerJson.ByKind;
@@ -75,7 +75,7 @@ final class ServerPages {
      */
     Page readiness(QueryParameters query) throws BadQueryException {
         String reason = node.closedReason();
-        if (query.flag("allow-import-wait") && reason.equals(ImportWait.REASON)) {
+        if (query.flag("allow-import-wait") && reason.equals(ImportClientGate.REASON)) {
             return warning(reason);
         }
         return reason.isEmpty() ? liveness() : unwell(Page.UNAVAILABLE, "unavailable", reason);
@@ -151,7 +151,7 @@ final class ServerPages {
         Instant now = clock.instant();
         GatewayMetrics gateway = node.gateway();
         ServerLinksStatus network = node.network();
-        return JsonRecords.page(
+        return RecordJsonWriter.page(
                 nodeInfo.memory(),
                 new Varz(
                         identity(),
@@ -254,7 +254,8 @@ final class ServerPages {
         } else if (query.flag("leader-only")) {
             throw new BadQueryException(JetStreamPages.NOT_LEADER);
         }
-        return JsonRecords.page(nodeInfo.memory(), Jsz.disabled(nodeInfo.names().serverId(), clock.instant()));
+        return RecordJsonWriter.page(
+                nodeInfo.memory(), Jsz.disabled(nodeInfo.names().serverId(), clock.instant()));
     }
 
     /** What {@code /jsz} reports about the account {@code acc}. */

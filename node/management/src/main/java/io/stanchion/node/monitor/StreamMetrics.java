@@ -5,7 +5,7 @@ import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.node.admin.JetStreamView;
 import io.stanchion.node.admin.JetStreamView.ApiRequests;
 import io.stanchion.node.admin.StoredStream;
-import io.stanchion.node.admin.StreamConsumer;
+import io.stanchion.node.admin.StreamConsumerSnapshot;
 import io.stanchion.node.admin.StreamInventory;
 import io.stanchion.node.monitor.MetricFamilies.Labelled;
 import io.stanchion.proto.admin.Progress;
@@ -54,7 +54,7 @@ final class StreamMetrics {
         collectRequests();
         collectTraffic();
         boolean hasDetails = isLeader && max > 0;
-        List<StreamConsumer> durables = hasDetails ? durablesOf(streams) : List.of();
+        List<StreamConsumerSnapshot> durables = hasDetails ? durablesOf(streams) : List.of();
         if (hasDetails) {
             collectAccounts();
             collectStreams(streams.stream().limit(max).toList());
@@ -64,10 +64,10 @@ final class StreamMetrics {
     }
 
     /** None if this node has just lost its leadership, or is overloaded. */
-    private List<StreamConsumer> durablesOf(List<StoredStream> streams) {
+    private List<StreamConsumerSnapshot> durablesOf(List<StoredStream> streams) {
         try {
             return inventory.consumers(streams).stream()
-                    .filter(StreamConsumer::isDurable)
+                    .filter(StreamConsumerSnapshot::isDurable)
                     .toList();
         } catch (TimeoutException e) {
             log.debug("no metrics of the consumers of streams this time", e);

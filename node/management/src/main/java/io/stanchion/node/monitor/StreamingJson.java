@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON of the pages below {@code /streaming}, for {@link JsonRecords}. Clients and channels are iterators, so that their subscriptions are
+ * The JSON of the pages below {@code /streaming}, for {@link RecordJsonWriter}. Clients and channels are iterators, so that their subscriptions are
  * read only while the page is below its size limit.
  */
 final class StreamingJson {

@@ -70,9 +70,9 @@ final class StreamingPages {
         return new Page(node.faultTolerance().isActive() ? Page.OK : Page.NO_CONTENT, "text/plain; charset=utf-8", "");
     }
 
-    /** The readiness probes of existing deployments request this page, so it does not wait for {@link JsonRecords} to load. */
+    /** The readiness probes of existing deployments request this page, so it does not wait for {@link RecordJsonWriter} to load. */
     Page server() {
-        return JsonPage.page(nodeInfo.memory(), json -> {
+        return GoStyleJsonPrinter.page(nodeInfo.memory(), json -> {
             json.writeStringField("cluster_id", nodeInfo.names().clusterId());
             json.writeStringField("server_id", nodeInfo.names().streamingId());
             json.writeStringField("version", nodeInfo.version());
@@ -88,8 +88,8 @@ final class StreamingPages {
             json.writeStringField("start_time", nodeInfo.start().toString());
             json.writeStringField("uptime", Uptime.print(Duration.between(nodeInfo.start(), now)));
             writeHoldings(json);
-            JsonPage.number(json, "open_fds", ProcessStats.openFiles());
-            JsonPage.number(json, "max_fds", ProcessStats.openFilesMax());
+            GoStyleJsonPrinter.number(json, "open_fds", ProcessStats.openFiles());
+            GoStyleJsonPrinter.number(json, "max_fds", ProcessStats.openFilesMax());
         });
     }
 
@@ -122,7 +122,7 @@ final class StreamingPages {
     Page store() {
         MachineTotals totals = node.replica().totals();
         StoreLimits limits = StoreLimits.of(node.replica().settings());
-        return JsonRecords.page(
+        return RecordJsonWriter.page(
                 nodeInfo.memory(), new Storez(head(), nodeInfo.storeType(), limits, totals.messages(), totals.bytes()));
     }
 
@@ -130,7 +130,7 @@ final class StreamingPages {
     Page memory(QueryParameters query) {
         MemoryStatus memory = node.replica().memory(query.lenientLimit());
         long maxBytes = node.replica().settings().maxMemoryBytes();
-        return JsonRecords.page(
+        return RecordJsonWriter.page(
                 nodeInfo.memory(),
                 new Memoryz(head(), maxBytes, MemoryPart.of(memory.objects()), MemoryPart.of(memory.pending())));
     }
@@ -143,13 +143,13 @@ final class StreamingPages {
             SessionStatus session = replica.session(wanted);
             return session == null
                     ? notFound("Client " + wanted)
-                    : JsonRecords.page(nodeInfo.memory(), client(session, withSubscriptions));
+                    : RecordJsonWriter.page(nodeInfo.memory(), client(session, withSubscriptions));
         }
         ListPage<SessionStatus> sessions = replica.sessions(query.lenientOffset(), query.lenientLimit());
         Iterator<Client> clients = sessions.items().stream()
                 .map(session -> client(session, withSubscriptions))
                 .iterator();
-        return JsonRecords.page(nodeInfo.memory(), new Clientsz(head(), range(query, sessions), clients));
+        return RecordJsonWriter.page(nodeInfo.memory(), new Clientsz(head(), range(query, sessions), clients));
     }
 
     private Client client(SessionStatus session, boolean withSubscriptions) {
@@ -172,17 +172,17 @@ final class StreamingPages {
             ChannelStatus channel = replica.channel(wanted);
             return channel == null
                     ? notFound("Channel " + wanted)
-                    : JsonRecords.page(nodeInfo.memory(), channel(channel, withSubscriptions));
+                    : RecordJsonWriter.page(nodeInfo.memory(), channel(channel, withSubscriptions));
         }
         ListPage<ChannelStatus> listing = replica.channels(query.lenientOffset(), query.lenientLimit());
         if (!withSubscriptions) {
             List<String> names =
                     listing.items().stream().map(ChannelStatus::name).toList();
-            return JsonRecords.page(nodeInfo.memory(), new ChannelNames(head(), range(query, listing), names));
+            return RecordJsonWriter.page(nodeInfo.memory(), new ChannelNames(head(), range(query, listing), names));
         }
         Iterator<Channel> channels =
                 listing.items().stream().map(channel -> channel(channel, true)).iterator();
-        return JsonRecords.page(nodeInfo.memory(), new Channelsz(head(), range(query, listing), channels));
+        return RecordJsonWriter.page(nodeInfo.memory(), new Channelsz(head(), range(query, listing), channels));
     }
 
     private Channel channel(ChannelStatus channel, boolean withSubscriptions) {

@@ -5,7 +5,7 @@ import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.jwt.AccountDeleteRequest;
 import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.TrustedOperators;
-import io.stanchion.node.storage.DurableFile;
+import io.stanchion.node.storage.AtomicFileWriter;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -59,7 +59,7 @@ final class AccountDeletions {
     /** When this returns, the request is on disk. A redundant request is not written again. */
     void keep(String token, AccountDeleteRequest request) throws IOException {
         if (request.accounts().stream().anyMatch(key -> !isDeleted(key, request.issuedAt()))) {
-            DurableFile.replace(directory.resolve(Nuid.next() + SUFFIX), token);
+            AtomicFileWriter.replace(directory.resolve(Nuid.next() + SUFFIX), token);
             add(token, request);
         }
     }

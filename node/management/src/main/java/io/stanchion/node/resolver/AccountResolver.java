@@ -38,7 +38,7 @@ public interface AccountResolver extends AutoCloseable {
                     replies);
         }
         return resolver.hasDirectory()
-                ? new ClaimRequests(JwtDirectory.open(resolver, tokens), system, replies)
+                ? new NatsBasedResolver(JwtDirectory.open(resolver, tokens), system, replies)
                 : new MemoryResolver(system, replies, tokens);
     }
 

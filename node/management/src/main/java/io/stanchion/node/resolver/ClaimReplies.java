@@ -3,7 +3,7 @@ package io.stanchion.node.resolver;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.stanchion.node.monitor.JsonRecords;
+import io.stanchion.node.monitor.RecordJsonWriter;
 import java.util.List;
 
 /** Writes the replies to {@code $SYS.REQ.CLAIMS} requests in the format of nats-server, with the identity of this node. */
@@ -12,15 +12,15 @@ public record ClaimReplies(String serverName, String serverId) {
     private static final int FAILED = 500;
 
     String done(String account, String message) {
-        return JsonRecords.compact(new Success(server(), new Result(account, OK, message)));
+        return RecordJsonWriter.compact(new Success(server(), new Result(account, OK, message)));
     }
 
     String failed(String account, String reason) {
-        return JsonRecords.compact(new Failure(server(), new Cause(account, FAILED, reason)));
+        return RecordJsonWriter.compact(new Failure(server(), new Cause(account, FAILED, reason)));
     }
 
     String keys(List<String> accounts) {
-        return JsonRecords.compact(new Keys(server(), accounts));
+        return RecordJsonWriter.compact(new Keys(server(), accounts));
     }
 
     private Server server() {

@@ -6,7 +6,7 @@ import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.node.config.io.IoErrors;
-import io.stanchion.node.storage.DurableFile;
+import io.stanchion.node.storage.AtomicFileWriter;
 import io.stanchion.node.storage.PrivateDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -182,7 +182,7 @@ final class FetchedJwts implements AutoCloseable {
         Path file = JwtFile.of(directory, account.head().subject());
         try {
             if (!JwtFile.holds(file, account.token())) {
-                DurableFile.replace(file, account.token());
+                AtomicFileWriter.replace(file, account.token());
             }
         } catch (IOException e) {
             log.warn("the JWT is in force, but cannot be written to {}: {}", file, IoErrors.ofWriting(e));

@@ -8,7 +8,7 @@ import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import io.stanchion.node.config.ResolverConfig;
 import io.stanchion.node.config.ResolverConfig.Deletion;
 import io.stanchion.node.config.io.IoErrors;
-import io.stanchion.node.storage.DurableFile;
+import io.stanchion.node.storage.AtomicFileWriter;
 import io.stanchion.node.storage.PrivateDirectory;
 import io.stanchion.platform.FileOperations;
 import java.io.IOException;
@@ -127,7 +127,7 @@ final class JwtDirectory {
     private void write(AccountJwt account) throws IOException {
         Path file = file(account.head().subject());
         if (!JwtFile.holds(file, account.token())) {
-            DurableFile.replace(file, account.token());
+            AtomicFileWriter.replace(file, account.token());
         }
     }
 

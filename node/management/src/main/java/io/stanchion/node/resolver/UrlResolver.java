@@ -9,7 +9,7 @@ import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.node.config.AccountsConfig;
-import io.stanchion.node.lifecycle.PeriodicTask;
+import io.stanchion.node.lifecycle.FailureLoggingTask;
 import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.time.Duration;
@@ -45,7 +45,7 @@ final class UrlResolver implements AccountResolver {
     private final FetchedJwts jwts;
     private final ClaimEndpoints endpoints;
     private final ClaimUpdates updates;
-    private final FetchQueue fetches;
+    private final JwtFetchQueue fetches;
     private final Duration refreshInterval;
     private final RateLimitedLogger warnings = new RateLimitedLogger(log::warn);
     private final ScheduledExecutorService refreshThread =
@@ -68,7 +68,7 @@ final class UrlResolver implements AccountResolver {
         this.jwts = jwts;
         this.endpoints = new ClaimEndpoints(system);
         this.updates = new ClaimUpdates(endpoints, replies, this::onNotification);
-        this.fetches = new FetchQueue(this::fetchForLogin, LOGIN_WAIT_MAX, System::nanoTime);
+        this.fetches = new JwtFetchQueue(this::fetchForLogin, LOGIN_WAIT_MAX, System::nanoTime);
         this.refreshInterval = config.resolver().compareInterval();
         this.configured = Stream.concat(Stream.of(config.system(), config.streaming()), config.moreStreaming().stream())
                 .filter(key -> Nkey.parse(Nkey.Role.ACCOUNT, key) != null)
@@ -81,7 +81,7 @@ final class UrlResolver implements AccountResolver {
         jwts.jwtAuthenticator().fetchFrom(fetches);
         updates.serveEachAccount();
         endpoints.serve(FETCHED.toString(), (subject, token, reply) -> onFetchedByPeer(token));
-        PeriodicTask.schedule(
+        FailureLoggingTask.schedule(
                 refreshThread,
                 "refreshing accounts",
                 this::refreshIfDue,

@@ -5,7 +5,7 @@ import io.stanchion.gateway.connection.status.ConnectionListener;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.wire.Json;
-import io.stanchion.node.monitor.JsonPage;
+import io.stanchion.node.monitor.GoStyleJsonPrinter;
 import java.io.IOException;
 import java.time.Instant;
 
@@ -47,8 +47,8 @@ final class ClientEvents implements ConnectionListener {
     private String end(ConnectionStatus client, String user) {
         return envelope.event(DISCONNECT, json -> {
             writeClient(json, client, user);
-            JsonPage.traffic(json, "sent", client.inMessages(), client.inBytes()); // by the client
-            JsonPage.traffic(json, "received", client.outMessages(), client.outBytes());
+            GoStyleJsonPrinter.traffic(json, "sent", client.inMessages(), client.inBytes()); // by the client
+            GoStyleJsonPrinter.traffic(json, "received", client.outMessages(), client.outBytes());
             json.writeStringField("reason", client.reason());
         });
     }
@@ -63,7 +63,7 @@ final class ClientEvents implements ConnectionListener {
         Json.writeIfSet(json, "name", client.name());
         Json.writeIfSet(json, "lang", client.lang());
         Json.writeIfSet(json, "ver", client.version());
-        JsonPage.number(json, "rtt", client.roundTripNanos());
+        GoStyleJsonPrinter.number(json, "rtt", client.roundTripNanos());
         Instant stop = client.stop();
         if (stop != null) {
             json.writeStringField("stop", stop.toString());

@@ -5,9 +5,9 @@ import io.stanchion.gateway.connection.status.AccountStatus;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.link.status.ServerLinksStatus;
-import io.stanchion.node.monitor.AccountStatistics.AccountStats;
-import io.stanchion.node.monitor.JsonRecords;
+import io.stanchion.node.monitor.AccountStatsPage.AccountStats;
 import io.stanchion.node.monitor.NodeView;
+import io.stanchion.node.monitor.RecordJsonWriter;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -71,6 +71,6 @@ final class ConnectionCountEvents {
     }
 
     private String write(AccountStatus account, ServerLinksStatus network) {
-        return envelope.event("account_connections", JsonRecords.fields(AccountStats.of(account, network)));
+        return envelope.event("account_connections", RecordJsonWriter.fields(AccountStats.of(account, network)));
     }
 }

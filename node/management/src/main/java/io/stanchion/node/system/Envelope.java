@@ -3,8 +3,8 @@ package io.stanchion.node.system;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.wire.Json;
-import io.stanchion.node.monitor.JsonRecords;
 import io.stanchion.node.monitor.NodeInfo;
+import io.stanchion.node.monitor.RecordJsonWriter;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicLong;
@@ -50,7 +50,7 @@ final class Envelope {
     }
 
     String error(int code, String description) {
-        return with(JsonRecords.fields(new Failure(new Cause(code, description))));
+        return with(RecordJsonWriter.fields(new Failure(new Cause(code, description))));
     }
 
     private record Failure(Cause error) {}

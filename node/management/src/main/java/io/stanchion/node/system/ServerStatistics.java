@@ -10,11 +10,11 @@ import io.stanchion.gateway.link.status.LinkTraffic;
 import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.node.monitor.JetStreamPages;
-import io.stanchion.node.monitor.JsonRecords;
-import io.stanchion.node.monitor.NetworkPages;
 import io.stanchion.node.monitor.NodeInfo;
 import io.stanchion.node.monitor.NodeView;
 import io.stanchion.node.monitor.ProcessStats;
+import io.stanchion.node.monitor.RecordJsonWriter;
+import io.stanchion.node.monitor.ServerLinkPages;
 import io.stanchion.node.monitor.Traffic;
 import io.stanchion.node.peer.PeerStatus;
 import java.time.Instant;
@@ -41,7 +41,7 @@ final class ServerStatistics implements SystemService {
     }
 
     String write() {
-        return envelope.with(JsonRecords.fields(new Report(statistics())));
+        return envelope.with(RecordJsonWriter.fields(new Report(statistics())));
     }
 
     private Statsz statistics() {
@@ -84,7 +84,7 @@ final class ServerStatistics implements SystemService {
 
     /** Shows the connections to the other nodes as routes. Tools wait for an answer of each active server. */
     private List<Route> routes(List<LinkStatus> links) {
-        Iterator<Long> freeIds = NetworkPages.freeRouteIds(links);
+        Iterator<Long> freeIds = ServerLinkPages.freeRouteIds(links);
         List<Route> routes = new ArrayList<>();
         for (PeerStatus peer : node.peers()) {
             if (peer.isConnected()) {

@@ -4,7 +4,7 @@ import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.status.ConnectionListener;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.node.lifecycle.PeriodicTask;
+import io.stanchion.node.lifecycle.FailureLoggingTask;
 import io.stanchion.node.monitor.NodeInfo;
 import io.stanchion.node.monitor.NodeView;
 import io.stanchion.node.monitor.Pages;
@@ -35,9 +35,9 @@ public final class SystemServices implements AutoCloseable {
     private final Envelope envelope;
     private final EventPublisher events;
     private final ServerStatistics statistics;
-    private final PageService pages;
+    private final MonitoringPageService pages;
     private final ConnectionCountEvents accountEvents;
-    private final AccountRequests accountRequests;
+    private final AccountRequestHandler accountRequests;
     private final UserInfoService userInfoService;
 
     /** Two threads, because an answer may have to wait a second for the event loops of the clients. */
@@ -56,9 +56,9 @@ public final class SystemServices implements AutoCloseable {
         this.envelope = new Envelope(nodeInfo, clock);
         this.events = new EventPublisher(system.router());
         this.statistics = new ServerStatistics(envelope, nodeInfo, node);
-        this.pages = new PageService(envelope, pages);
+        this.pages = new MonitoringPageService(envelope, pages);
         this.accountEvents = new ConnectionCountEvents(envelope, events, node);
-        this.accountRequests = new AccountRequests(this.pages, accountEvents, connections);
+        this.accountRequests = new AccountRequestHandler(this.pages, accountEvents, connections);
         this.userInfoService = new UserInfoService(envelope);
         this.operators = new RequestDispatcher(envelope, "system-request", ConcurrencyLimits.of(2), () -> true);
         this.others = new RequestDispatcher(
@@ -73,7 +73,7 @@ public final class SystemServices implements AutoCloseable {
         node.jetStream()
                 .ifPresent(streams -> envelope.announceJetStream(streams.view().domain()));
         Map<String, SystemService> forAll = new HashMap<>();
-        PageService.KINDS.forEach(kind -> forAll.put(kind, pages));
+        MonitoringPageService.KINDS.forEach(kind -> forAll.put(kind, pages));
         for (String none : List.of("RAFTZ", "IPQUEUESZ")) { // Raft groups of JetStream, and queues inside nats-server
             forAll.put(none, request -> envelope.data(json -> {}));
         }
@@ -85,8 +85,8 @@ public final class SystemServices implements AutoCloseable {
         forOne.put("RELOAD", new ReloadService(envelope, reload));
 
         operators.serve(system, ALL_SERVERS, statistics);
-        operators.serve(system, ALL_SERVERS + ".*", new ServerRequests(forAll));
-        operators.serve(system, SERVERS + nodeInfo.names().serverId() + ".*", new ServerRequests(forOne));
+        operators.serve(system, ALL_SERVERS + ".*", new ServerRequestHandler(forAll));
+        operators.serve(system, SERVERS + nodeInfo.names().serverId() + ".*", new ServerRequestHandler(forOne));
         operators.serve(system, "$SYS.REQ.ACCOUNT.*.*", accountRequests);
         newAccounts = node.accounts().listen(this::serve);
         repeat(timers, "account events", accountEvents::report, ConnectionCountEvents.PERIOD_SECONDS);
@@ -98,7 +98,7 @@ public final class SystemServices implements AutoCloseable {
     }
 
     private static void repeat(ScheduledExecutorService timers, String name, Runnable task, long seconds) {
-        PeriodicTask.schedule(timers, name, task, seconds * 1_000, seconds * 1_000);
+        FailureLoggingTask.schedule(timers, name, task, seconds * 1_000, seconds * 1_000);
     }
 
     /** Serves the clients of an account. */

@@ -1,7 +1,7 @@
 package io.stanchion.node.admin;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.gateway.service.LeaderCalls;
+import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.node.admin.JetStreamView.ApiRequests;
 import io.stanchion.proto.SubjectFilter;
@@ -31,7 +31,7 @@ public final class StoredStreams implements JetStreamView {
     public static final long NOW_NANOS = TimeUnit.DAYS.toNanos(20_000);
 
     private final List<StoredStream> streams = new ArrayList<>();
-    private final List<StreamConsumer> consumers = new ArrayList<>();
+    private final List<StreamConsumerSnapshot> consumers = new ArrayList<>();
     private boolean hasLeader = true;
     private boolean hasMatches = true;
 
@@ -53,7 +53,8 @@ public final class StoredStreams implements JetStreamView {
         StoredStream stream = new StoredStream(streams.size() + 1L, account, info.build());
         streams.add(stream);
         for (ConsumerInfo.Builder consumer : itsConsumers) {
-            consumers.add(new StreamConsumer(stream, consumer.setStream(name).build()));
+            consumers.add(
+                    new StreamConsumerSnapshot(stream, consumer.setStream(name).build()));
         }
         return stream;
     }
@@ -140,7 +141,7 @@ public final class StoredStreams implements JetStreamView {
     }
 
     @Override
-    public LeaderCalls leader() {
+    public LeaderRpcClient leader() {
         return (request, onReply) -> onReply.accept(
                 hasLeader
                         ? answer(request)
@@ -158,7 +159,7 @@ public final class StoredStreams implements JetStreamView {
         List<ConsumerInfo> all = consumers.stream()
                 .filter(consumer -> consumer.stream()
                         .isCalled(request.getAccount() + "/" + request.getRead().getStream()))
-                .map(StreamConsumer::info)
+                .map(StreamConsumerSnapshot::info)
                 .toList();
         List<ConsumerInfo> page = all.stream()
                 .skip(request.getRead().getConsumers().getOffset())

@@ -37,7 +37,7 @@ class StreamInventoryTest {
         streams.add("A", "S", durable("a"), durable("b"), durable("c"), durable("d"), durable("e"));
 
         assertThat(inventory.consumers(inventory.streams("S")))
-                .extracting(StreamConsumer::name)
+                .extracting(StreamConsumerSnapshot::name)
                 .containsExactly("a", "b", "c", "d", "e", "x");
         assertThat(inventory.streams("B/S"))
                 .extracting(StoredStream::qualifiedName)

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.stanchion.gateway.security.tls.CertificateAuthority;
 import io.stanchion.gateway.security.tls.CertificateAuthority.Names;
-import io.stanchion.gateway.security.tls.ClientTlsFiles;
+import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import io.stanchion.node.config.AccountServerConfig;
 import io.stanchion.testkit.TestAccountServer;
 import java.io.IOException;
@@ -28,7 +28,7 @@ class AccountServerClientTest {
         authority = CertificateAuthority.create(directory.resolve("authority"), Instant.now());
     }
 
-    private ClientTlsFiles issue(String name) throws IOException {
+    private OutboundTlsSettings issue(String name) throws IOException {
         Path files = directory.resolve(name);
         authority.issue(name, files);
         return AccountServerConfig.tls(
@@ -38,7 +38,7 @@ class AccountServerClientTest {
                 false);
     }
 
-    private static AccountServerClient clientOf(TestAccountServer server, ClientTlsFiles tls) throws IOException {
+    private static AccountServerClient clientOf(TestAccountServer server, OutboundTlsSettings tls) throws IOException {
         return new AccountServerClient(
                 AccountServerConfig.parse(server.url()).orElseThrow().with(tls));
     }
@@ -53,10 +53,10 @@ class AccountServerClientTest {
 
     @Test
     void shouldTrustOnlyTheAuthorityInCaFile() throws IOException {
-        ClientTlsFiles own = issue("node");
+        OutboundTlsSettings own = issue("node");
         try (TestAccountServer server =
                 TestAccountServer.withMutualTls(issue("localhost").newContext())) {
-            ClientTlsFiles withoutAuthority =
+            OutboundTlsSettings withoutAuthority =
                     AccountServerConfig.tls(own.certificate().file(), own.key().file(), "", false);
 
             awaitRefusal(clientOf(server, withoutAuthority), "certification path");
@@ -66,7 +66,7 @@ class AccountServerClientTest {
 
     @Test
     void shouldAcceptTheCertificateOfAnotherHostOnlyIfInsecure() throws IOException {
-        ClientTlsFiles own = issue("node");
+        OutboundTlsSettings own = issue("node");
         try (TestAccountServer server =
                 TestAccountServer.withMutualTls(issue("elsewhere").newContext())) {
             awaitRefusal(clientOf(server, own), "localhost found");

@@ -6,8 +6,8 @@ import io.stanchion.node.admin.AdminService;
 import io.stanchion.node.admin.ChannelInventory;
 import io.stanchion.node.admin.ClientLocator;
 import io.stanchion.node.admin.NodeStatusCollector;
-import io.stanchion.node.admin.OldServerCheck;
-import io.stanchion.node.admin.StoredMessages;
+import io.stanchion.node.admin.OldServerStoppedCheck;
+import io.stanchion.node.admin.StoredMessageReader;
 import io.stanchion.node.admin.StreamInventory;
 import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.cluster.FeatureLevelUpgrader;
@@ -16,7 +16,7 @@ import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.delivery.Leadership;
 import io.stanchion.node.server.jetstream.JetStreamNode;
 import io.stanchion.node.server.jetstream.NodeJetStreamView;
-import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.admin.NodeInfo;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -69,7 +69,7 @@ final class AdminParts {
     AdminService newService(ClusterPeers links, FeatureLevelUpgrader level, Supplier<NodeInfo> condition) {
         AdminCommands adminCommands = new AdminCommands(
                 replica.log(),
-                new OldServerCheck(replica.importWait(), stan.access()::hasDuplicateServer),
+                new OldServerStoppedCheck(replica.importWait(), stan.access()::hasDuplicateServer),
                 level,
                 replica.machine().view(),
                 streams,
@@ -81,7 +81,7 @@ final class AdminParts {
                 replica.machine().view(),
                 inventory,
                 streams,
-                new StoredMessages(
+                new StoredMessageReader(
                         replica.machine().view(), streams, replica.machine().messages()),
                 replica.raft()::isHeardByMajority);
         NodeStatusCollector nodeStatusCollector = new NodeStatusCollector(
@@ -102,7 +102,8 @@ final class AdminParts {
 
     /** A low {@code max_payload} does not restrict operators. */
     private int payloadMaxBytes() {
-        int configured = Math.max(transport.gateway().limits().payloadMaxBytes(), LargeRecord.INLINE_BYTES_MAX);
+        int configured =
+                Math.max(transport.gateway().limits().payloadMaxBytes(), LargeMessageReference.INLINE_BYTES_MAX);
         return Math.min(transport.bus().payloadMaxBytes(), configured);
     }
 

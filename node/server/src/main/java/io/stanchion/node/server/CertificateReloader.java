@@ -7,7 +7,7 @@ import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.ResolverConfig;
-import io.stanchion.node.lifecycle.PeriodicTask;
+import io.stanchion.node.lifecycle.FailureLoggingTask;
 import io.stanchion.node.resolver.AccountResolver;
 import io.stanchion.thread.Threads;
 import java.io.IOException;
@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
 final class CertificateReloader implements AutoCloseable {
     private static final long POLL_MILLIS = 1_000;
 
-    private final WatchedFiles clientFiles;
-    private final WatchedFiles webSocketFiles;
-    private final WatchedFiles linkFiles;
-    private final WatchedFiles peerFiles;
-    private final WatchedFiles resolverFiles;
+    private final WatchedTlsFiles clientFiles;
+    private final WatchedTlsFiles webSocketFiles;
+    private final WatchedTlsFiles linkFiles;
+    private final WatchedTlsFiles peerFiles;
+    private final WatchedTlsFiles resolverFiles;
     private final ResolverConfig resolverConfig;
     private final ScheduledExecutorService poller = Threads.newScheduler("certificate-reloader");
 
@@ -36,14 +36,14 @@ final class CertificateReloader implements AutoCloseable {
     /** Create it before the ports load their files. */
     CertificateReloader(NodeConfig config) {
         this.peerConfig = config;
-        this.clientFiles = new WatchedFiles("tls", config.gateway().tls().files());
-        this.webSocketFiles = new WatchedFiles(
+        this.clientFiles = new WatchedTlsFiles("tls", config.gateway().tls().files());
+        this.webSocketFiles = new WatchedTlsFiles(
                 "websocket.tls", config.gateway().webSocket().tls().files());
-        this.linkFiles = new WatchedFiles("links", config.links().tlsFiles());
-        this.peerFiles = new WatchedFiles(
+        this.linkFiles = new WatchedTlsFiles("links", config.links().tlsFiles());
+        this.peerFiles = new WatchedTlsFiles(
                 "streaming.cluster.tls", config.cluster().security().files());
         this.resolverConfig = config.accounts().resolver();
-        this.resolverFiles = new WatchedFiles("resolver_tls", resolverConfig.tlsFiles());
+        this.resolverFiles = new WatchedTlsFiles("resolver_tls", resolverConfig.tlsFiles());
     }
 
     /**
@@ -61,10 +61,10 @@ final class CertificateReloader implements AutoCloseable {
                 resolverFiles.poll(resolverConfig.tlsFiles(), resolver::renewCertificates);
             }
         };
-        PeriodicTask.schedule(poller, "reloading certificates", poll, POLL_MILLIS, POLL_MILLIS);
+        FailureLoggingTask.schedule(poller, "reloading certificates", poll, POLL_MILLIS, POLL_MILLIS);
     }
 
-    private static void poll(WatchedFiles files, ClientPortSettings port) {
+    private static void poll(WatchedTlsFiles files, ClientPortSettings port) {
         ServerTls tls = port.tls();
         files.poll(tls == null ? List.of() : tls.settings().files(), port::reloadTls);
     }

@@ -7,7 +7,7 @@ import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.security.JwtVerifier;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.lifecycle.PeriodicTask;
+import io.stanchion.node.lifecycle.FailureLoggingTask;
 import io.stanchion.node.resolver.AccountImports;
 import io.stanchion.node.resolver.AccountResolver;
 import io.stanchion.node.resolver.ClaimReplies;
@@ -51,7 +51,7 @@ final class ClientAccounts {
         if (resolver != null) {
             closeStack.add("requests for accounts", resolver).start(timers);
         }
-        PeriodicTask.schedule(
+        FailureLoggingTask.schedule(
                 timers,
                 "ending expired imports",
                 () -> imports.expireActivations(Instant.now()),

@@ -4,8 +4,8 @@ import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.stan.StanCounters;
-import io.stanchion.node.admin.ImportWait;
-import io.stanchion.node.calls.CallContext;
+import io.stanchion.node.admin.ImportClientGate;
+import io.stanchion.node.calls.LeaderCallContext;
 import io.stanchion.node.calls.ProbeResponder;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.delivery.Leadership;
@@ -75,7 +75,7 @@ final class ClientServices {
     /** Returns null if JetStream is off. Such a node still answers a leader that asks it to confirm the term. */
     private @Nullable JetStreamNode newJetStream(ReplicaEventDispatcher events) {
         LocalReplica replica = node.replica();
-        CallContext calls = new CallContext(
+        LeaderCallContext calls = new LeaderCallContext(
                 node.config().cluster().nodeId(),
                 node.peers(),
                 replica.raft()::leader,
@@ -143,7 +143,7 @@ final class ClientServices {
     /** Why clients are not served although the replica is healthy, in a few words; empty if they are. */
     String notReadyReason() {
         if (node.replica().importWait().isWaiting()) {
-            return ImportWait.REASON;
+            return ImportClientGate.REASON;
         }
         return state == State.OPEN ? access().notReadyReason() : "the port for clients is not open yet";
     }

@@ -5,17 +5,17 @@ import io.stanchion.gateway.core.RequestClient;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.gateway.external.ExternalNats;
+import io.stanchion.gateway.external.ExternalNatsConnection;
+import io.stanchion.gateway.net.ClientPortWarmUp;
 import io.stanchion.gateway.net.NatsServer;
-import io.stanchion.gateway.net.WarmUp;
 import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.cluster.DrainBarrier;
 import io.stanchion.node.cluster.MajorityClock;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.delivery.AccountBuses;
-import io.stanchion.node.lifecycle.PeriodicTask;
-import io.stanchion.node.raft.ProposalMemory;
+import io.stanchion.node.lifecycle.FailureLoggingTask;
+import io.stanchion.node.raft.ProposalMemoryQuota;
 import io.stanchion.proto.QualifiedName;
 import java.io.IOException;
 import java.time.Clock;
@@ -44,7 +44,8 @@ final class ClientTransport {
         Accounts accounts = node.accounts();
         CloseStack closeStack = node.closeStack();
         config.accounts().rules().forEach(accounts::change);
-        PartitionNode partition = new PartitionNode(config, node.peers(), node.replica(), node.member(), counters);
+        PartitionMemberIdentity partition =
+                new PartitionMemberIdentity(config, node.peers(), node.replica(), node.member(), counters);
         if (config.streaming().external().isOn()) {
             this.bus = closeStack.add(
                     "connection to NATS",
@@ -77,7 +78,7 @@ final class ClientTransport {
     }
 
     /** In the log, the channels of the home account have no account name, and its streams have one. */
-    private void exemptLightAccounts(ProposalMemory memory, String home) {
+    private void exemptLightAccounts(ProposalMemoryQuota memory, String home) {
         gateway.exemptFromSaturation(
                 account -> memory.isExempt(account) && (!account.equals(home) || memory.isExempt(QualifiedName.HOME)));
         memory.onExempted(gateway::resumePublishers);
@@ -98,14 +99,14 @@ final class ClientTransport {
 
     void start() {
         node.closeStack().add("gateway", gateway);
-        PeriodicTask.daily(
+        FailureLoggingTask.daily(
                 node.scheduler(), "watching the certificates for clients", () -> gateway.warnOfExpiry(Instant.now()));
     }
 
     /** Loads the classes behind the client port in the background. */
     void warmUp() {
-        if (!(bus instanceof ExternalNats)) {
-            warmUp = WarmUp.begin(node.config().gateway().tls());
+        if (!(bus instanceof ExternalNatsConnection)) {
+            warmUp = ClientPortWarmUp.begin(node.config().gateway().tls());
         }
     }
 
@@ -114,7 +115,7 @@ final class ClientTransport {
         return warmUp.isDone();
     }
 
-    /** The bus of the home account: its {@link Router}, or the {@link ExternalNats}. */
+    /** The bus of the home account: its {@link Router}, or the {@link ExternalNatsConnection}. */
     MessageBus bus() {
         return bus;
     }
@@ -135,7 +136,7 @@ final class ClientTransport {
 
     /** The memory for the large messages that clients send. */
     LargeMessageMemory.Usage largeMessages() {
-        return bus instanceof ExternalNats nats
+        return bus instanceof ExternalNatsConnection nats
                 ? nats.largeMessages()
                 : gateway.metrics().largeMessages();
     }

@@ -9,7 +9,7 @@ import io.stanchion.node.delivery.LeaderContext;
 import io.stanchion.node.delivery.LeaderSettings;
 import io.stanchion.node.delivery.Leadership;
 import io.stanchion.node.delivery.UncommittedAcks;
-import io.stanchion.node.lifecycle.PeriodicTask;
+import io.stanchion.node.lifecycle.FailureLoggingTask;
 import java.util.function.LongConsumer;
 
 /**
@@ -59,7 +59,7 @@ final class DeliveryServices {
 
     void start() {
         node.closeStack().add("last acks", acks());
-        PeriodicTask.schedule(
+        FailureLoggingTask.schedule(
                 node.scheduler(), "sending acks again", acks()::resendOverdue, ACKS_POLL_MILLIS, ACKS_POLL_MILLIS);
     }
 

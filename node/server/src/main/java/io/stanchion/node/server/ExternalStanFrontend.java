@@ -1,14 +1,14 @@
 package io.stanchion.node.server;
 
 import io.stanchion.gateway.core.MessageBus;
-import io.stanchion.gateway.external.ExternalNats;
+import io.stanchion.gateway.external.ExternalNatsConnection;
 import io.stanchion.gateway.stan.StanService;
 import io.stanchion.gateway.stan.StanSubjects;
 import io.stanchion.gateway.stan.partition.PartitionPatterns;
 import io.stanchion.node.cluster.RaftAdmin;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.lifecycle.DoublingTimeout;
-import io.stanchion.node.lifecycle.PeriodicTask;
+import io.stanchion.node.lifecycle.FailureLoggingTask;
 import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.node.raft.BatchingProposer;
 import io.stanchion.node.raft.RaftNode;
@@ -46,7 +46,7 @@ final class ExternalStanFrontend implements StanFrontend {
     private static final long POLL_MILLIS = 50;
 
     private final NodeConfig config;
-    private final ExternalNats nats;
+    private final ExternalNatsConnection nats;
     private final RaftNode raft;
     private final RaftAdmin group;
     private final AdminCalls calls;
@@ -75,7 +75,7 @@ final class ExternalStanFrontend implements StanFrontend {
      */
     ExternalStanFrontend(
             NodeContext node,
-            ExternalNats nats,
+            ExternalNatsConnection nats,
             @Nullable PartitionClaim claim,
             BiFunction<MessageBus, StanService.Factory, StanService> newService) {
         this.config = node.config();
@@ -98,14 +98,14 @@ final class ExternalStanFrontend implements StanFrontend {
      *
      * @throws IOException if there is no connection, or another streaming server serves these clients
      */
-    static ExternalNats connect(NodeConfig config, BiConsumer<String, Throwable> onFault)
+    static ExternalNatsConnection connect(NodeConfig config, BiConsumer<String, Throwable> onFault)
             throws IOException, InterruptedException {
         String name = "_NSS-" + config.streaming().clusterId() + "-general";
-        ExternalNats nats = ExternalNats.connect(
+        ExternalNatsConnection nats = ExternalNatsConnection.connect(
                 config.streaming().external(),
                 name,
                 reason -> onFault.accept(
-                        "the NATS server no longer accepts this node's login", new ExternalFailure(reason)),
+                        "the NATS server no longer accepts this node's login", new ExternalFailureException(reason)),
                 config.memory());
         try {
             if (config.cluster().isStandalone() && !probesLate(config) && probe(config, nats, PROBE_MILLIS)) {
@@ -131,7 +131,8 @@ final class ExternalStanFrontend implements StanFrontend {
     }
 
     /** Sends an empty connect request. Every streaming server answers it, and none opens a session for it. */
-    private static boolean probe(NodeConfig config, ExternalNats nats, long millis) throws InterruptedException {
+    private static boolean probe(NodeConfig config, ExternalNatsConnection nats, long millis)
+            throws InterruptedException {
         if (config.streaming().partitioning()) {
             return false; // the other partitions would answer; the overlap check finds rivals
         }
@@ -153,14 +154,15 @@ final class ExternalStanFrontend implements StanFrontend {
             claim.start(() -> leads, this::adjustService);
         }
         if (!config.cluster().isStandalone()) {
-            PeriodicTask.schedule(timers, "the check of NATS and the followers", this::poll, POLL_MILLIS, POLL_MILLIS);
+            FailureLoggingTask.schedule(
+                    timers, "the check of NATS and the followers", this::poll, POLL_MILLIS, POLL_MILLIS);
         }
     }
 
     @Override
     public void open() throws InterruptedException {
         if (mustProbe && probe(config, nats, PROBE_MILLIS)) {
-            throw new ExternalFailure(rivalFound(config));
+            throw new ExternalFailureException(rivalFound(config));
         }
         mustProbe = false;
         if (claim != null && raft.isLeader()) {

@@ -27,9 +27,8 @@ public final class HeapRequirement {
         if (holdsAll.test(heapBytes)) {
             return Optional.empty();
         }
-        return Optional.of(
-                "the heap of " + heapBytes / MIB + " MB is too small for clients that reach all memory limits at once;"
-                        + remedy(config, holdsAll));
+        return Optional.of("the heap of " + heapBytes / MIB
+                + " MB is too small for clients that reach all memory limits at once;" + remedy(config, holdsAll));
     }
 
     /** Checks {@code max_payload} against the memory of the node, see {@link #check(NodeConfig, long)}. */

@@ -1,10 +1,10 @@
 package io.stanchion.node.server;
 
-import io.stanchion.node.admin.ImportWait;
+import io.stanchion.node.admin.ImportClientGate;
 import io.stanchion.node.cluster.ClusterPeers;
-import io.stanchion.node.cluster.GuardedCheckpoints;
 import io.stanchion.node.cluster.MajorityClock;
 import io.stanchion.node.cluster.RaftAdmin;
+import io.stanchion.node.cluster.StaleCheckpointGuard;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.raft.BatchSubmitter;
 import io.stanchion.node.raft.BatchingProposer;
@@ -33,7 +33,7 @@ record LocalReplica(
         RaftNode raft,
         RaftAdmin group,
         BatchingProposer log,
-        ImportWait importWait,
+        ImportClientGate importWait,
         NodeSqlDatabase database) {
     private static final int SNAPSHOT_ENTRIES_MAX = 50_000;
     private static final long SNAPSHOT_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -58,7 +58,7 @@ record LocalReplica(
                 new MajorityClock(Clock.systemUTC(), links::clocks, links::size),
                 System::nanoTime,
                 reports,
-                new GuardedCheckpoints(links.checkpoints(), links, storage.data(), reports),
+                new StaleCheckpointGuard(links.checkpoints(), links, storage.data(), reports),
                 storage.space()::isTight,
                 reports::onSnapshotDue));
         RaftNode raft = new RaftNode(ComponentConfigs.raft(config), storage.data(), machine, links::stats, links.tls());
@@ -69,7 +69,7 @@ record LocalReplica(
         BatchingProposer log = new BatchingProposer(
                 nodeId, storage.data(), ComponentConfigs.log(config), submitter, System::nanoTime, reports::onFault);
         log.constrainBy(database.constraints());
-        ImportWait importWait = new ImportWait(
+        ImportClientGate importWait = new ImportClientGate(
                 config.streaming().waitsForImport(), links::hasPeerAwaitedImport, machine.view()::importPhase, log);
         return new LocalReplica(machine, raft, new RaftAdmin(raft), log, importWait, database);
     }

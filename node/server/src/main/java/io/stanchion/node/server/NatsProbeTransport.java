@@ -5,17 +5,17 @@ import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
-import io.stanchion.gateway.external.ExternalNats;
+import io.stanchion.gateway.external.ExternalNatsConnection;
 import io.stanchion.node.config.NodeConfig;
 import java.io.IOException;
 import java.util.function.Consumer;
 
 /** Probes through the external NATS server. Requests and replies use the subject on which nats-streaming-server sends its heartbeats. */
 final class NatsProbeTransport implements ProbeTransport {
-    private final ExternalNats nats;
+    private final ExternalNatsConnection nats;
     private final Subject subject;
 
-    private NatsProbeTransport(ExternalNats nats, Subject subject) {
+    private NatsProbeTransport(ExternalNatsConnection nats, Subject subject) {
         this.nats = nats;
         this.subject = subject;
     }
@@ -28,7 +28,7 @@ final class NatsProbeTransport implements ProbeTransport {
             throws IOException, InterruptedException {
         String clusterId = config.streaming().clusterId();
         NatsProbeTransport transport = new NatsProbeTransport(
-                ExternalNats.connect(
+                ExternalNatsConnection.connect(
                         config.streaming().external(), "_NSS-" + clusterId + "-ft", onClosed, config.memory()),
                 Subject.of(
                         "_STAN.ft." + clusterId + "." + config.faultTolerance().group()));

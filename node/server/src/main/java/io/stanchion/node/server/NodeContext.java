@@ -12,7 +12,7 @@ record NodeContext(
         Accounts accounts,
         ClusterPeers peers,
         LocalReplica replica,
-        ClusterMember member,
+        MembershipServices member,
         ScheduledExecutorService scheduler,
         CloseStack closeStack) {
     /** A process sends fewer than 2^20 frames of one kind per millisecond. */

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 
 /** Reports the health of this node to admin requests. */
 record NodeHealth(
-        HealthCheck healthCheck, LocalReplica local, ClusterMember member, ClientServices clients, Instant start)
+        HealthCheck healthCheck, LocalReplica local, MembershipServices member, ClientServices clients, Instant start)
         implements Supplier<NodeInfo> {
     @Override
     public NodeInfo get() {

@@ -11,8 +11,8 @@ import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.node.config.NodeConfig;
+import io.stanchion.node.lifecycle.FailureLoggingTask;
 import io.stanchion.node.lifecycle.ListenAddresses.LinkPort;
-import io.stanchion.node.lifecycle.PeriodicTask;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -164,7 +164,7 @@ final class NodeLinks implements AutoCloseable {
     /** Logs a warning now and each day for each certificate that expires soon. */
     void watchExpiry(ScheduledExecutorService timers) {
         Runnable warn = () -> certificates().expiryWarnings(Instant.now()).forEach(log::warn);
-        PeriodicTask.daily(timers, "watching the certificates for links", warn);
+        FailureLoggingTask.daily(timers, "watching the certificates for links", warn);
     }
 
     ServerLinksStatus status() {

@@ -3,11 +3,11 @@ package io.stanchion.node.server;
 import io.stanchion.node.config.EncryptionConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.StreamingConfig;
-import io.stanchion.node.lifecycle.NodeEvents;
+import io.stanchion.node.lifecycle.NodeEventListener;
 import io.stanchion.node.monitor.SqlStatus;
 import io.stanchion.node.raft.BatchSubmitter;
 import io.stanchion.node.raft.ExternalCommitBarrier;
-import io.stanchion.node.raft.StoreConstraints;
+import io.stanchion.node.raft.StoreAdmissionPolicy;
 import io.stanchion.node.sql.MirrorTarget;
 import io.stanchion.node.sql.PayloadEncryption;
 import io.stanchion.node.sql.SqlConstraints;
@@ -34,7 +34,7 @@ public final class NodeSqlDatabase {
     private static final Logger log = LoggerFactory.getLogger(NodeSqlDatabase.class);
 
     private final NodeConfig config;
-    private final NodeEvents events;
+    private final NodeEventListener events;
     private final CloseStack closeStack;
     private final @Nullable SqlSource source;
 
@@ -44,7 +44,7 @@ public final class NodeSqlDatabase {
     private @Nullable ExternalCommitBarrier gate;
     private @Nullable SqlMirror mirror;
 
-    private NodeSqlDatabase(NodeConfig config, NodeEvents events, CloseStack closeStack) throws IOException {
+    private NodeSqlDatabase(NodeConfig config, NodeEventListener events, CloseStack closeStack) throws IOException {
         this.config = config;
         this.events = events;
         this.closeStack = closeStack;
@@ -55,7 +55,8 @@ public final class NodeSqlDatabase {
     }
 
     /** @throws IOException if the source is malformed, or the database of a store cannot be used */
-    public static NodeSqlDatabase open(NodeConfig config, NodeEvents events, CloseStack closeStack) throws IOException {
+    public static NodeSqlDatabase open(NodeConfig config, NodeEventListener events, CloseStack closeStack)
+            throws IOException {
         return new NodeSqlDatabase(config, events, closeStack);
     }
 
@@ -94,7 +95,7 @@ public final class NodeSqlDatabase {
     }
 
     private void fail(String what, @Nullable String reason) {
-        events.onFault("sql: " + what + ", aborting", new ExternalFailure(String.valueOf(reason)));
+        events.onFault("sql: " + what + ", aborting", new ExternalFailureException(String.valueOf(reason)));
     }
 
     /** The data directory; empty unless the database is the store. */
@@ -125,9 +126,9 @@ public final class NodeSqlDatabase {
         return gate == null ? raft : gate.guard(raft);
     }
 
-    StoreConstraints constraints() {
+    StoreAdmissionPolicy constraints() {
         return store == null || mirror == null
-                ? StoreConstraints.NONE
+                ? StoreAdmissionPolicy.NONE
                 : new SqlConstraints(store.capacity(), mirror::isDown);
     }
 

@@ -2,7 +2,7 @@ package io.stanchion.node.server;
 
 import io.stanchion.node.cluster.QuarantinedException;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.lifecycle.NodeEvents;
+import io.stanchion.node.lifecycle.NodeEventListener;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -39,7 +39,7 @@ public final class NodeSupervisor {
      * The program around the node. It receives the events of each node, and answers {@link #onRestart} with {@link NodeSupervisor#restart}. The
      * methods declared here are called on the thread in {@link NodeSupervisor#run}.
      */
-    public interface Host extends NodeEvents {
+    public interface Host extends NodeEventListener {
         /** The configuration for the next start. */
         NodeConfig nextConfig();
 

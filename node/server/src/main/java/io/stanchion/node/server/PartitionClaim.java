@@ -10,7 +10,7 @@ import io.stanchion.gateway.stan.partition.OverlapResponder;
 import io.stanchion.gateway.stan.partition.Partition;
 import io.stanchion.gateway.stan.partition.PartitionOverlap;
 import io.stanchion.gateway.stan.partition.PartitionPatterns;
-import io.stanchion.node.lifecycle.PeriodicTask;
+import io.stanchion.node.lifecycle.FailureLoggingTask;
 import io.stanchion.thread.ThreadOwner;
 import io.stanchion.thread.Threads;
 import java.io.IOException;
@@ -156,7 +156,7 @@ final class PartitionClaim implements AutoCloseable {
      * @param onServable called when {@link #isServable} may have changed
      */
     void start(BooleanSupplier leads, Runnable onServable) {
-        PeriodicTask.schedule(
+        FailureLoggingTask.schedule(
                 thread, "the overlap check", () -> poll(leads.getAsBoolean(), onServable), 0, POLL_MILLIS);
     }
 
@@ -231,7 +231,7 @@ final class PartitionClaim implements AutoCloseable {
         } else {
             node.onFault(
                     "this partition cannot start",
-                    new ExternalFailure(overlap.get().describe()));
+                    new ExternalFailureException(overlap.get().describe()));
             firstDecision.countDown();
         }
     }

@@ -1,11 +1,11 @@
 package io.stanchion.node.server;
 
 import io.stanchion.gateway.net.BindFailedException;
-import io.stanchion.node.admin.ImportWait;
+import io.stanchion.node.admin.ImportClientGate;
 import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.cluster.HealthCheck;
-import io.stanchion.node.lifecycle.NodeEvents;
-import io.stanchion.node.lifecycle.PeriodicTask;
+import io.stanchion.node.lifecycle.FailureLoggingTask;
+import io.stanchion.node.lifecycle.NodeEventListener;
 import io.stanchion.node.raft.RaftNode;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -51,13 +51,13 @@ final class ReadinessGate {
     private final HealthCheck healthCheck;
     private final ClusterPeers links;
     private final RaftNode raft;
-    private final ImportWait importWait;
+    private final ImportClientGate importWait;
     private final ClientServices clients;
     private final NodeLinks serverLinks;
     private final ScheduledExecutorService timers;
     private final Runnable onOpen;
-    private final NodeEvents events;
-    private final PeriodicTask attempt = new PeriodicTask("opening the port for clients", this::tryOpen);
+    private final NodeEventListener events;
+    private final FailureLoggingTask attempt = new FailureLoggingTask("opening the port for clients", this::tryOpen);
     private final CompletableFuture<Void> recovered = new CompletableFuture<>();
     private boolean isEarly;
     private boolean isOver;
@@ -75,7 +75,7 @@ final class ReadinessGate {
             NodeLinks serverLinks,
             ScheduledExecutorService timers,
             Runnable onOpen,
-            NodeEvents events) {
+            NodeEventListener events) {
         this.healthCheck = healthCheck;
         this.links = links;
         this.raft = replica.raft();
@@ -126,7 +126,7 @@ final class ReadinessGate {
             if (recovered.complete(null)) {
                 nextWordNanos = System.nanoTime();
             }
-            remind(ImportWait.REASON);
+            remind(ImportClientGate.REASON);
         } else if (clients.access() instanceof LinkedPartitionFrontend partition && !partition.hasChannels()) {
             openLinks();
             remind("the other partitions are being asked for overlaps");
@@ -205,7 +205,7 @@ final class ReadinessGate {
             openLinks();
         } else {
             var unused = timers.schedule(
-                    new PeriodicTask("opening the links", this::openLinksWhenReady),
+                    new FailureLoggingTask("opening the links", this::openLinksWhenReady),
                     SLOW_POLL_MILLIS,
                     TimeUnit.MILLISECONDS);
         }

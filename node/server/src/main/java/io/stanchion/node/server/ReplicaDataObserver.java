@@ -3,7 +3,7 @@ package io.stanchion.node.server;
 import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.cluster.Quarantine;
 import io.stanchion.node.digest.ReplicaComparison;
-import io.stanchion.node.lifecycle.NodeEvents;
+import io.stanchion.node.lifecycle.NodeEventListener;
 import io.stanchion.node.raft.LostCommitsException;
 import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.raftsm.model.ReplicaEvent;
@@ -21,7 +21,7 @@ record ReplicaDataObserver(
         ClusterPeers links,
         Quarantine quarantine,
         ReplicaComparison comparison,
-        NodeEvents events,
+        NodeEventListener events,
         Executor timers)
         implements ReplicaEventDispatcher.DataObserver {
     @Override

@@ -1,7 +1,7 @@
 package io.stanchion.node.server;
 
 import io.stanchion.node.server.jetstream.JetStreamNode;
-import io.stanchion.node.storage.LogMarks;
+import io.stanchion.node.storage.RaftLogWatermarks;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.ReplicaEvent;
 import io.stanchion.raftsm.ratis.RoleListener;
@@ -23,7 +23,7 @@ final class ReplicaEventDispatcher implements RoleListener {
     private final List<RoleObserver> roleWatchers = new CopyOnWriteArrayList<>();
     private final List<DataObserver> dataWatchers = new CopyOnWriteArrayList<>();
     private final Runnable writeGuard;
-    private final LogMarks marks;
+    private final RaftLogWatermarks marks;
 
     /** Null if JetStream is off. It learns of a term before the term begins, so that it can still change the leader's settings. */
     private volatile @Nullable JetStreamNode jetStream;
@@ -60,7 +60,7 @@ final class ReplicaEventDispatcher implements RoleListener {
     }
 
     /** @param writeGuard see {@link RoleListener#beforeWrite} */
-    ReplicaEventDispatcher(Runnable writeGuard, LogMarks marks) {
+    ReplicaEventDispatcher(Runnable writeGuard, RaftLogWatermarks marks) {
         this.marks = marks;
         this.writeGuard = writeGuard;
     }

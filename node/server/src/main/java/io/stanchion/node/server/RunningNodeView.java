@@ -37,11 +37,11 @@ import org.jspecify.annotations.Nullable;
 record RunningNodeView(
         HealthCheck healthCheck,
         LocalReplica local,
-        ClusterMember member,
+        MembershipServices member,
         ClientServices clients,
         ClusterPeers links,
         NodeLinks serverLinks,
-        FaultTolerance group,
+        FaultToleranceMember group,
         DirectorySize raftLogSize,
         Supplier<Instant> configLoaded)
         implements NodeView {

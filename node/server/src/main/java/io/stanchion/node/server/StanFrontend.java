@@ -13,7 +13,7 @@ interface StanFrontend extends AutoCloseable {
     /**
      * This node is ready for clients, and does not wait for an import.
      *
-     * @throws ExternalFailure if another streaming server serves them
+     * @throws ExternalFailureException if another streaming server serves them
      */
     void open() throws InterruptedException;
 

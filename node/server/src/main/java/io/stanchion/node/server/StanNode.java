@@ -1,8 +1,8 @@
 package io.stanchion.node.server;
 
 import io.stanchion.gateway.core.MessageBus;
-import io.stanchion.gateway.external.ExternalNats;
-import io.stanchion.gateway.service.ExposedChannels;
+import io.stanchion.gateway.external.ExternalNatsConnection;
+import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.gateway.stan.StanContext;
 import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.gateway.stan.StanService;
@@ -44,7 +44,7 @@ final class StanNode {
         this.counters = counters;
         this.moreAccounts = node.config().accounts().moreStreaming();
         PartitionClaim claim = transport.claim();
-        if (transport.bus() instanceof ExternalNats nats) {
+        if (transport.bus() instanceof ExternalNatsConnection nats) {
             this.local = null;
             this.access = new ExternalStanFrontend(
                     node,
@@ -77,7 +77,7 @@ final class StanNode {
                 delivery.names(),
                 channel -> delivery.deadLetters().originsOf(channel),
                 jetStream == null
-                        ? ExposedChannels.NONE
+                        ? JetStreamChannelView.NONE
                         : jetStream.exposedIn(account.isEmpty() ? homeAccount() : account),
                 allNodesInTouch,
                 node.config().memory());

@@ -12,7 +12,7 @@ import io.stanchion.node.cluster.LinkAssigner;
 import io.stanchion.node.cluster.Quarantine;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.lifecycle.ListenAddresses;
-import io.stanchion.node.lifecycle.NodeEvents;
+import io.stanchion.node.lifecycle.NodeEventListener;
 import io.stanchion.node.monitor.MonitorServer;
 import io.stanchion.node.monitor.NodeInfo;
 import io.stanchion.node.monitor.NodeView;
@@ -35,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running node. It is built from three assemblies: the {@link LocalReplica}, the {@link ClusterMember} and the {@link ClientServices}.
+ * A running node. It is built from three assemblies: the {@link LocalReplica}, the {@link MembershipServices} and the {@link ClientServices}.
  * The constructor builds them, {@link #run} starts them; events of the state machine reach them through {@link ReplicaEventDispatcher}.
  *
  * <p>{@link #start}, {@link #drain} and {@link #close} block, and must be called by one thread.
@@ -47,13 +47,13 @@ public final class StanchionNode implements AutoCloseable {
     private final NodeConfig config;
     private final CloseStack closeStack;
     private final StartupBanner lines;
-    private final FaultTolerance group;
+    private final FaultToleranceMember group;
     private final NodeStorage storage;
     private final ClusterPeers links;
     private final ScheduledExecutorService timers;
     private final CertificateReloader certificates;
     private final LocalReplica replica;
-    private final ClusterMember member;
+    private final MembershipServices member;
     private final ClientServices clients;
     private final NodeLinks serverLinks;
     private final LinkAssigner linkAssigner;
@@ -62,16 +62,17 @@ public final class StanchionNode implements AutoCloseable {
     private final int monitorPort;
     private final SystemServices system;
     private volatile Instant configLoaded = Instant.now();
-    private final NodeEvents events;
+    private final NodeEventListener events;
 
     /**
      * Builds and starts a node. Blocks until it is a member of its cluster, or the active server of its group, without a time limit. The client port may open later, which
-     * {@link NodeEvents#onOpen} reports. If the start fails, all components are closed before the exception is thrown.
+     * {@link NodeEventListener#onOpen} reports. If the start fails, all components are closed before the exception is thrown.
      *
      * @param events receives each event at most once
      * @throws IOException if, for example, the data directory cannot be used or a port is taken
      */
-    public static StanchionNode start(NodeConfig config, NodeEvents events) throws IOException, InterruptedException {
+    public static StanchionNode start(NodeConfig config, NodeEventListener events)
+            throws IOException, InterruptedException {
         CloseStack closeStack = new CloseStack();
         try {
             HeapRequirement.check(config);
@@ -87,7 +88,7 @@ public final class StanchionNode implements AutoCloseable {
         }
     }
 
-    private StanchionNode(NodeConfig config, NodeEvents events, CloseStack closeStack)
+    private StanchionNode(NodeConfig config, NodeEventListener events, CloseStack closeStack)
             throws IOException, InterruptedException {
         String streamingId = Nuid.next(); // of this run of the streaming server
         log.info("STREAM: ServerID: {}", streamingId);
@@ -95,7 +96,7 @@ public final class StanchionNode implements AutoCloseable {
         this.events = events;
         this.closeStack = closeStack;
         NodeSqlDatabase database = NodeSqlDatabase.open(config, events, closeStack);
-        this.group = FaultTolerance.awaitTurn(config, streamingId, database.lock(), events, closeStack);
+        this.group = FaultToleranceMember.awaitTurn(config, streamingId, database.lock(), events, closeStack);
         this.storage = NodeStorage.open(config, database, closeStack);
         this.timers = newTimers(closeStack);
         this.certificates = closeStack.add("certificates", new CertificateReloader(config));
@@ -106,7 +107,7 @@ public final class StanchionNode implements AutoCloseable {
         this.links = new ClusterPeers(config, accounts, storage.data().incarnation());
 
         this.replica = LocalReplica.build(config, storage, links, reports, closeStack);
-        this.member = new ClusterMember(config, storage, links, replica, reports, events, timers, closeStack);
+        this.member = new MembershipServices(config, storage, links, replica, reports, events, timers, closeStack);
         this.lines = new StartupBanner(
                 config, () -> replica.machine().view().totals().channels());
         NodeContext context = new NodeContext(config, accounts, links, replica, member, timers, closeStack);

@@ -4,8 +4,8 @@ import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.node.config.FaultToleranceConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.StreamingConfig;
-import io.stanchion.node.lifecycle.NodeEvents;
-import io.stanchion.node.lifecycle.PeriodicTask;
+import io.stanchion.node.lifecycle.FailureLoggingTask;
+import io.stanchion.node.lifecycle.NodeEventListener;
 import io.stanchion.node.monitor.FaultToleranceStatus;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
@@ -49,7 +49,7 @@ final class StandbyActivation {
     private final StoreLock lock;
     private final FaultToleranceProbe probe;
     private final ProbeTransport transport;
-    private final NodeEvents events;
+    private final NodeEventListener events;
     private final CloseStack closeStack;
     private volatile boolean isActive;
 
@@ -72,7 +72,7 @@ final class StandbyActivation {
             StoreLock lock,
             FaultToleranceProbe probe,
             ProbeTransport transport,
-            NodeEvents events,
+            NodeEventListener events,
             CloseStack closeStack) {
         this.config = config;
         this.lock = lock;
@@ -93,7 +93,7 @@ final class StandbyActivation {
             NodeConfig config,
             String serverId,
             Optional<StoreLock> databaseLock,
-            NodeEvents events,
+            NodeEventListener events,
             CloseStack closeStack)
             throws IOException, InterruptedException {
         StoreLock lock =
@@ -118,7 +118,8 @@ final class StandbyActivation {
                         config,
                         probe,
                         reason -> events.onFault(
-                                "the NATS server no longer accepts this node's login", new ExternalFailure(reason)))
+                                "the NATS server no longer accepts this node's login",
+                                new ExternalFailureException(reason)))
                 : RouteProbeTransport.open(group.routeListener(), group.routes(), probe);
         return new StandbyActivation(
                 config, lock, probe, closeStack.add("probe for rivals", transport), events, closeStack);
@@ -242,13 +243,13 @@ final class StandbyActivation {
     private void startProbing() {
         ScheduledExecutorService timer = Threads.newScheduler("ft-probe");
         closeStack.add("timer of the probe", timer::shutdownNow);
-        PeriodicTask.schedule(timer, "the probe for rivals", this::probeAsActive, 0, ACTIVE_PROBE_MILLIS);
+        FailureLoggingTask.schedule(timer, "the probe for rivals", this::probeAsActive, 0, ACTIVE_PROBE_MILLIS);
     }
 
     private void probeAsActive() {
         Optional<String> winner = probe.rivalStoppingActive();
         if (winner.isPresent()) {
-            events.onFault("ft: two servers are active, aborting", new ExternalFailure(winner.get()));
+            events.onFault("ft: two servers are active, aborting", new ExternalFailureException(winner.get()));
             return;
         }
         probe.anyRival(false).ifPresent(this::remind);
@@ -293,7 +294,8 @@ final class StandbyActivation {
     }
 
     private void onLockLost(IOException reason) {
-        events.onFault("ft: lost the store lock, aborting", new ExternalFailure(String.valueOf(reason.getMessage())));
+        events.onFault(
+                "ft: lost the store lock, aborting", new ExternalFailureException(String.valueOf(reason.getMessage())));
     }
 
     FaultToleranceStatus status() {

@@ -7,7 +7,7 @@ import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.tls.TlsSettings;
-import io.stanchion.gateway.websocket.HandshakeRules;
+import io.stanchion.gateway.websocket.HandshakeSettings;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
@@ -37,7 +37,7 @@ class ComponentConfigsTest {
                 .build();
         GatewayConfig moved = running.toBuilder()
                 .webSocket(new WebSocketConfig(
-                        "0.0.0.0", 80, "web.example", TlsSettings.OFF, null, HandshakeRules.DEFAULTS, 30_000))
+                        "0.0.0.0", 80, "web.example", TlsSettings.OFF, null, HandshakeSettings.DEFAULTS, 30_000))
                 .build();
 
         assertThat(ComponentConfigs.reloaded(running, GatewayConfig.defaults()).webSocket())

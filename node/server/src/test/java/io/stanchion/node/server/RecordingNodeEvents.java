@@ -1,13 +1,13 @@
 package io.stanchion.node.server;
 
 import io.stanchion.node.lifecycle.ListenAddresses;
-import io.stanchion.node.lifecycle.NodeEvents;
+import io.stanchion.node.lifecycle.NodeEventListener;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Collects what a node reports where nothing should happen to it. Thread-safe. */
-final class RecordingNodeEvents implements NodeEvents {
+final class RecordingNodeEvents implements NodeEventListener {
     private final Queue<String> seen = new ConcurrentLinkedQueue<>();
 
     List<String> seen() {

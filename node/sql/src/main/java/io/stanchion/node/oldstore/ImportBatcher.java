@@ -3,8 +3,8 @@ package io.stanchion.node.oldstore;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.LargeMessageUpload;
-import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.Records;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ImportMessagesProto;
@@ -60,8 +60,8 @@ public final class ImportBatcher implements AutoCloseable {
     public void add(CommandProto command, int weight, Consumer<ReplyProto> onReply)
             throws IOException, InterruptedException {
         ImportMessagesProto messages = command.getImportMessages();
-        boolean mayBeLarge =
-                messages.getTimestampsCount() == 1 && messages.getRecords().size() > LargeRecord.INLINE_BYTES_MAX;
+        boolean mayBeLarge = messages.getTimestampsCount() == 1
+                && messages.getRecords().size() > LargeMessageReference.INLINE_BYTES_MAX;
         collect(mayBeLarge ? upload(command) : command, weight, onReply);
     }
 
@@ -77,7 +77,7 @@ public final class ImportBatcher implements AutoCloseable {
             tag = in.readTag();
         }
         int dataBytes = tag == 0 ? 0 : in.readRawVarint32();
-        if (dataBytes <= LargeRecord.INLINE_BYTES_MAX) {
+        if (dataBytes <= LargeMessageReference.INLINE_BYTES_MAX) {
             return command;
         }
         ByteString data = record.substring(in.getTotalBytesRead());

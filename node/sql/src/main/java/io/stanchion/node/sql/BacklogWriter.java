@@ -23,7 +23,7 @@ final class BacklogWriter {
     private final SqlConnection connection;
     private final MirrorTables tables;
     private final SqlRowWriter rows;
-    private final MessageCopier messages;
+    private final MirrorMessageWriter messages;
 
     /** By their IDs in the replicated state. */
     private final Map<Long, MirroredChannel> channels = new HashMap<>();
@@ -41,7 +41,7 @@ final class BacklogWriter {
         this.connection = connection;
         this.rows = rows;
         tables = new MirrorTables(connection);
-        messages = new MessageCopier(connection, rows, reader);
+        messages = new MirrorMessageWriter(connection, rows, reader);
     }
 
     /** @param byId the channels of the content, by their IDs in the replicated state */

@@ -1,13 +1,13 @@
 package io.stanchion.node.sql;
 
 import io.stanchion.gateway.stan.StanSubjects;
-import io.stanchion.node.cluster.RestoredDirectory;
+import io.stanchion.node.cluster.DataDirectoryRestorer;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.oldstore.ImportBatcher;
 import io.stanchion.node.oldstore.MessageBatch;
 import io.stanchion.node.oldstore.StoredConsumer;
 import io.stanchion.node.oldstore.StoredMessage;
-import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.command.ImportReply;
 import io.stanchion.proto.filestore.ServerInfo;
@@ -34,12 +34,12 @@ public final class DirectoryLoader {
     private static final long CLOCK_SKEW_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
 
     private final NodeConfig config;
-    private final RestoredDirectory directory;
+    private final DataDirectoryRestorer directory;
 
     /** @param root empty or missing */
     public DirectoryLoader(NodeConfig config, Path root) {
         this.config = config;
-        directory = new RestoredDirectory(config, root);
+        directory = new DataDirectoryRestorer(config, root);
     }
 
     /**
@@ -135,9 +135,9 @@ public final class DirectoryLoader {
                         + " WHERE id = " + channel.id() + "; DELETE FROM Messages WHERE id = " + channel.id()
                         + " AND seq < "
                         + expected + "\"");
-            } else if (next.data().length > LargeRecord.DATA_BYTES_MAX) {
+            } else if (next.data().length > LargeMessageReference.DATA_BYTES_MAX) {
                 throw new SQLException("message " + expected + " of channel " + channel.name() + " has "
-                        + next.data().length + " bytes, and at most " + LargeRecord.DATA_BYTES_MAX
+                        + next.data().length + " bytes, and at most " + LargeMessageReference.DATA_BYTES_MAX
                         + " can be stored; delete it and the earlier messages of that channel from table Messages");
             } else if (!batch.hasCapacityFor(next)) {
                 add(batch, batcher);

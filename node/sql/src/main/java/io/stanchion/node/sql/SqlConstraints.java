@@ -1,15 +1,15 @@
 package io.stanchion.node.sql;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.node.raft.StoreConstraints;
-import io.stanchion.proto.LargeRecord;
+import io.stanchion.node.raft.StoreAdmissionPolicy;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.Records;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import java.util.function.BooleanSupplier;
 
 /** Keeps out of the log what the database cannot store. One such message would stop all others, because they are committed in order. */
-public record SqlConstraints(ColumnLimits capacity, BooleanSupplier isDown) implements StoreConstraints {
+public record SqlConstraints(ColumnLimits capacity, BooleanSupplier isDown) implements StoreAdmissionPolicy {
     /** Sequence, timestamp, the framing of the fields, and what encryption adds. */
     private static final int MESSAGE_OVERHEAD_BYTES = 96;
 
@@ -68,7 +68,7 @@ public record SqlConstraints(ColumnLimits capacity, BooleanSupplier isDown) impl
 
     /** The letter of a large message only refers to the data, but its row has all of it. */
     private static long bytesOfLetter(ByteString run) {
-        LargeRecord large = LargeRecord.tryParseRun(run);
+        LargeMessageReference large = LargeMessageReference.tryParseRun(run);
         return run.size() + (large == null ? 0L : large.dataBytes());
     }
 }

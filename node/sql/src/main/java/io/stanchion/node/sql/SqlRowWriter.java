@@ -34,7 +34,7 @@ public final class SqlRowWriter implements AutoCloseable {
     private final PayloadEncryption encryption;
     private final StatementBatches batches;
     private final long messageBytesMax;
-    private MessageCodec codec;
+    private MessageColumnEncoder codec;
 
     /** @param connection of this source, whose tables have passed {@link Schema#check} */
     public SqlRowWriter(SqlSource source, Connection connection, PayloadEncryption encryption) throws SQLException {
@@ -43,7 +43,7 @@ public final class SqlRowWriter implements AutoCloseable {
         dialect = source.dialect();
         batches = new StatementBatches(connection);
         messageBytesMax = new Schema(source, connection).messageBytesMax();
-        codec = new MessageCodec("", encryption);
+        codec = new MessageColumnEncoder("", encryption);
     }
 
     /** Names the cluster and its subjects. The old server takes them from here, whatever its own settings say. */
@@ -102,7 +102,7 @@ public final class SqlRowWriter implements AutoCloseable {
      */
     void addMessage(ChannelRow channel, long sequence, long timestampNanos, ByteString record) throws SQLException {
         if (!codec.channel().equals(channel.name())) {
-            codec = new MessageCodec(channel.name(), encryption);
+            codec = new MessageColumnEncoder(channel.name(), encryption);
         }
         ByteString data = codec.encode(sequence, timestampNanos, record);
         if (data.size() > messageBytesMax) {

@@ -46,14 +46,16 @@ public final class SqlSource {
         if (source.startsWith("jdbc:")) {
             return ofJdbcUrl(dialect, source);
         }
-        return dialect == SqlDialect.POSTGRES ? PostgresSource.parse(source, environment) : MySqlSource.parse(source);
+        return dialect == SqlDialect.POSTGRES
+                ? PostgresDsnParser.parse(source, environment)
+                : MySqlDsnParser.parse(source);
     }
 
     private static SqlDialect infer(String source) {
         if (source.startsWith("jdbc:")) {
             return source.startsWith("jdbc:postgresql:") ? SqlDialect.POSTGRES : SqlDialect.MYSQL;
         }
-        boolean isOfPostgres = PostgresSource.isUrl(source) || source.matches("(?s)\\w+\\s*=.*") || source.isEmpty();
+        boolean isOfPostgres = PostgresDsnParser.isUrl(source) || source.matches("(?s)\\w+\\s*=.*") || source.isEmpty();
         return isOfPostgres ? SqlDialect.POSTGRES : SqlDialect.MYSQL;
     }
 

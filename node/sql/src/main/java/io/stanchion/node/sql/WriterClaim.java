@@ -2,7 +2,7 @@ package io.stanchion.node.sql;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.node.sql.MirrorTables.State;
-import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.raftsm.store.MessageReader;
 import java.security.SecureRandom;
 import java.sql.SQLException;
@@ -114,7 +114,7 @@ final class WriterClaim {
                 }
 
                 @Override
-                public void onLargeMessage(long sequence, long timestampNanos, LargeRecord record) {
+                public void onLargeMessage(long sequence, long timestampNanos, LargeMessageReference record) {
                     onMessage(sequence, timestampNanos, ByteString.EMPTY);
                 }
             });

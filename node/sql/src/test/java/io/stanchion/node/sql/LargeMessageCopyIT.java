@@ -4,7 +4,7 @@ import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.store.MessageReader;
@@ -14,7 +14,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class LargeMessageCopyIT {
-    private static final LargeRecord LARGE = new LargeRecord(LargeRecord.DATA_ID_MIN, 3 << 20, ByteString.EMPTY);
+    private static final LargeMessageReference LARGE =
+            new LargeMessageReference(LargeMessageReference.DATA_ID_MIN, 3 << 20, ByteString.EMPTY);
 
     private final List<Long> readFromDisk = new ArrayList<>();
 
@@ -46,7 +47,7 @@ class LargeMessageCopyIT {
         MirroredChannel stored = new MirroredChannel(1, "orders", 1, 0);
         try (SqlConnection connection = SqlConnection.open(database.sqlSource(), TIMEOUT_MILLIS);
                 SqlRowWriter rows = new SqlRowWriter(database.sqlSource(), connection.jdbc(), PayloadEncryption.NONE)) {
-            MessageCopier copier = new MessageCopier(connection, rows, this::read);
+            MirrorMessageWriter copier = new MirrorMessageWriter(connection, rows, this::read);
             copier.beginTransaction();
 
             assertThat(copier.copy(wanted, stored)).isFalse();

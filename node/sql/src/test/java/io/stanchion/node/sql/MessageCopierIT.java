@@ -3,7 +3,7 @@ package io.stanchion.node.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
@@ -43,7 +43,7 @@ class MessageCopierIT {
         ByteString record = MsgProto.newBuilder().setData(zeros).build().toByteString();
         AtomicInteger read = new AtomicInteger();
         try (SqlRowWriter rows = new SqlRowWriter(connection.source(), connection.jdbc(), PayloadEncryption.NONE)) {
-            MessageCopier copier = new MessageCopier(connection, rows, (id, first, last, sink) -> {
+            MirrorMessageWriter copier = new MirrorMessageWriter(connection, rows, (id, first, last, sink) -> {
                 for (long sequence = first; sequence <= last; sequence++) {
                     read.incrementAndGet();
                     sink.onMessage(sequence, sequence, record);
@@ -92,10 +92,10 @@ class MessageCopierIT {
 
     /** Returns the sequence and the data of each row afterwards. The messages have a subject and headers, as those of JetStream do. */
     private List<String> copyWithout(SequenceRanges deleted, long lastStored, MirroredChannel stored) throws Exception {
-        ByteString record = StreamRecords.of(
+        ByteString record = StreamRecordCursor.of(
                 ByteString.copyFromUtf8("orders"), ByteString.copyFromUtf8("headers"), ByteString.copyFromUtf8("data"));
         try (SqlRowWriter rows = new SqlRowWriter(connection.source(), connection.jdbc(), PayloadEncryption.NONE)) {
-            MessageCopier copier = new MessageCopier(
+            MirrorMessageWriter copier = new MirrorMessageWriter(
                     connection,
                     rows,
                     (id, first, last, sink) -> LongStream.rangeClosed(first, last)

@@ -3,8 +3,8 @@ package io.stanchion.node.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.LargeMessageUpload;
-import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.Records;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.DeadLetterProto;
@@ -41,7 +41,8 @@ class SqlConstraintsTest {
                 .build();
         DeadLetterProto letter = DeadLetterProto.newBuilder()
                 .setChannel("dead")
-                .setRecord(new LargeRecord(LargeRecord.DATA_ID_MIN, LARGE_BYTES, ByteString.EMPTY).toRun())
+                .setRecord(new LargeMessageReference(LargeMessageReference.DATA_ID_MIN, LARGE_BYTES, ByteString.EMPTY)
+                        .toRun())
                 .build();
         CommandProto letters = CommandProto.newBuilder()
                 .setDeadLetters(DeadLettersProto.newBuilder().addLetters(letter))

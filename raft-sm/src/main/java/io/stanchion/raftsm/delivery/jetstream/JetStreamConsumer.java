@@ -46,7 +46,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     private final FirstDeliverySequences firstDeliveries;
     private final Redeliveries redeliveries;
     private final Acknowledgements acks;
-    private final DeletedMessages deleted;
+    private final DeletedMessageHandler deleted;
     private final Receivers receivers;
     private final DeliveryPacer pacer;
     private final MessageSender sender;
@@ -97,7 +97,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
                 new FirstDeliverySequences(state.record().getProgress().getFloorConsumerSeq());
         redeliveries = new Redeliveries(member, state, advisories, term);
         acks = new Acknowledgements(member, state.config(), redeliveries, firstDeliveries, advisories);
-        deleted = new DeletedMessages(member, redeliveries.exhausted(), firstDeliveries, advisories);
+        deleted = new DeletedMessageHandler(member, redeliveries.exhausted(), firstDeliveries, advisories);
         Supplier<StatusMessage> heartbeat = () -> StatusMessage.heartbeat(sequences.last(), member.position());
         receivers = state.config().getDeliverSubject().isEmpty()
                 ? new WaitingPulls(member.id(), sink, heartbeat)

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
 import java.util.function.Consumer;
@@ -65,6 +65,6 @@ public interface JetStreamSink {
     @FunctionalInterface
     interface RecordVisitor {
         /** @param large has the data instead of the record; null for an ordinary message */
-        void onRecord(long sequence, long timestampNanos, ByteString record, @Nullable LargeRecord large);
+        void onRecord(long sequence, long timestampNanos, ByteString record, @Nullable LargeMessageReference large);
     }
 }

@@ -59,7 +59,7 @@ final class MatchCursor {
 
     /** A scan whose result is not installed yet. */
     private static final class Scan {
-        final List<MatchedChange> changes = new ArrayList<>();
+        final List<FilteredStreamChange> changes = new ArrayList<>();
         long changesBytes;
         ScanState state = ScanState.WAITING;
 
@@ -77,7 +77,7 @@ final class MatchCursor {
 
         /** Returns false if the recorded changes take too much memory. */
         boolean tryRecord(StreamChange change, SubjectFilter filter) {
-            MatchedChange matched = MatchedChange.of(
+            FilteredStreamChange matched = FilteredStreamChange.of(
                     change, filter, Objects.requireNonNull(request).first() - 1);
             changes.add(matched);
             changesBytes += matched.heapBytes();
@@ -259,7 +259,7 @@ final class MatchCursor {
             onMissedChange();
         }
         if (window.isCounted()) {
-            MatchedChange matched = MatchedChange.of(change, filter, window.position());
+            FilteredStreamChange matched = FilteredStreamChange.of(change, filter, window.position());
             if (scan == null) {
                 window.apply(matched);
             } else {

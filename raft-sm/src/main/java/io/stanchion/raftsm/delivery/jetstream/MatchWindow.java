@@ -107,13 +107,13 @@ final class MatchWindow {
     }
 
     /** Takes the result of a scan, and repeats those changes that the scan has not seen. */
-    void install(ScanRequest request, ScanResult result, List<MatchedChange> changes) {
+    void install(ScanRequest request, ScanResult result, List<FilteredStreamChange> changes) {
         long countBefore = count;
         matches = result.matches();
         scannedUntil = result.scannedUntil();
         lastStored = result.lastStored();
         count = result.count();
-        for (MatchedChange change : changes) {
+        for (FilteredStreamChange change : changes) {
             if (change.version() > result.version()) {
                 apply(change, true);
             }
@@ -126,17 +126,17 @@ final class MatchWindow {
     }
 
     /** Counts the stored matches without listing them, because a scan is about to replace the list. */
-    void applyDuringScan(MatchedChange change) {
+    void applyDuringScan(FilteredStreamChange change) {
         apply(change, false);
         assert isConsistent();
     }
 
-    void apply(MatchedChange change) {
+    void apply(FilteredStreamChange change) {
         apply(change, true);
         assert isConsistent();
     }
 
-    private void apply(MatchedChange change, boolean mayGrow) {
+    private void apply(FilteredStreamChange change, boolean mayGrow) {
         if (change.isCleared()) {
             matches = new PendingMessages();
             count = 0;

@@ -3,7 +3,7 @@ package io.stanchion.raftsm.delivery.jetstream;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.JetStreamProgress;
 import io.stanchion.raftsm.delivery.PullMember;
@@ -242,7 +242,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     }
 
     @Override
-    public void onRecord(long sequence, long timestampNanos, ByteString record, @Nullable LargeRecord large) {
+    public void onRecord(long sequence, long timestampNanos, ByteString record, @Nullable LargeMessageReference large) {
         if (isStopped) {
             return;
         }

@@ -1,8 +1,8 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.LargeRecord;
-import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.LargeMessageReference;
+import io.stanchion.proto.StreamRecordCursor;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,7 @@ public final class OutgoingMessage {
     private ByteString subject = ByteString.EMPTY;
     private ByteString headers = ByteString.EMPTY;
     private ByteString data = ByteString.EMPTY;
-    private @Nullable LargeRecord large;
+    private @Nullable LargeMessageReference large;
 
     /** @param channel the subject of a message that has none */
     OutgoingMessage(String stream, String channel, String consumer) {
@@ -53,12 +53,12 @@ public final class OutgoingMessage {
     }
 
     /** @param largeRecord has the data instead of the record; null for an ordinary message */
-    void load(long newTimestampNanos, ByteString record, @Nullable LargeRecord largeRecord) {
+    void load(long newTimestampNanos, ByteString record, @Nullable LargeMessageReference largeRecord) {
         if (newTimestampNanos != timestampNanos) {
             timestampNanos = newTimestampNanos;
             time = Long.toString(timestampNanos).getBytes(StandardCharsets.US_ASCII);
         }
-        StreamRecords.Fields parsed = StreamRecords.parse(record);
+        StreamRecordCursor.Fields parsed = StreamRecordCursor.parse(record);
         subject = parsed.subject().isEmpty() ? channel : parsed.subject();
         headers = parsed.headers();
         data = parsed.data();
@@ -143,7 +143,7 @@ public final class OutgoingMessage {
     }
 
     /** Where the data of a large message is; null for an ordinary message. */
-    public @Nullable LargeRecord large() {
+    public @Nullable LargeMessageReference large() {
         return large;
     }
 

@@ -62,7 +62,7 @@ public final class DirtyRows {
         deleted.put(channelId, all);
     }
 
-    /** Passes on the ID and {@link ChannelMessages#deleted} of each channel that has deleted a message since the last call. */
+    /** Passes on the ID and {@link ChannelMessageStats#deleted} of each channel that has deleted a message since the last call. */
     public void drainDeleted(BiConsumer<Long, SequenceRanges> store) {
         while (!deleted.isEmpty()) {
             Map.Entry<Long, SequenceRanges> next = deleted.pollFirstEntry();

@@ -28,7 +28,7 @@ public final class Index {
     private final IndexStore store;
     private final Fingerprint fingerprint;
     private final boolean isCaching;
-    private final SparseRanges sparse = new SparseRanges();
+    private final SparseKeyRangeCache sparse = new SparseKeyRangeCache();
     private final IndexRowWriter writer = new IndexRowWriter();
 
     /** The least recently used row first. Changed rows are always here. */

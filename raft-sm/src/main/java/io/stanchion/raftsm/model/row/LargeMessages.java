@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.model.row;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.record.ChunkedDataRecord;
 import java.util.Collection;
 import java.util.List;
@@ -54,7 +54,7 @@ public final class LargeMessages {
     }
 
     /** The data that a record refers to; null if it was deleted. */
-    public @Nullable ChunkedData dataOf(LargeRecord record) {
+    public @Nullable ChunkedData dataOf(LargeMessageReference record) {
         return byId.get(record.dataId());
     }
 
@@ -73,7 +73,7 @@ public final class LargeMessages {
         }
         ChunkedDataRecord empty =
                 ChunkedDataRecord.newBuilder().setUpload(number).build();
-        return add(new ChunkedData(changeLog, LargeRecord.DATA_ID_MIN + id, empty));
+        return add(new ChunkedData(changeLog, LargeMessageReference.DATA_ID_MIN + id, empty));
     }
 
     /** The data of an upload so far; null if the upload has not begun, or has ended. */
@@ -99,7 +99,7 @@ public final class LargeMessages {
 
     /** Called for each new run of one message. Returns the size of the data that it refers to; 0 for an ordinary message. */
     int onStored(long channelId, long sequence, ByteString records) {
-        LargeRecord record = byId.isEmpty() ? null : LargeRecord.tryParseRun(records);
+        LargeMessageReference record = byId.isEmpty() ? null : LargeMessageReference.tryParseRun(records);
         ChunkedData data = record == null ? null : dataOf(record);
         if (data == null) {
             return 0;

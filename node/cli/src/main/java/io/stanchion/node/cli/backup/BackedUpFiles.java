@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  *
  * @param directoryId the ID of the node's data directory. Another directory has other files under the same names
  */
-record BackedUpFiles(String nodeId, String directoryId, List<StoredFile> files) {
+record BackedUpFiles(String nodeId, String directoryId, List<BackupFileEntry> files) {
     private static final String SOURCE = "source ";
     private static final BackedUpFiles NOTHING = new BackedUpFiles("", "", List.of());
 
@@ -49,7 +49,7 @@ record BackedUpFiles(String nodeId, String directoryId, List<StoredFile> files) 
                         source[1],
                         source[2],
                         lines.stream()
-                                .map(StoredFile::parse)
+                                .map(BackupFileEntry::parse)
                                 .flatMap(Optional::stream)
                                 .toList())
                 : NOTHING;
@@ -61,17 +61,17 @@ record BackedUpFiles(String nodeId, String directoryId, List<StoredFile> files) 
     }
 
     private long bytes() {
-        return files.stream().mapToLong(StoredFile::size).sum();
+        return files.stream().mapToLong(BackupFileEntry::size).sum();
     }
 
     /** The files, keyed by the description that a node sends. */
-    Map<CheckpointFile, StoredFile> byDescription() {
-        Map<CheckpointFile, StoredFile> described = new HashMap<>();
+    Map<CheckpointFile, BackupFileEntry> byDescription() {
+        Map<CheckpointFile, BackupFileEntry> described = new HashMap<>();
         files.forEach(file -> described.put(file.announced(), file));
         return described;
     }
 
-    /** Begins the list of a new backup, which is to be continued with {@link StoredFile#line}. */
+    /** Begins the list of a new backup, which is to be continued with {@link BackupFileEntry#line}. */
     static Writer beginList(Path list, String nodeId, String directoryId) throws IOException {
         Writer out = Files.newBufferedWriter(list);
         out.write(SOURCE + nodeId + " " + directoryId + "\n");

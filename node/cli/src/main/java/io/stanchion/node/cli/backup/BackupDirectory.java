@@ -1,6 +1,6 @@
 package io.stanchion.node.cli.backup;
 
-import io.stanchion.node.storage.DurableFile;
+import io.stanchion.node.storage.AtomicFileWriter;
 import io.stanchion.node.storage.PrivateDirectory;
 import io.stanchion.platform.FileOperations;
 import java.io.IOException;
@@ -93,7 +93,7 @@ public final class BackupDirectory implements AutoCloseable {
     /** Whether the directory is empty, except for what an interrupted first backup leaves. */
     private static boolean isUnused(Path root) throws IOException {
         return namesIn(root).stream().allMatch(name -> OWN_FILES.contains(name) || name.equals("lost+found"))
-                && namesIn(root.resolve(BACKUPS)).stream().allMatch(name -> name.endsWith(DurableFile.NEXT))
+                && namesIn(root.resolve(BACKUPS)).stream().allMatch(name -> name.endsWith(AtomicFileWriter.NEXT))
                 && namesIn(root.resolve(FILES)).stream().allMatch(FILE_NAME.asMatchPredicate());
     }
 
@@ -151,7 +151,7 @@ public final class BackupDirectory implements AutoCloseable {
 
     private List<Path> manifests() throws IOException {
         try (Stream<Path> files = Files.list(root.resolve(BACKUPS))) {
-            return files.filter(file -> !file.toString().endsWith(DurableFile.NEXT))
+            return files.filter(file -> !file.toString().endsWith(AtomicFileWriter.NEXT))
                     .toList();
         }
     }
@@ -199,7 +199,7 @@ public final class BackupDirectory implements AutoCloseable {
     }
 
     /** Whether the content is here. It was synced before it got its name, so its size is all that needs to be compared. */
-    boolean has(StoredFile file) {
+    boolean has(BackupFileEntry file) {
         try {
             return Files.size(file(file.sha256())) == file.size();
         } catch (IOException e) {
@@ -223,7 +223,7 @@ public final class BackupDirectory implements AutoCloseable {
     /** From now on the backup exists. All its files must be here. */
     void add(Manifest made) throws IOException {
         FileOperations.syncDirectory(root.resolve(FILES));
-        DurableFile.replace(manifest(made.time()), made.text());
+        AtomicFileWriter.replace(manifest(made.time()), made.text());
         Files.deleteIfExists(unfinished());
     }
 
@@ -263,7 +263,7 @@ public final class BackupDirectory implements AutoCloseable {
     private void sweep() throws IOException {
         Set<String> needed = backups().stream()
                 .flatMap(backup -> backup.files().stream())
-                .map(StoredFile::sha256)
+                .map(BackupFileEntry::sha256)
                 .collect(Collectors.toSet());
         for (String name : namesIn(root.resolve(FILES))) {
             if (FILE_NAME.matcher(name).matches() && !needed.contains(name)) {

@@ -1,6 +1,6 @@
 package io.stanchion.node.cli.backup;
 
-import io.stanchion.node.cluster.RestoredDirectory;
+import io.stanchion.node.cluster.DataDirectoryRestorer;
 import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.peer.AdminCalls;
@@ -29,12 +29,12 @@ import java.util.function.LongConsumer;
  */
 public final class BackupRestorer {
     private final NodeConfig config;
-    private final RestoredDirectory target;
+    private final DataDirectoryRestorer target;
 
     /** @param config the configuration of the node that will use the directory */
     public BackupRestorer(NodeConfig config) {
         this.config = config;
-        this.target = new RestoredDirectory(config, config.streaming().directory());
+        this.target = new DataDirectoryRestorer(config, config.streaming().directory());
     }
 
     /**
@@ -51,7 +51,7 @@ public final class BackupRestorer {
         return target.create(directory.lastTerm(), (root, encryption) -> {
             Path database = Files.createDirectories(root.resolve("db"));
             LongConsumer onRead = progress.begin("copying the files", backup.bytes());
-            for (StoredFile file : backup.files()) {
+            for (BackupFileEntry file : backup.files()) {
                 copy(directory.file(file.sha256()), file, database, onRead);
             }
             FileOperations.syncDirectory(database);
@@ -121,7 +121,7 @@ public final class BackupRestorer {
     }
 
     /** Verifies the checksum while copying. */
-    private static void copy(Path stored, StoredFile file, Path target, LongConsumer onRead) throws IOException {
+    private static void copy(Path stored, BackupFileEntry file, Path target, LongConsumer onRead) throws IOException {
         try (FileChannel out = FileChannel.open(
                         target.resolve(file.name()), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
                 OutputStream written = Channels.newOutputStream(out)) {

@@ -27,18 +27,19 @@ public final class BackupVerifier {
      * @return for each corrupt or missing file a sentence that names the backups that need it; empty if all files are intact
      */
     public List<String> compareFiles(ProgressListener progress) throws IOException {
-        Map<StoredFile, List<String>> users = new TreeMap<>((a, b) -> a.sha256().compareTo(b.sha256()));
+        Map<BackupFileEntry, List<String>> users =
+                new TreeMap<>((a, b) -> a.sha256().compareTo(b.sha256()));
         for (Manifest backup : directory.backups()) {
-            for (StoredFile file : backup.files()) {
+            for (BackupFileEntry file : backup.files()) {
                 users.computeIfAbsent(file, any -> new ArrayList<>())
                         .add(backup.time().toString());
             }
         }
         LongConsumer onRead = progress.begin(
                 "comparing checksums",
-                users.keySet().stream().mapToLong(StoredFile::size).sum());
+                users.keySet().stream().mapToLong(BackupFileEntry::size).sum());
         List<String> corrupt = new ArrayList<>();
-        for (Map.Entry<StoredFile, List<String>> entry : users.entrySet()) {
+        for (Map.Entry<BackupFileEntry, List<String>> entry : users.entrySet()) {
             String problem = problem(entry.getKey(), onRead);
             if (!problem.isEmpty()) {
                 corrupt.add(directory.file(entry.getKey().sha256()) + " " + problem + "; the backups of "
@@ -49,7 +50,7 @@ public final class BackupVerifier {
         return corrupt;
     }
 
-    private String problem(StoredFile file, LongConsumer onRead) {
+    private String problem(BackupFileEntry file, LongConsumer onRead) {
         Path path = directory.file(file.sha256());
         if (!Files.exists(path)) {
             return "is missing";

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 /** Stores the files of a backup as they arrive. A stream that ends before the last file is an error. */
 final class BackupWriter implements AdminCalls.ChunkReader, AutoCloseable {
     private final BackupDirectory directory;
-    private final Map<CheckpointFile, StoredFile> held;
+    private final Map<CheckpointFile, BackupFileEntry> held;
     private final LongConsumer onProgress;
-    private final List<StoredFile> files = new ArrayList<>();
+    private final List<BackupFileEntry> files = new ArrayList<>();
     private @Nullable CheckpointOrigin origin;
     private @Nullable CheckpointEnd end;
     private @Nullable Writer list;
@@ -68,13 +68,13 @@ final class BackupWriter implements AdminCalls.ChunkReader, AutoCloseable {
             }
         }
 
-        StoredFile finish() throws IOException {
+        BackupFileEntry finish() throws IOException {
             if (missing > 0) {
                 throw new IOException("file \"" + announced.getName() + "\" is " + missing + " bytes short");
             }
             out.force(true);
             out.close();
-            StoredFile stored = stored(announced, Sha256.hex(digest.digest()));
+            BackupFileEntry stored = stored(announced, Sha256.hex(digest.digest()));
             FileOperations.rename(path, directory.file(stored.sha256()));
             return stored;
         }
@@ -87,9 +87,9 @@ final class BackupWriter implements AdminCalls.ChunkReader, AutoCloseable {
     }
 
     /** @throws IOException if the name is not that of a database file */
-    private static StoredFile stored(CheckpointFile file, String sha256) throws IOException {
-        StoredFile stored = new StoredFile(file.getName(), file.getSize(), file.getModifiedNanos(), sha256);
-        return StoredFile.parse(stored.line())
+    private static BackupFileEntry stored(CheckpointFile file, String sha256) throws IOException {
+        BackupFileEntry stored = new BackupFileEntry(file.getName(), file.getSize(), file.getModifiedNanos(), sha256);
+        return BackupFileEntry.parse(stored.line())
                 .orElseThrow(() -> new IOException("a backup has no file called \"" + file.getName() + "\""));
     }
 
@@ -113,7 +113,7 @@ final class BackupWriter implements AdminCalls.ChunkReader, AutoCloseable {
     private void begin(CheckpointFile file) throws IOException {
         finishFile();
         if (file.getHeld()) {
-            StoredFile known = held.get(file.toBuilder().clearHeld().build());
+            BackupFileEntry known = held.get(file.toBuilder().clearHeld().build());
             if (known == null) {
                 throw new IOException("the node did not send file \"" + file.getName() + "\"");
             }
@@ -134,13 +134,13 @@ final class BackupWriter implements AdminCalls.ChunkReader, AutoCloseable {
 
     private void finishFile() throws IOException {
         if (incoming != null) {
-            StoredFile stored = incoming.finish();
+            BackupFileEntry stored = incoming.finish();
             incoming = null;
             note(stored);
         }
     }
 
-    private void note(StoredFile file) throws IOException {
+    private void note(BackupFileEntry file) throws IOException {
         if (list == null) {
             throw new IOException("a file of unknown origin");
         }
@@ -173,7 +173,7 @@ final class BackupWriter implements AdminCalls.ChunkReader, AutoCloseable {
         return end;
     }
 
-    List<StoredFile> files() {
+    List<BackupFileEntry> files() {
         return List.copyOf(files);
     }
 

@@ -18,7 +18,7 @@ import java.util.Map;
  * @param time everything in the backup had happened by then; whole seconds
  * @param position the last log entry whose effects the backup contains
  */
-public record Manifest(Source source, Instant time, LogPosition position, Totals totals, List<StoredFile> files) {
+public record Manifest(Source source, Instant time, LogPosition position, Totals totals, List<BackupFileEntry> files) {
     private static final String TITLE = "stanchion backup, format 1";
     private static final String CHECKSUM = "sha256 ";
 
@@ -52,7 +52,7 @@ public record Manifest(Source source, Instant time, LogPosition position, Totals
 
     /** Size of all files, shared or not. */
     public long bytes() {
-        return files.stream().mapToLong(StoredFile::size).sum();
+        return files.stream().mapToLong(BackupFileEntry::size).sum();
     }
 
     String text() {
@@ -87,9 +87,9 @@ public record Manifest(Source source, Instant time, LogPosition position, Totals
             throw new IOException("it has a format that this version does not know: " + lines.get(0));
         }
         Map<String, String> values = new HashMap<>();
-        List<StoredFile> files = new ArrayList<>();
+        List<BackupFileEntry> files = new ArrayList<>();
         for (String line : lines.subList(1, lines.size())) {
-            StoredFile.parse(line)
+            BackupFileEntry.parse(line)
                     .ifPresentOrElse(files::add, () -> values.put(line.replaceFirst(" .*", ""), afterBlank(line)));
         }
         try {
@@ -103,7 +103,7 @@ public record Manifest(Source source, Instant time, LogPosition position, Totals
         return line.substring(line.indexOf(' ') + 1);
     }
 
-    private static Manifest of(Map<String, String> values, List<StoredFile> files) {
+    private static Manifest of(Map<String, String> values, List<BackupFileEntry> files) {
         return new Manifest(
                 new Source(
                         value(values, "cluster_id"),

@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 final class TempDatabase implements AutoCloseable {
     private final Path directory;
 
-    TempDatabase(BackupDirectory dir, List<StoredFile> files) throws IOException {
+    TempDatabase(BackupDirectory dir, List<BackupFileEntry> files) throws IOException {
         directory = Files.createTempDirectory("stanchion-backup-");
-        for (StoredFile file : files) {
+        for (BackupFileEntry file : files) {
             FileOperations.link(
                     directory.resolve(file.name()), dir.file(file.sha256()).toRealPath());
         }

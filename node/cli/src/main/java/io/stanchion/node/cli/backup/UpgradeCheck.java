@@ -3,7 +3,7 @@ package io.stanchion.node.cli.backup;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
 import io.stanchion.node.storage.DirectoryLock;
-import io.stanchion.node.storage.LogCheck;
+import io.stanchion.node.storage.RaftLogStartupCheck;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.ratis.DryRunReplay;
@@ -73,7 +73,7 @@ public final class UpgradeCheck {
             OfflineDatabaseReader.readAll(copy.directory(), encryption);
             return OfflineDatabaseReader.open(copy.directory(), encryption, (state, position) -> {
                 DryRunReplay dryRunReplay = new DryRunReplay(state, position, encryption);
-                LogCheck.dryRunReplay(DataDirectory.logIn(root), dryRunReplay);
+                RaftLogStartupCheck.dryRunReplay(DataDirectory.logIn(root), dryRunReplay);
                 return new Result(
                         "the data of cluster " + clusterId,
                         Manifest.Totals.of(OfflineDatabaseReader.Content.of(state, position)),

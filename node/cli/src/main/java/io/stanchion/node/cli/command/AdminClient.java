@@ -25,7 +25,7 @@ final class AdminClient {
 
     /** Finds the nodes to ask. */
     interface NodeLocator {
-        AdminConnection find() throws IOException;
+        AdminConnector find() throws IOException;
     }
 
     interface Work {
@@ -45,7 +45,7 @@ final class AdminClient {
         return commandLine.getErr();
     }
 
-    AdminConnection connection() throws IOException {
+    AdminConnector connection() throws IOException {
         return nodeLocator.find();
     }
 
@@ -55,7 +55,7 @@ final class AdminClient {
             work.run();
             return CommandLine.ExitCode.OK;
         } catch (IOException e) {
-            err().println(TerminalEscapes.of(String.valueOf(e.getMessage())));
+            err().println(TerminalSanitizer.of(String.valueOf(e.getMessage())));
             return STATUS_REFUSED;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -74,7 +74,7 @@ final class AdminClient {
             String field,
             BiConsumer<AdminReply, PrintWriter> table) {
         return run(() -> {
-            AdminConnection connection = connection();
+            AdminConnector connection = connection();
             while (true) {
                 AdminReply reply = ask(connection, request);
                 if (outputOptions.isWatched && !outputOptions.isJson) {
@@ -85,7 +85,7 @@ final class AdminClient {
                 } else {
                     table.accept(reply, out());
                 }
-                reply.getParagraphsList().forEach(text -> err().println(TerminalEscapes.of(text)));
+                reply.getParagraphsList().forEach(text -> err().println(TerminalSanitizer.of(text)));
                 out().flush();
                 if (!outputOptions.isWatched) {
                     return;
@@ -106,13 +106,13 @@ final class AdminClient {
         return run(() -> change(connection(), change));
     }
 
-    AdminReply change(AdminConnection connection, AdminRequest.Builder change) throws IOException {
+    AdminReply change(AdminConnector connection, AdminRequest.Builder change) throws IOException {
         AdminReply reply = changeSilently(connection, change);
         out().println(TextWrapper.of(reply.getParagraphsList()));
         return reply;
     }
 
-    AdminReply changeSilently(AdminConnection connection, AdminRequest.Builder change) throws IOException {
+    AdminReply changeSilently(AdminConnector connection, AdminRequest.Builder change) throws IOException {
         AdminRequest request = signed(change);
         return accepted(connection.change((calls, node) -> calls.sendAdminRequest(node.host(), node.port(), request)));
     }
@@ -120,7 +120,7 @@ final class AdminClient {
     /** Makes a destructive change, if the operator agrees to its effect. */
     int change(AdminRequest.Builder change, Confirmation confirmation) {
         return run(() -> {
-            AdminConnection connection = connection();
+            AdminConnector connection = connection();
             if (confirmation.isGiven()) {
                 complete(connection, change);
                 return;
@@ -137,7 +137,7 @@ final class AdminClient {
     }
 
     /** A purge of many messages takes several requests. */
-    private void complete(AdminConnection connection, AdminRequest.Builder change) throws IOException {
+    private void complete(AdminConnector connection, AdminRequest.Builder change) throws IOException {
         AdminReply reply = change(connection, change);
         while (reply.getUnfinished() && change.hasPurgeStream()) {
             reply = change(connection, change);
@@ -152,7 +152,7 @@ final class AdminClient {
     }
 
     /** @throws IOException with the reason, if the request is refused or no node answers */
-    AdminReply ask(AdminConnection connection, AdminRequest.Builder question) throws IOException {
+    AdminReply ask(AdminConnector connection, AdminRequest.Builder question) throws IOException {
         AdminRequest request = signed(question);
         return accepted(connection.ask((calls, node) -> calls.sendAdminRequest(node.host(), node.port(), request)));
     }

@@ -184,7 +184,7 @@ public final class AdminCommand extends StreamAdminCommand {
             mixinStandardHelpOptions = true)
     int limitChannel(
             @Parameters(paramLabel = CHANNEL) String channel,
-            @Mixin LimitOptions limits,
+            @Mixin ChannelLimitOptions limits,
             @Mixin Confirmation confirmation) {
         if (limits.areMissing()) {
             AdminRequest.Builder question = AdminRequest.newBuilder().setChannels(list(channel));
@@ -194,11 +194,11 @@ public final class AdminCommand extends StreamAdminCommand {
                             question,
                             new OutputOptions(),
                             "channels",
-                            isPattern ? LimitOptions::printPatterns : LimitOptions::print);
+                            isPattern ? ChannelLimitOptions::printPatterns : ChannelLimitOptions::print);
         }
         LimitChannelRequest change = parsed(() -> limits.request(channel));
         AdminRequest.Builder request = AdminRequest.newBuilder().setLimitChannel(change);
-        return LimitOptions.canDelete(change) || confirmation.isDryRun()
+        return ChannelLimitOptions.canDelete(change) || confirmation.isDryRun()
                 ? adminClient().change(request, confirmation)
                 : adminClient().change(request);
     }
@@ -324,7 +324,7 @@ public final class AdminCommand extends StreamAdminCommand {
         return new AdminClient(commandLine(), this::adminConnection);
     }
 
-    private AdminConnection adminConnection() throws IOException {
-        return connectionOptions.connect(commandLine(), AdminConnection::localOrStandalone);
+    private AdminConnector adminConnection() throws IOException {
+        return connectionOptions.connect(commandLine(), AdminConnector::localOrStandalone);
     }
 }

@@ -4,7 +4,7 @@ import io.stanchion.gateway.security.tls.NativeCryptography;
 import io.stanchion.node.admin.HumanFormat;
 import io.stanchion.node.cli.backup.BackupDirectory;
 import io.stanchion.node.cli.backup.BackupVerifier;
-import io.stanchion.node.cli.backup.ClusterBackup;
+import io.stanchion.node.cli.backup.ClusterBackupClient;
 import io.stanchion.node.cli.backup.Manifest;
 import io.stanchion.node.cli.backup.ProgressListener;
 import io.stanchion.node.config.InvalidConfigException;
@@ -69,12 +69,12 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
         }
         Path target = directory;
         return run(() -> {
-            AdminConnection connection = adminConnection();
+            AdminConnector connection = adminConnection();
             PeerAddress node = connection.findAlive();
             StatusReply seen = connection.calls().firstStatus(node.host(), node.port());
             printedNanos = System.nanoTime();
             try (BackupDirectory dir = BackupDirectory.openToWrite(target)) {
-                ClusterBackup.Result result = new ClusterBackup(
+                ClusterBackupClient.Result result = new ClusterBackupClient(
                                 dir, connection.calls(), AdminClient.caller(), this::printProgress)
                         .take(node, seen);
                 printResult(result);
@@ -91,7 +91,7 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
     }
 
     /** For the metric that the alert on missing backups watches. The backup is good even if no node hears of it. */
-    private void report(AdminConnection connection, String clusterId) {
+    private void report(AdminConnector connection, String clusterId) {
         try {
             PeerAddress node = connection.findAlive();
             connection.calls().reportBackup(node.host(), node.port(), clusterId);
@@ -116,7 +116,7 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
         }
     }
 
-    private void printResult(ClusterBackup.Result result) {
+    private void printResult(ClusterBackupClient.Result result) {
         Manifest backup = result.backup();
         out().println("backup of " + backup.time() + ": cluster "
                 + backup.source().clusterId() + ", from node "
@@ -301,7 +301,7 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
                 : String.valueOf(e.getMessage());
     }
 
-    private AdminConnection adminConnection() throws IOException {
-        return connectionOptions.connect(commandLine(), AdminConnection::configuredOrLocal);
+    private AdminConnector adminConnection() throws IOException {
+        return connectionOptions.connect(commandLine(), AdminConnector::configuredOrLocal);
     }
 }

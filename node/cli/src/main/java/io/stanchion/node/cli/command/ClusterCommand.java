@@ -1,6 +1,6 @@
 package io.stanchion.node.cli.command;
 
-import io.stanchion.node.peer.MembershipCall;
+import io.stanchion.node.peer.MembershipChangeCall;
 import io.stanchion.proto.peer.ChangeRequest;
 import io.stanchion.proto.peer.Member;
 import io.stanchion.proto.peer.Replacement;
@@ -32,7 +32,7 @@ public final class ClusterCommand extends BaseCommand {
             mixinStandardHelpOptions = true)
     int status(@Option(names = "--json", description = "Prints JSON, for scripts.") boolean isJson) {
         return answer(() -> {
-            AdminConnection connection = adminConnection();
+            AdminConnector connection = adminConnection();
             ClusterStatus status = ClusterStatus.of(ask(connection), connection.calls());
             if (isJson) {
                 return status.json();
@@ -108,7 +108,7 @@ public final class ClusterCommand extends BaseCommand {
 
     private int change(ChangeRequest.Builder change) {
         return answer(() -> {
-            AdminConnection connection = adminConnection();
+            AdminConnector connection = adminConnection();
             return make(change, connection, ask(connection));
         });
     }
@@ -116,7 +116,7 @@ public final class ClusterCommand extends BaseCommand {
     /** Makes a change that removes a member, if the operator agrees. */
     private int changeIfConfirmed(String nodeId, ChangeRequest.Builder change, Confirmation confirmation) {
         return answer(() -> {
-            AdminConnection connection = adminConnection();
+            AdminConnector connection = adminConnection();
             StatusReply seen = ask(connection);
             if (!confirmation.isGiven() && change.hasReplace() && isMade(change.getReplace(), seen)) {
                 return "node " + change.getReplace().getBy().getNodeId() + " is a member already, and node " + nodeId
@@ -150,23 +150,23 @@ public final class ClusterCommand extends BaseCommand {
                 + String.join(", ", members) + ".";
     }
 
-    private static String make(ChangeRequest.Builder change, AdminConnection connection, StatusReply seen)
+    private static String make(ChangeRequest.Builder change, AdminConnector connection, StatusReply seen)
             throws IOException, InterruptedException {
         ChangeRequest request = change.setClusterId(seen.getClusterId())
                 .setCaller(AdminClient.caller())
                 .build();
-        return new MembershipCall(connection.calls(), request, connection.nodes(), seen).make();
+        return new MembershipChangeCall(connection.calls(), request, connection.nodes(), seen).make();
     }
 
     /** Returns the status that the first responding node reports. */
-    private static StatusReply ask(AdminConnection connection) throws IOException {
+    private static StatusReply ask(AdminConnector connection) throws IOException {
         return connection.ask((calls, node) -> calls.firstStatus(node.host(), node.port()));
     }
 
     /** To the cluster of this machine, if the operator names none. If there are several, this is refused. */
-    private AdminConnection adminConnection() throws IOException {
+    private AdminConnector adminConnection() throws IOException {
         return connectionOptions.connect(commandLine(), configFile -> {
-            AdminConnection local = AdminConnection.local(configFile);
+            AdminConnector local = AdminConnector.local(configFile);
             err().println(local.how()); // standard output is for scripts
             return local;
         });

@@ -52,7 +52,7 @@ final class ConnectionOptions {
 
     /** Finds the nodes on this machine. */
     interface Lookup {
-        AdminConnection find(@Nullable String configFile) throws IOException;
+        AdminConnector find(@Nullable String configFile) throws IOException;
     }
 
     Optional<String> configFile() {
@@ -68,12 +68,12 @@ final class ConnectionOptions {
      *
      * @throws CommandLine.ParameterException if a peer is not an address
      */
-    AdminConnection connect(CommandLine command, Lookup local) throws IOException {
+    AdminConnector connect(CommandLine command, Lookup local) throws IOException {
         if (peers.isEmpty()) {
             return local.find(configFile);
         }
         try {
-            return AdminConnection.to(peers, configFile);
+            return AdminConnector.to(peers, configFile);
         } catch (IllegalArgumentException e) {
             throw UsageErrors.error(command, String.valueOf(e.getMessage()));
         }

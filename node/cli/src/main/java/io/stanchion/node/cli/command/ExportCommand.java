@@ -3,7 +3,7 @@ package io.stanchion.node.cli.command;
 import io.stanchion.gateway.stan.StanSubjects;
 import io.stanchion.node.cli.backup.BackupDirectory;
 import io.stanchion.node.cli.backup.BackupReader;
-import io.stanchion.node.cli.backup.ClusterBackup;
+import io.stanchion.node.cli.backup.ClusterBackupClient;
 import io.stanchion.node.cli.backup.Manifest;
 import io.stanchion.node.cli.backup.ProgressListener;
 import io.stanchion.node.peer.PeerAddress;
@@ -44,7 +44,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class ExportCommand extends BaseCommand implements Callable<Integer> {
-    private static final String KEY_VARIABLE = ImportRequirements.KEY_VARIABLE;
+    private static final String KEY_VARIABLE = MissingImportOptions.KEY_VARIABLE;
 
     private enum Cipher {
         AES,
@@ -95,7 +95,7 @@ final class ExportCommand extends BaseCommand implements Callable<Integer> {
     private String discoverPrefix = StanSubjects.DISCOVER_PREFIX;
 
     @Option(
-            names = ImportRequirements.KEY_OPTION,
+            names = MissingImportOptions.KEY_OPTION,
             paramLabel = "KEY",
             defaultValue = "${env:" + KEY_VARIABLE + ":-}",
             description = {
@@ -157,10 +157,11 @@ final class ExportCommand extends BaseCommand implements Callable<Integer> {
 
     /** The copy has everything that was acknowledged before it began. */
     private Manifest copyCluster(BackupDirectory directory, ProgressListener progress) throws IOException {
-        AdminConnection connection = connectionOptions.connect(commandLine(), AdminConnection::configuredOrLocal);
+        AdminConnector connection = connectionOptions.connect(commandLine(), AdminConnector::configuredOrLocal);
         PeerAddress node = connection.findAlive();
         progress.begin("copying the state of the cluster", 0);
-        ClusterBackup.Result copy = new ClusterBackup(directory, connection.calls(), AdminClient.caller(), bytes -> {})
+        ClusterBackupClient.Result copy = new ClusterBackupClient(
+                        directory, connection.calls(), AdminClient.caller(), bytes -> {})
                 .take(node, connection.calls().firstStatus(node.host(), node.port()));
         if (!copy.warning().isEmpty()) {
             throw new IOException(

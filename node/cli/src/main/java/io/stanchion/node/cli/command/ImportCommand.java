@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 public final class ImportCommand extends BaseCommand implements Callable<Integer> {
-    private static final String KEY_VARIABLE = ImportRequirements.KEY_VARIABLE;
+    private static final String KEY_VARIABLE = MissingImportOptions.KEY_VARIABLE;
 
     @Parameters(
             paramLabel = "DIRECTORY",
@@ -62,7 +62,7 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
     private ConnectionOptions connectionOptions = new ConnectionOptions();
 
     @Option(
-            names = ImportRequirements.KEY_OPTION,
+            names = MissingImportOptions.KEY_OPTION,
             paramLabel = "KEY",
             defaultValue = "${env:" + KEY_VARIABLE + ":-}",
             description = {"The key of an encrypted store.", "Better set the variable " + KEY_VARIABLE + "."})
@@ -116,7 +116,7 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
     @Mixin
     private final LiveImportOptions source = new LiveImportOptions();
 
-    private record Target(AdminConnection connection, StatusReply status) {}
+    private record Target(AdminConnector connection, StatusReply status) {}
 
     @Override
     public Integer call() throws InterruptedException {
@@ -159,7 +159,7 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
             store.leaveDurables();
         }
         Consumer<String> notes = err()::println;
-        ImportRequirements required = new ImportRequirements(commandLine().getParseResult());
+        MissingImportOptions required = new MissingImportOptions(commandLine().getParseResult());
         boolean lacksKey = encryptionKey.isEmpty() && !isNotEncrypted && store.looksEncrypted();
         if (lacksKey) {
             required.addKey("the messages in " + places.get(0) + " look encrypted. Set " + KEY_VARIABLE
@@ -188,7 +188,7 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
             }
             return isComplete;
         }
-        AdminConnection connection = target.orElseThrow().connection;
+        AdminConnector connection = target.orElseThrow().connection;
         TargetLimits limits = checkLimits(connection, store, options);
         noteInAuditLog(connection, String.join(" and ", places) + ", the store of", store.clusterId());
         try (TargetLogAppender log =
@@ -206,7 +206,7 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
         NativeCryptography.begin();
         Target target;
         try {
-            AdminConnection connection = adminConnection();
+            AdminConnector connection = adminConnection();
             target = new Target(connection, connection.firstAnswer());
         } catch (IOException e) {
             obstacles.accept(
@@ -218,7 +218,7 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
         return mismatch.isPresent() ? Optional.empty() : Optional.of(target);
     }
 
-    private TargetLimits checkLimits(AdminConnection connection, OldStore store, ReadOptions options)
+    private TargetLimits checkLimits(AdminConnector connection, OldStore store, ReadOptions options)
             throws IOException {
         TargetLimits limits = TargetLimits.ask(store, account, dropsOverLimits, request -> ask(connection, request));
         err().println("comparing the old data with the limits of this cluster");
@@ -226,7 +226,7 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
         return limits;
     }
 
-    private void noteInAuditLog(AdminConnection connection, String place, String clusterId) throws IOException {
+    private void noteInAuditLog(AdminConnector connection, String place, String clusterId) throws IOException {
         ImportRequest begun = ImportRequest.newBuilder()
                 .setStore(place + " a nats-streaming-server with the cluster ID " + clusterId)
                 .setAccount(account)
@@ -234,7 +234,7 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
         ask(connection, AdminRequest.newBuilder().setImport(begun));
     }
 
-    private static AdminReply ask(AdminConnection connection, AdminRequest.Builder question) throws IOException {
+    private static AdminReply ask(AdminConnector connection, AdminRequest.Builder question) throws IOException {
         AdminRequest request = AdminClient.signed(question);
         return AdminClient.accepted(
                 connection.ask((calls, node) -> calls.sendAdminRequest(node.host(), node.port(), request)));
@@ -261,7 +261,7 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
                 return verify((target, results) -> ImportVerifier.compare(server, target, results));
             }
             NativeCryptography.begin();
-            AdminConnection connection = adminConnection();
+            AdminConnector connection = adminConnection();
             StatusReply seen = connection.firstAnswer();
             Optional<String> mismatch = mismatch(server.clusterId(), seen.getClusterId());
             if (mismatch.isPresent()) {
@@ -296,7 +296,7 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
         return printer.printSummary();
     }
 
-    private AdminConnection adminConnection() throws IOException {
-        return connectionOptions.connect(commandLine(), AdminConnection::configuredOrLocal);
+    private AdminConnector adminConnection() throws IOException {
+        return connectionOptions.connect(commandLine(), AdminConnector::configuredOrLocal);
     }
 }

@@ -15,7 +15,7 @@ final class ImportCompletion {
     private boolean keepsWaiting;
 
     /** @param hasDurables whether the import included the durables; without them, consumers would lose their positions */
-    void finish(AdminConnection connection, boolean hasDurables, PrintWriter out) throws IOException {
+    void finish(AdminConnector connection, boolean hasDurables, PrintWriter out) throws IOException {
         if (keepsWaiting || !hasDurables) {
             out.println(
                     "A cluster with wait_for_import serves no client yet. Import the rest, or run \"stanchion open\".");

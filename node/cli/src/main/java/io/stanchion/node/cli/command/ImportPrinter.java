@@ -2,7 +2,7 @@ package io.stanchion.node.cli.command;
 
 import static io.stanchion.node.admin.HumanFormat.count;
 
-import io.stanchion.node.cli.importer.ChannelReport;
+import io.stanchion.node.cli.importer.ChannelImportResult;
 import io.stanchion.node.cli.importer.OldStore;
 import io.stanchion.node.cli.importer.StoreImporter;
 import java.io.IOException;
@@ -45,7 +45,7 @@ final class ImportPrinter implements StoreImporter.Progress {
     }
 
     /** Returns whether every channel could be moved completely. */
-    boolean print(List<ChannelReport> channels, boolean isCheck) {
+    boolean print(List<ChannelImportResult> channels, boolean isCheck) {
         int width = channels.stream()
                 .mapToInt(channel -> channel.channel().length())
                 .reduce(NAME_WIDTH_MIN, Math::max);
@@ -54,7 +54,7 @@ final class ImportPrinter implements StoreImporter.Progress {
         long messages = 0;
         long durables = 0;
         long failed = 0;
-        for (ChannelReport channel : channels) {
+        for (ChannelImportResult channel : channels) {
             String sequences = channel.messages() == 0 ? "-" : channel.first() + ".." + channel.last();
             String count = String.format(Locale.ROOT, "%,d", channel.messages());
             out.printf(Locale.ROOT, row, channel.channel(), count, sequences, channel.durables());
@@ -68,7 +68,7 @@ final class ImportPrinter implements StoreImporter.Progress {
                 "%n%s %s, in %.1f s%n",
                 isCheck ? "Found" : "Moved",
                 new ImportTotals(
-                        channels.stream().filter(ChannelReport::isMoved).count(), messages, durables),
+                        channels.stream().filter(ChannelImportResult::isMoved).count(), messages, durables),
                 (System.nanoTime() - beganNanos) / 1e9);
         printAdvice(failed, isCheck);
         out.flush();

@@ -44,7 +44,7 @@ final class LiveImportPrinter implements LiveImport.Listener {
     @Override
     public void onWarning(String sentence) {
         lastLine = sentence;
-        err.println(TerminalEscapes.of(sentence));
+        err.println(TerminalSanitizer.of(sentence));
         err.flush();
     }
 
@@ -66,9 +66,9 @@ final class LiveImportPrinter implements LiveImport.Listener {
         for (LiveImport.Result channel : channels) {
             if (!channel.failure().isEmpty()) {
                 failed++;
-                out.println(TerminalEscapes.of(channel.channel() + ": NOT COMPLETE: " + channel.failure()));
+                out.println(TerminalSanitizer.of(channel.channel() + ": NOT COMPLETE: " + channel.failure()));
             }
-            channel.notes().forEach(note -> out.println(TerminalEscapes.of(channel.channel() + ": " + note)));
+            channel.notes().forEach(note -> out.println(TerminalSanitizer.of(channel.channel() + ": " + note)));
         }
         out.println(verb + " "
                 + new ImportTotals(

@@ -3,8 +3,8 @@ package io.stanchion.node.cli.command;
 import static io.stanchion.node.admin.HumanFormat.count;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.LargeMessageUpload;
-import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.MessagePart;
@@ -77,7 +77,7 @@ final class MessageCommands {
      */
     int follow(String channel, long from) {
         return adminClient.run(() -> {
-            AdminConnection connection = adminClient.connection();
+            AdminConnector connection = adminClient.connection();
             AdminReply seen = read(connection, channel, 0, 0, 0);
             long next = from == 0 ? seen.getLastSequence() + 1 : from;
             adminClient
@@ -110,7 +110,7 @@ final class MessageCommands {
         });
     }
 
-    private AdminReply read(AdminConnection connection, String channel, long from, int count, int waitMillis)
+    private AdminReply read(AdminConnector connection, String channel, long from, int count, int waitMillis)
             throws IOException {
         PeekRequest peek = PeekRequest.newBuilder()
                 .setChannel(channel)
@@ -125,9 +125,9 @@ final class MessageCommands {
         return adminClient.run(() -> publishAlone(adminClient.connection(), channel, ByteString.copyFromUtf8(text)));
     }
 
-    private void publishAlone(AdminConnection connection, String channel, ByteString payload) throws IOException {
+    private void publishAlone(AdminConnector connection, String channel, ByteString payload) throws IOException {
         PublishRequest.Builder publish = PublishRequest.newBuilder().setChannel(channel);
-        if (payload.size() <= LargeRecord.INLINE_BYTES_MAX) {
+        if (payload.size() <= LargeMessageReference.INLINE_BYTES_MAX) {
             adminClient.change(connection, request(publish.addPayloads(payload)));
             return;
         }
@@ -148,7 +148,7 @@ final class MessageCommands {
     /** Publishes each line as a message. */
     int publish(String channel, BufferedReader lines) {
         return adminClient.run(() -> {
-            AdminConnection connection = adminClient.connection();
+            AdminConnector connection = adminClient.connection();
             PublishRequest.Builder page = PublishRequest.newBuilder().setChannel(channel);
             int bytes = 0;
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {

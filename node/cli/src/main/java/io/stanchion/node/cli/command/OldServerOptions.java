@@ -74,7 +74,7 @@ final class OldServerOptions {
             ReadOptions options,
             boolean canDecrypt,
             boolean leavesDurables,
-            ImportRequirements required,
+            MissingImportOptions required,
             Consumer<String> notes)
             throws IOException {
         if (raftLogs.isEmpty() && store.isOfCluster() && !(acceptsMinority && leavesDurables)) {
@@ -101,7 +101,7 @@ final class OldServerOptions {
     }
 
     /** Applies the old server's limits to the store. A check can do without them, and then counts deleted messages too. */
-    void applyLimits(OldStore store, boolean isCheck, ImportRequirements required, Consumer<String> notes)
+    void applyLimits(OldStore store, boolean isCheck, MissingImportOptions required, Consumer<String> notes)
             throws IOException {
         if (configFile != null || !limits.isEmpty()) {
             store.limit(loadLimits());

@@ -12,15 +12,15 @@ import io.stanchion.proto.admin.AdminRequest;
 import java.io.IOException;
 import java.util.List;
 
-/** Keeps a connection to one node open, for a command that has thousands of queries. {@link AdminConnection} connects anew for each. */
+/** Keeps a connection to one node open, for a command that has thousands of queries. {@link AdminConnector} connects anew for each. */
 final class PersistentAdminConnection implements TargetReader.Queries, AutoCloseable {
     private static final String NODE = "node";
 
-    private final AdminConnection adminConnection;
+    private final AdminConnector adminConnection;
     private final PeerChannels channels;
     private final PeerCalls calls;
 
-    PersistentAdminConnection(AdminConnection connection) throws IOException {
+    PersistentAdminConnection(AdminConnector connection) throws IOException {
         LocalIdentity self = new LocalIdentity(
                 connection.firstAnswer().getClusterId(), "admin", 0, ClientAddresses.NONE, MemoryPlan.ofWholeHeap());
         PeerAddress alive = connection.findAlive();

@@ -27,7 +27,7 @@ final class PrepareCommand extends BaseCommand implements Callable<Integer> {
             return CommandLine.ExitCode.SOFTWARE;
         }
         try {
-            StartupCache.create(Path.of(file));
+            JvmStartupCacheBuilder.create(Path.of(file));
         } catch (IOException e) {
             command.getErr().println("stanchion: could not create " + file + ": " + e.getMessage());
             return CommandLine.ExitCode.SOFTWARE;

@@ -8,7 +8,7 @@ import io.stanchion.node.cli.backup.DataDirectorySalvage;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.Identity;
 import io.stanchion.node.storage.LogSalvage;
-import io.stanchion.node.storage.StoredLog;
+import io.stanchion.node.storage.RaftLogDirectory;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.ratis.LogMessageExtractor;
@@ -92,7 +92,7 @@ final class RecoverCommand extends BaseCommand {
             mixinStandardHelpOptions = true)
     int vote(@Parameters(paramLabel = "DIRECTORY", description = "The data directory of the node.") Path directory) {
         try {
-            StoredLog.forceVote(directory);
+            RaftLogDirectory.forceVote(directory);
             out().println("The node votes as soon as it reaches a majority, without waiting for the other nodes.");
             return CommandLine.ExitCode.OK;
         } catch (IOException e) {

@@ -26,7 +26,7 @@ final class Table {
     }
 
     private static String cell(Object content) {
-        return TerminalEscapes.of(String.valueOf(content)).replace('\n', ' ');
+        return TerminalSanitizer.of(String.valueOf(content)).replace('\n', ' ');
     }
 
     void print(PrintWriter out) {

@@ -21,7 +21,7 @@ final class TextWrapper {
     static String lines(String text, int width) {
         StringBuilder lines = new StringBuilder();
         int column = 0;
-        for (String word : TerminalEscapes.of(text).split(BLANK, -1)) {
+        for (String word : TerminalSanitizer.of(text).split(BLANK, -1)) {
             if (column > 0 && column + 1 + word.length() > width) {
                 lines.append('\n');
                 column = 0;

@@ -30,7 +30,7 @@ final class VerificationPrinter implements Consumer<ImportVerifier.Result> {
         out.printf(
                 Locale.ROOT,
                 "%s: %s, %s and %s compared%n",
-                TerminalEscapes.of(channel.channel()),
+                TerminalSanitizer.of(channel.channel()),
                 verdict(channel),
                 count(channel.messages(), "message", "messages"),
                 count(channel.durables(), "durable", "durables"));
@@ -50,7 +50,7 @@ final class VerificationPrinter implements Consumer<ImportVerifier.Result> {
     }
 
     private void printIndented(String sentence) {
-        out.println("    " + TerminalEscapes.of(sentence));
+        out.println("    " + TerminalSanitizer.of(sentence));
     }
 
     /** Returns whether there is no difference. */

@@ -121,7 +121,7 @@ final class LiveChannelImporter {
     }
 
     /** @param messages begin with the last message of the target, if the old server still has it */
-    private boolean copy(SourceMessages messages) throws IOException, InterruptedException {
+    private boolean copy(SourceMessageReader messages) throws IOException, InterruptedException {
         long endNanos = System.nanoTime() + TIME_SLICE_NANOS;
         long next = target.getRestoredUntil() + 1;
         MessageBatch batch = new MessageBatch(name.toString(), target.getRestoredNanos());
@@ -154,7 +154,7 @@ final class LiveChannelImporter {
         return false;
     }
 
-    private void checkSameChannel(StoredMessage copied, SourceMessages messages) {
+    private void checkSameChannel(StoredMessage copied, SourceMessageReader messages) {
         if (!messages.isPlaceholder() && copied.timestampNanos() != target.getRestoredNanos()) {
             fail("message " + copied.sequence() + " of this channel is not that of the old server; if the old server"
                     + " has created the channel again, " + DELETE_HERE);

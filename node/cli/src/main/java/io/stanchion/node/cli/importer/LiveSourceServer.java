@@ -95,8 +95,8 @@ public final class LiveSourceServer implements AutoCloseable {
     }
 
     /** The messages from this sequence to the last one that the channel had when it was listed. */
-    public SourceMessages messages(SourceChannel channel, long from) {
-        return new SourceMessages(channel, from, new SourceMessages.Pages() {
+    public SourceMessageReader messages(SourceChannel channel, long from) {
+        return new SourceMessageReader(channel, from, new SourceMessageReader.Pages() {
             @Override
             public List<StoredMessage> read(long first, long last) throws SourceException, InterruptedException {
                 return call(active -> active.session.read(channel.name(), first, last));

@@ -1,7 +1,7 @@
 package io.stanchion.node.cli.importer;
 
 import io.stanchion.node.oldstore.StoredMessage;
-import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.LargeMessageReference;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OldChannelMessages implements Closeable {
     /** The most data that a message can have, whatever {@code max_payload} of the cluster is. */
-    static final int MESSAGE_BYTES_MAX = LargeRecord.DATA_BYTES_MAX;
+    static final int MESSAGE_BYTES_MAX = LargeMessageReference.DATA_BYTES_MAX;
 
     private final String place;
     private final List<OldMessageReader> copies;

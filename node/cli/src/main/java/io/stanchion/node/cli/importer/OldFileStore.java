@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * orders/subs.dat         its subscriptions
  * </pre>
  */
-final class OldFileStore implements ServerStore {
+final class OldFileStore implements OldNodeStore {
     private static final Pattern SLICE = Pattern.compile("msgs\\.(\\d+)\\.dat");
     private static final int CLIENT_ADDED = 1;
     private static final int CLIENT_DELETED = 2;

@@ -5,7 +5,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** The messages that one {@link ServerStore} has of one channel, in order. */
+/** The messages that one {@link OldNodeStore} has of one channel, in order. */
 interface OldMessageReader extends Closeable {
     /** The first message that has at least this sequence; null if there is none. Earlier messages cannot be read afterwards. */
     @Nullable

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** The database of a nats-streaming-server with an SQL store, as it was when it was opened. */
-public final class OldSqlStore implements ServerStore, Closeable {
+public final class OldSqlStore implements OldNodeStore, Closeable {
     private final SqlReader reader;
     private final ServerInfo server;
     private final Set<String> clients;

@@ -23,26 +23,26 @@ import org.jspecify.annotations.Nullable;
  * only read. For one thread.
  */
 public final class OldStore {
-    private final List<ServerStore> stores;
+    private final List<OldNodeStore> stores;
 
     /** Ages of messages refer to this one moment, so that equal limits of both servers keep the same messages. */
     private final long nowNanos = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
 
     private final Map<String, Contents> contents = new HashMap<>();
     private StreamingConfig.@Nullable Limits limits;
-    private @Nullable OldCluster cluster;
+    private @Nullable OldClusterStore cluster;
     private boolean leavesDurables;
 
     /** @param kept those messages on disk that the limits of the old server have not deleted */
     public record Contents(OldMessageRange onDisk, OldMessageRange kept) {}
 
-    private OldStore(List<ServerStore> stores) {
+    private OldStore(List<OldNodeStore> stores) {
         this.stores = stores;
     }
 
     /** @throws IOException if these are neither the directory of a server nor those of nodes of one cluster */
     public static OldStore open(Path... roots) throws IOException {
-        List<ServerStore> stores = new ArrayList<>();
+        List<OldNodeStore> stores = new ArrayList<>();
         for (Path root : roots) {
             stores.add(OldFileStore.open(root));
         }
@@ -53,20 +53,20 @@ public final class OldStore {
      * @param stores the caller closes them
      * @throws IOException if these are neither the store of a server nor those of nodes of one cluster
      */
-    public static OldStore of(List<? extends ServerStore> stores) throws IOException {
+    public static OldStore of(List<? extends OldNodeStore> stores) throws IOException {
         for (int i = 0; i < stores.size(); i++) {
-            for (ServerStore earlier : stores.subList(0, i)) {
+            for (OldNodeStore earlier : stores.subList(0, i)) {
                 checkPeers(earlier, stores.get(i));
             }
         }
         return new OldStore(List.copyOf(stores));
     }
 
-    private static boolean isOfCluster(ServerStore store) {
+    private static boolean isOfCluster(OldNodeStore store) {
         return !store.server().getNodeId().isEmpty();
     }
 
-    private static void checkPeers(ServerStore one, ServerStore other) throws IOException {
+    private static void checkPeers(OldNodeStore one, OldNodeStore other) throws IOException {
         String both = one.place() + " and " + other.place();
         if (!isOfCluster(one) || !isOfCluster(other)) {
             throw new IOException((isOfCluster(one) ? other : one).place()
@@ -101,7 +101,7 @@ public final class OldStore {
             throw new IOException(
                     stores.get(0).place() + " belongs to a server that was not in a cluster; leave out --raft-log");
         }
-        cluster = OldCluster.read(stores, logs, options, notes);
+        cluster = OldClusterStore.read(stores, logs, options, notes);
         if (logs.size() > 1) {
             notes.accept("node " + cluster.newestNodeId() + " has the newest Raft log");
         }
@@ -142,7 +142,7 @@ public final class OldStore {
 
     /** How many clients were connected when the server stopped, as far as that is known. */
     public int clientCount() {
-        return stores.stream().mapToInt(ServerStore::clientCount).max().orElse(0);
+        return stores.stream().mapToInt(OldNodeStore::clientCount).max().orElse(0);
     }
 
     /** The names of all channels, sorted. */
@@ -151,7 +151,7 @@ public final class OldStore {
             return List.copyOf(cluster.channels());
         }
         Set<String> names = new TreeSet<>();
-        for (ServerStore store : stores) {
+        for (OldNodeStore store : stores) {
             names.addAll(store.channels());
         }
         return List.copyOf(names);
@@ -213,13 +213,13 @@ public final class OldStore {
         List<OldMessageReader> copies = new ArrayList<>();
         OldLogMessages inLog = OldLogMessages.none();
         if (cluster == null) {
-            for (ServerStore store : stores) {
+            for (OldNodeStore store : stores) {
                 if (store.has(channel)) {
                     copies.add(store.messages(channel, options, notes));
                 }
             }
         } else {
-            for (ServerStore store : cluster.holding(channel)) {
+            for (OldNodeStore store : cluster.holding(channel)) {
                 // The log knows which messages must exist, so corruption matters only if a message has no other copy.
                 copies.add(store.messages(channel, options.skipping(), notes));
             }
@@ -262,7 +262,7 @@ public final class OldStore {
     /** Bytes of all messages, for progress reports. */
     public long messageBytes() throws IOException {
         long bytes = 0;
-        for (ServerStore store : stores) {
+        for (OldNodeStore store : stores) {
             bytes = Math.max(bytes, store.messageBytes());
         }
         return bytes;
@@ -271,7 +271,7 @@ public final class OldStore {
     /** Whether the first payload of every channel looks encrypted. Returns false if there is no payload at all. */
     public boolean looksEncrypted() throws IOException {
         boolean isAny = false;
-        for (ServerStore store : stores) {
+        for (OldNodeStore store : stores) {
             for (String channel : store.channels()) {
                 try (OldMessageReader messages = store.messages(channel, new ReadOptions("", true), note -> {})) {
                     StoredMessage first = messages.seek(1);

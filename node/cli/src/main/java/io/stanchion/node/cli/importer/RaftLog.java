@@ -1,7 +1,7 @@
 package io.stanchion.node.cli.importer;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.stanchion.node.cli.importer.RaftSnapshots.Snapshot;
+import io.stanchion.node.cli.importer.OldRaftSnapshots.Snapshot;
 import io.stanchion.node.oldstore.PayloadCipher;
 import io.stanchion.proto.filestore.RaftOperation;
 import java.io.IOException;
@@ -60,7 +60,7 @@ final class RaftLog {
         this.file = file;
         this.options = options;
         this.cipher = options.passphrase().isEmpty() ? null : PayloadCipher.ofRaftLog(options.passphrase());
-        RaftSnapshots snapshots = new RaftSnapshots(file.resolveSibling("snapshots"));
+        OldRaftSnapshots snapshots = new OldRaftSnapshots(file.resolveSibling("snapshots"));
         Snapshot snapshot = snapshots.newest();
         if (snapshot != null) {
             state.restore(snapshot.state());
@@ -140,10 +140,10 @@ final class RaftLog {
                     + (snapshotCorruption.isEmpty() ? "" : ", and " + snapshotCorruption));
         }
         lastIndex = index;
-        RaftEntry entry;
+        OldRaftEntry entry;
         try {
-            entry = RaftEntry.parse(value);
-            if (entry.type() == RaftEntry.CONFIGURATION) {
+            entry = OldRaftEntry.parse(value);
+            if (entry.type() == OldRaftEntry.CONFIGURATION) {
                 voters = entry.voters();
             }
         } catch (IOException e) {
@@ -158,7 +158,7 @@ final class RaftLog {
             state.endTerm();
         }
         lastTerm = entry.term();
-        if (entry.type() == RaftEntry.COMMAND && !entry.data().isEmpty()) {
+        if (entry.type() == OldRaftEntry.COMMAND && !entry.data().isEmpty()) {
             replay(entry.data().toByteArray(), index);
         }
     }
@@ -249,8 +249,8 @@ final class RaftLog {
     Logged read(BoltFile entries, long index) throws IOException {
         ByteBuffer value = entries.get("logs", ByteBuffer.allocate(Long.BYTES).putLong(0, index));
         try {
-            RaftEntry entry = value == null ? null : RaftEntry.parse(value);
-            return entry == null || entry.type() != RaftEntry.COMMAND
+            OldRaftEntry entry = value == null ? null : OldRaftEntry.parse(value);
+            return entry == null || entry.type() != OldRaftEntry.COMMAND
                     ? null
                     : new Logged(index, entry.term(), decode(entry.data().toByteArray()));
         } catch (GeneralSecurityException | IOException e) {

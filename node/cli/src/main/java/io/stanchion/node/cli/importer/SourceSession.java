@@ -9,8 +9,8 @@ import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
-import io.stanchion.gateway.external.ExternalNats;
 import io.stanchion.gateway.external.ExternalNatsConfig;
+import io.stanchion.gateway.external.ExternalNatsConnection;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.oldstore.StoredMessage;
 import io.stanchion.proto.stan.CloseRequest;
@@ -46,11 +46,11 @@ final class SourceSession implements AutoCloseable {
     /** Much longer than a page takes, so that nothing is redelivered. */
     private static final int ACK_WAIT_SECONDS = 600;
 
-    private final ExternalNats nats;
+    private final ExternalNatsConnection nats;
     private final String clientId;
     private ConnectResponse subjects = ConnectResponse.getDefaultInstance();
 
-    private SourceSession(ExternalNats nats, String clientId) {
+    private SourceSession(ExternalNatsConnection nats, String clientId) {
         this.nats = nats;
         this.clientId = clientId;
     }
@@ -60,7 +60,7 @@ final class SourceSession implements AutoCloseable {
         SourceSession session;
         try {
             session = new SourceSession(
-                    ExternalNats.connect(config, clientId, reason -> {}, MemoryPlan.ofWholeHeap()), clientId);
+                    ExternalNatsConnection.connect(config, clientId, reason -> {}, MemoryPlan.ofWholeHeap()), clientId);
         } catch (IOException e) {
             throw new SourceException(String.valueOf(e.getMessage()), e);
         }

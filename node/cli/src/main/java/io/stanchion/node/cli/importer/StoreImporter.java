@@ -62,7 +62,7 @@ public final class StoreImporter {
      * @param account that gets the channels and durables; empty for the home account
      * @throws IOException if the cluster does not answer, or the directory cannot be read
      */
-    public static List<ChannelReport> move(
+    public static List<ChannelImportResult> move(
             OldStore store,
             ReadOptions options,
             String account,
@@ -76,22 +76,22 @@ public final class StoreImporter {
     }
 
     /** Reads everything, and moves nothing. */
-    public static List<ChannelReport> check(OldStore store, ReadOptions options, Progress progress)
+    public static List<ChannelImportResult> check(OldStore store, ReadOptions options, Progress progress)
             throws IOException, InterruptedException {
         return new StoreImporter(store, options, QualifiedName.HOME, null, null, progress).run();
     }
 
-    private List<ChannelReport> run() throws IOException, InterruptedException {
-        List<ChannelReport> reports = new ArrayList<>();
+    private List<ChannelImportResult> run() throws IOException, InterruptedException {
+        List<ChannelImportResult> reports = new ArrayList<>();
         for (String channel : store.channels()) {
-            ChannelReport report = new ChannelReport(channel);
+            ChannelImportResult report = new ChannelImportResult(channel);
             reports.add(report);
             ship(
                     new MessageBatch(fullName(channel), 0),
                     report); // creates the channel, and asks how far an earlier import came
         }
         flush();
-        for (ChannelReport report : reports) {
+        for (ChannelImportResult report : reports) {
             if (report.isMoved()) {
                 move(report);
             }
@@ -107,7 +107,7 @@ public final class StoreImporter {
         }
     }
 
-    private void move(ChannelReport report) throws IOException, InterruptedException {
+    private void move(ChannelImportResult report) throws IOException, InterruptedException {
         try (OldChannelMessages messages = store.messages(report.channel, options, report::note)) {
             OldStore.Contents contents = store.contents(report.channel, options);
             OldMessageRange kept = contents.kept();
@@ -133,7 +133,7 @@ public final class StoreImporter {
         }
     }
 
-    private void moveMessages(OldChannelMessages messages, OldMessageRange messageRange, ChannelReport report)
+    private void moveMessages(OldChannelMessages messages, OldMessageRange messageRange, ChannelImportResult report)
             throws IOException, InterruptedException {
         long known = report.restoredUntil;
         long followsNanos = report.restoredNanos;
@@ -163,14 +163,14 @@ public final class StoreImporter {
         }
     }
 
-    private void ship(MessageBatch batch, ChannelReport report) throws IOException, InterruptedException {
+    private void ship(MessageBatch batch, ChannelImportResult report) throws IOException, InterruptedException {
         if (importBatcher != null) {
             importBatcher.add(batch.toCommand(), 1 + batch.messages(), reply -> onMessages(reply, report));
         }
     }
 
     /** The limits were checked before the import, but an operator can change them at any time. */
-    private void reportDropped(ChannelReport report) {
+    private void reportDropped(ChannelImportResult report) {
         if (limits == null || !report.isMoved() || report.keptFirst <= report.expectedFirst) {
             return;
         }
@@ -187,7 +187,7 @@ public final class StoreImporter {
         return reply.hasRefusal() && reply.getRefusal().getCode() == limit && limits != null && limits.mayDrop();
     }
 
-    private void onMessages(ReplyProto reply, ChannelReport report) {
+    private void onMessages(ReplyProto reply, ChannelImportResult report) {
         if (!report.failure.isEmpty()) {
             return; // the first reason counts
         }
@@ -221,7 +221,7 @@ public final class StoreImporter {
         return "refused: " + StanErrors.of(reply.getRefusal()) + "; raise this limit of the cluster, and import again";
     }
 
-    private void moveDurables(long last, ChannelReport report) throws IOException, InterruptedException {
+    private void moveDurables(long last, ChannelImportResult report) throws IOException, InterruptedException {
         for (StoredDurable durable : store.durables(report.channel, last, options, report::note)) {
             if (importBatcher == null) {
                 report.durables++;
@@ -234,7 +234,7 @@ public final class StoreImporter {
         }
     }
 
-    private void onDurable(ReplyProto reply, StoredDurable durable, ChannelReport report) {
+    private void onDurable(ReplyProto reply, StoredDurable durable, ChannelImportResult report) {
         if (isAcceptedLoss(reply, Refusal.Code.TOO_MANY_SUBSCRIPTIONS)) {
             report.note("left out " + durable.name() + ", because the channel has reached max_subs");
         } else if (reply.hasRefusal()) {

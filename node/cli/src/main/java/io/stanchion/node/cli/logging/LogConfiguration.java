@@ -59,11 +59,11 @@ final class LogConfiguration extends AbstractConfiguration {
     }
 
     private Appender newAppender() {
-        LogLine layout = new LogLine(log.time());
+        LogLineLayout layout = new LogLineLayout(log.time());
         if (log.syslog() != null) {
-            return new SyslogLog(log.syslog(), layout, TerminalLog.stream());
+            return new SyslogLogAppender(log.syslog(), layout, StderrAppender.stream());
         }
-        return log.file().name().isEmpty() ? new TerminalLog(layout) : new FileLog(log.file(), layout);
+        return log.file().name().isEmpty() ? new StderrAppender(layout) : new LogFileAppender(log.file(), layout);
     }
 
     private void setLevel(String logger, Level level) {

@@ -92,7 +92,7 @@ public final class LogSetup {
     /** Opens the log file again, after a tool has moved it. */
     public static void reopen() throws IOException {
         Appender appender = LoggerContext.getContext(false).getConfiguration().getAppender("log");
-        if (appender instanceof FileLog file) {
+        if (appender instanceof LogFileAppender file) {
             file.reopen();
         }
     }
@@ -100,7 +100,7 @@ public final class LogSetup {
     /** Waits briefly for lines that are still queued. To be called before the process ends. */
     public static void flush() {
         Appender appender = LoggerContext.getContext(false).getConfiguration().getAppender("log");
-        if (appender instanceof SyslogLog syslog) {
+        if (appender instanceof SyslogLogAppender syslog) {
             syslog.flush();
         }
     }
@@ -117,12 +117,12 @@ public final class LogSetup {
 
     /** The marker for the error that ends the process. */
     public static Marker fatal() {
-        return MarkerFactory.getMarker(LogLine.FATAL);
+        return MarkerFactory.getMarker(LogLineLayout.FATAL);
     }
 
     private static void checkWritable(String file) throws IOException {
         try {
-            FileLog.touch(Path.of(file));
+            LogFileAppender.touch(Path.of(file));
         } catch (InvalidPathException e) {
             throw new IOException("log_file: cannot write to " + file + ": " + e.getReason(), e);
         } catch (IOException e) {

@@ -101,7 +101,7 @@ public final class EndpointFile implements AutoCloseable {
     }
 
     private static void deleteStaleDirectories() {
-        TrustedUsers trusted = TrustedUsers.ofNode();
+        TrustedFileOwners trusted = TrustedFileOwners.ofNode();
         for (RuntimeDirectory other : RuntimeDirectory.ofOtherProcesses()) {
             try {
                 if (other.isTrusted(trusted) && other.isStale()) {

@@ -1,7 +1,7 @@
 package io.stanchion.node.cli.process;
 
-import io.stanchion.platform.FileAccess;
 import io.stanchion.platform.Platform;
+import io.stanchion.platform.PrivateFiles;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -35,12 +35,12 @@ public record RuntimeDirectory(Path path, long pid) {
 
     /** Creates a directory for this process in the first usable base directory. */
     static RuntimeDirectory create() throws IOException {
-        TrustedUsers trusted = TrustedUsers.ofNode();
+        TrustedFileOwners trusted = TrustedFileOwners.ofNode();
         IOException failure = new IOException("no runtime directory is writable; set XDG_RUNTIME_DIR");
         for (Path base : bases().filter(trusted::owns).toList()) {
             try {
                 return new RuntimeDirectory(
-                        FileAccess.createPrivateTempDirectory(base, OWN_PREFIX),
+                        PrivateFiles.createPrivateTempDirectory(base, OWN_PREFIX),
                         ProcessHandle.current().pid());
             } catch (IOException e) {
                 failure.addSuppressed(e);
@@ -97,12 +97,12 @@ public record RuntimeDirectory(Path path, long pid) {
     }
 
     /** Whether only trusted users can have written the content. The owner of the parent counts too, because it can replace the directory. */
-    public boolean isTrusted(TrustedUsers trusted) {
+    public boolean isTrusted(TrustedFileOwners trusted) {
         if (!trusted.owns(Objects.requireNonNull(path.getParent())) || !trusted.owns(path)) {
             return false;
         }
         try {
-            return FileAccess.isPrivateDirectory(path);
+            return PrivateFiles.isPrivateDirectory(path);
         } catch (IOException e) {
             return false; // deleted meanwhile
         }

@@ -54,7 +54,7 @@ final class SignalFiles implements AutoCloseable {
 
     /** The directories of the running nodes that this user can signal. */
     static List<RuntimeDirectory> receivers() throws IOException {
-        TrustedUsers trusted = TrustedUsers.ofCommand(null);
+        TrustedFileOwners trusted = TrustedFileOwners.ofCommand(null);
         List<RuntimeDirectory> running = new ArrayList<>();
         for (RuntimeDirectory directory : RuntimeDirectory.ofOtherProcesses()) {
             if (directory.isTrusted(trusted) && directory.isLocked()) {

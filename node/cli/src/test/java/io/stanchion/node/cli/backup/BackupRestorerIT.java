@@ -11,7 +11,7 @@ import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.node.peer.ScriptedNode;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DirectoryLock;
-import io.stanchion.node.storage.LogCheck;
+import io.stanchion.node.storage.RaftLogStartupCheck;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.LogOrigin;
 import io.stanchion.raftsm.ratis.GroupMember;
@@ -78,12 +78,12 @@ class BackupRestorerIT {
         assertThat(restore(config(StoredReplica.CLUSTER, LoopbackPorts.free(2))))
                 .isEqualTo(1);
 
-        assertThat(LogCheck.members(data.resolve("raft")))
+        assertThat(RaftLogStartupCheck.members(data.resolve("raft")))
                 .singleElement()
                 .extracting(GroupMember::raftId)
                 .asString()
                 .startsWith("a~");
-        LogCheck.LogRange log = LogCheck.read(data.resolve("raft"));
+        RaftLogStartupCheck.LogRange log = RaftLogStartupCheck.read(data.resolve("raft"));
         assertThat(log.first()).isEqualTo(2);
         assertThat(log.term()).isGreaterThan(StoredReplica.TERM);
         assertThat(data.resolve("unfinished-restore")).doesNotExist();
@@ -181,7 +181,7 @@ class BackupRestorerIT {
     void shouldStartAnewAfterAnInterruptedRestore() throws IOException, InterruptedException {
         Path table;
         try (BackupDirectory dir = BackupDirectory.openToRead(backups)) {
-            StoredFile file = dir.backups().get(0).files().get(0);
+            BackupFileEntry file = dir.backups().get(0).files().get(0);
             table = dir.file(file.sha256());
         }
         Path kept = Files.move(table, directory.resolve("kept"));

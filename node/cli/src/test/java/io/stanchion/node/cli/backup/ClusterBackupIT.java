@@ -46,7 +46,7 @@ class ClusterBackupIT {
     private static List<String> tables(Manifest backup) {
         return backup.files().stream()
                 .filter(file -> file.name().endsWith(".sst"))
-                .map(StoredFile::sha256)
+                .map(BackupFileEntry::sha256)
                 .toList();
     }
 
@@ -90,15 +90,15 @@ class ClusterBackupIT {
 
     @Test
     void shouldCopyOnlyTablesThatEarlierBackupsDoNotHave() throws IOException, InterruptedException {
-        ClusterBackup.Result first = replica.backUp(backups);
+        ClusterBackupClient.Result first = replica.backUp(backups);
         replica.open("bob");
-        ClusterBackup.Result second = replica.backUp(backups);
+        ClusterBackupClient.Result second = replica.backUp(backups);
 
         assertThat(first.copiedBytes()).isEqualTo(first.backup().bytes());
         assertThat(tables(second.backup())).containsAll(tables(first.backup())).hasSizeGreaterThan(1);
         long kept = first.backup().files().stream()
                 .filter(file -> file.name().endsWith(".sst"))
-                .mapToLong(StoredFile::size)
+                .mapToLong(BackupFileEntry::size)
                 .sum();
         assertThat(second.copiedBytes()).isEqualTo(second.backup().bytes() - kept);
         assertThat(second.backup().position()).isEqualTo(new LogPosition(StoredReplica.TERM, 2));
@@ -111,14 +111,14 @@ class ClusterBackupIT {
         replica.publishLarge("alice");
         Manifest first = replica.backUp(backups).backup();
         replica.publishLarge("alice");
-        ClusterBackup.Result second = replica.backUp(backups);
+        ClusterBackupClient.Result second = replica.backUp(backups);
 
         assertThat(second.backup().files())
                 .filteredOn(file -> file.name().endsWith(".blob"))
                 .hasSize(2);
         long kept = first.files().stream()
                 .filter(file -> file.name().matches(".*\\.(sst|blob)"))
-                .mapToLong(StoredFile::size)
+                .mapToLong(BackupFileEntry::size)
                 .sum();
         assertThat(second.copiedBytes()).isEqualTo(second.backup().bytes() - kept);
         assertThat(sessionsIn(second.backup())).isEqualTo(1);
@@ -129,13 +129,13 @@ class ClusterBackupIT {
     void shouldCopyEverythingFromANodeThatHasLostItsDisk() throws IOException {
         replica.backUp(backups);
         replica.directoryId = "second disk";
-        ClusterBackup.Result result = replica.backUp(backups);
+        ClusterBackupClient.Result result = replica.backUp(backups);
         assertThat(result.copiedBytes()).isEqualTo(result.backup().bytes());
     }
 
     @Test
     void shouldContinueABackupThatWasInterrupted() throws IOException, InterruptedException {
-        ClusterBackup.Result first = replica.backUp(backups);
+        ClusterBackupClient.Result first = replica.backUp(backups);
         replica.open("bob");
         replica.partsLeft.set(2); // one question before it begins, one for the first part
 
@@ -145,7 +145,7 @@ class ClusterBackupIT {
         assertThat(sessionsIn(first.backup())).isEqualTo(1);
 
         replica.partsLeft.set(Integer.MAX_VALUE);
-        ClusterBackup.Result result = replica.backUp(backups);
+        ClusterBackupClient.Result result = replica.backUp(backups);
         assertThat(result.copiedBytes()).isLessThan(result.backup().bytes());
         assertThat(sessionsIn(result.backup())).isEqualTo(2);
         assertThat(backups.resolve("unfinished")).doesNotExist();
@@ -165,7 +165,7 @@ class ClusterBackupIT {
         }
         assertThat(files())
                 .containsExactlyInAnyOrderElementsOf(
-                        second.files().stream().map(StoredFile::sha256).collect(Collectors.toSet()));
+                        second.files().stream().map(BackupFileEntry::sha256).collect(Collectors.toSet()));
         assertThat(sessionsIn(second)).isEqualTo(2);
     }
 

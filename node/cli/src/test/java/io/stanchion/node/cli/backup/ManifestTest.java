@@ -15,7 +15,7 @@ class ManifestTest {
             Instant.parse("2026-03-01T12:00:00Z"),
             new LogPosition(3, 99),
             Manifest.Totals.UNKNOWN,
-            List.of(new StoredFile("000012.sst", 5, 1_700_000_000_000_000_001L, "ab".repeat(32))));
+            List.of(new BackupFileEntry("000012.sst", 5, 1_700_000_000_000_000_001L, "ab".repeat(32))));
 
     @Test
     void shouldReadWhatItHasWritten() throws IOException {

@@ -91,14 +91,14 @@ final class StoredReplica implements BackupSource, AutoCloseable {
                 .build();
     }
 
-    ClusterBackup.Result backUp(Path backups) throws IOException {
+    ClusterBackupClient.Result backUp(Path backups) throws IOException {
         try (BackupDirectory dir = BackupDirectory.openToWrite(backups)) {
             return backUp(dir);
         }
     }
 
-    ClusterBackup.Result backUp(BackupDirectory dir) throws IOException {
-        return new ClusterBackup(dir, new AdminCalls(PeerTls.OFF), "tester", copied -> {})
+    ClusterBackupClient.Result backUp(BackupDirectory dir) throws IOException {
+        return new ClusterBackupClient(dir, new AdminCalls(PeerTls.OFF), "tester", copied -> {})
                 .take(new PeerAddress("a", "127.0.0.1", node.port()), node.status);
     }
 

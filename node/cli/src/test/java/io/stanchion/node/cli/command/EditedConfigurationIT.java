@@ -45,10 +45,10 @@ class EditedConfigurationIT {
             await().until(() -> PublisherProcess.hasPublished(node));
             Files.writeString(file, "streaming { id: \"edited");
 
-            AdminConnection configured = AdminConnection.configured(file.toString());
-            AdminConnection named = AdminConnection.to(List.of("127.0.0.1:" + (port + 1)), null);
-            for (AdminConnection connection :
-                    List.of(configured, named, AdminConnection.localOrStandalone(file.toString()))) {
+            AdminConnector configured = AdminConnector.configured(file.toString());
+            AdminConnector named = AdminConnector.to(List.of("127.0.0.1:" + (port + 1)), null);
+            for (AdminConnector connection :
+                    List.of(configured, named, AdminConnector.localOrStandalone(file.toString()))) {
                 await().ignoreException(AdminCalls.NoAnswerException.class)
                         .until(() -> connection.firstAnswer().getClusterId().equals("edited"));
             }

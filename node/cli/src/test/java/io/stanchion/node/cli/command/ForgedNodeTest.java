@@ -55,12 +55,12 @@ class ForgedNodeTest {
     @Test
     void shouldConsultAProcessOnlyIfTheFileCannotBeLoaded() throws IOException {
         forge();
-        assertThat(LocalNodes.configured(file.toString()).addresses()).containsExactly(CONFIGURED);
-        assertThat(LocalNodes.securityOf(file.toString()).isOn()).isFalse();
+        assertThat(LocalNodeFinder.configured(file.toString()).addresses()).containsExactly(CONFIGURED);
+        assertThat(LocalNodeFinder.securityOf(file.toString()).isOn()).isFalse();
 
         Files.writeString(file, "streaming { id: \"");
-        assertThat(LocalNodes.configured(file.toString()).addresses()).containsExactly(FORGED);
-        assertThat(LocalNodes.securityOf(file.toString()).isOn()).isTrue();
+        assertThat(LocalNodeFinder.configured(file.toString()).addresses()).containsExactly(FORGED);
+        assertThat(LocalNodeFinder.securityOf(file.toString()).isOn()).isTrue();
     }
 
     @Test
@@ -69,11 +69,11 @@ class ForgedNodeTest {
         Files.setAttribute(forge(), "unix:uid", 54321);
         Files.writeString(file, "streaming { id: \"");
 
-        assertThatThrownBy(() -> LocalNodes.configured(file.toString())).hasMessageContaining("node.conf");
-        assertThatThrownBy(() -> LocalNodes.securityOf(file.toString())).hasMessageContaining("node.conf");
-        assertThat(LocalNodes.securityOf(List.of(FORGED)).isOn()).isFalse();
+        assertThatThrownBy(() -> LocalNodeFinder.configured(file.toString())).hasMessageContaining("node.conf");
+        assertThatThrownBy(() -> LocalNodeFinder.securityOf(file.toString())).hasMessageContaining("node.conf");
+        assertThat(LocalNodeFinder.securityOf(List.of(FORGED)).isOn()).isFalse();
 
         Files.setAttribute(file, "unix:uid", 54321);
-        assertThat(LocalNodes.configured(file.toString()).addresses()).containsExactly(FORGED);
+        assertThat(LocalNodeFinder.configured(file.toString()).addresses()).containsExactly(FORGED);
     }
 }

@@ -32,7 +32,7 @@ public final class RaftLogWriter {
         for (String voter : voters) {
             data = join(data, bytes(0x82), text("ID"), text(voter), text("Suffrage"), bytes(0));
         }
-        return entry(RaftEntry.CONFIGURATION, data);
+        return entry(OldRaftEntry.CONFIGURATION, data);
     }
 
     public RaftLogWriter term(int next) {
@@ -42,7 +42,7 @@ public final class RaftLogWriter {
 
     public RaftLogWriter add(RaftOperation... operations) {
         for (RaftOperation operation : operations) {
-            entry(RaftEntry.COMMAND, operation.toByteString());
+            entry(OldRaftEntry.COMMAND, operation.toByteString());
         }
         return this;
     }

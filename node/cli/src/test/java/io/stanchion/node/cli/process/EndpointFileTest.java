@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class EndpointFileTest {
-    private final TrustedUsers trusted = TrustedUsers.ofNode();
+    private final TrustedFileOwners trusted = TrustedFileOwners.ofNode();
 
     @TempDir
     private Path temp;

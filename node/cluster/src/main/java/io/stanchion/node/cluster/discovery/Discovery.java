@@ -4,7 +4,7 @@ import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.node.config.DiscoveryConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.type.HostPort;
-import io.stanchion.node.lifecycle.NodeEvents;
+import io.stanchion.node.lifecycle.NodeEventListener;
 import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.node.storage.DataDirectory;
@@ -50,7 +50,7 @@ public final class Discovery implements AutoCloseable {
     private final DataDirectory data;
     private final RaftNode raft;
     private final Links links;
-    private final NodeEvents events;
+    private final NodeEventListener events;
     private final DiscoveryDialler dialer;
     private final KnownCluster cluster;
     private final DiscoveredNodes sightings = new DiscoveredNodes();
@@ -78,7 +78,7 @@ public final class Discovery implements AutoCloseable {
             DataDirectory data,
             RaftNode raft,
             Links links,
-            NodeEvents events) {
+            NodeEventListener events) {
         this.settings = config.cluster().discovery();
         this.configured = configured;
         this.self = configured.stream()

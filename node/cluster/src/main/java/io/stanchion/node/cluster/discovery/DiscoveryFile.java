@@ -1,6 +1,6 @@
 package io.stanchion.node.cluster.discovery;
 
-import io.stanchion.node.storage.DurableFile;
+import io.stanchion.node.storage.AtomicFileWriter;
 import io.stanchion.raftsm.ratis.GroupMember;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,6 +56,6 @@ record DiscoveryFile(String groupId, List<GroupMember> members) {
                 .map(member -> member.nodeId() + " " + member.host() + " " + member.peerPort() + " " + member.raftPort()
                         + " " + member.raftId() + "\n")
                 .collect(Collectors.joining());
-        DurableFile.replace(directory.resolve(NAME), GROUP + groupId + "\n" + lines);
+        AtomicFileWriter.replace(directory.resolve(NAME), GROUP + groupId + "\n" + lines);
     }
 }

@@ -1,6 +1,6 @@
 package io.stanchion.node.cluster.discovery;
 
-import io.stanchion.node.storage.DurableFile;
+import io.stanchion.node.storage.AtomicFileWriter;
 import io.stanchion.proto.peer.Member;
 import io.stanchion.proto.peer.NodeReport;
 import java.io.IOException;
@@ -63,7 +63,7 @@ final class SplitBrainResolver {
 
     /** Records that this node has given way to the cluster of another one. */
     static void mark(Path directory, NodeReport other) throws IOException {
-        DurableFile.replace(directory.resolve(MARK), DiscoveredNodes.nameOf(other) + "\n");
+        AtomicFileWriter.replace(directory.resolve(MARK), DiscoveredNodes.nameOf(other) + "\n");
     }
 
     /** @throws IOException if this node has given way */

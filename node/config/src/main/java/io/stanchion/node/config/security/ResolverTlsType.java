@@ -1,6 +1,6 @@
 package io.stanchion.node.config.security;
 
-import io.stanchion.gateway.security.tls.ClientTlsFiles;
+import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import io.stanchion.node.config.AccountServerConfig;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.type.BlockReader;
@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Reads the block {@code resolver_tls} of nats-server. */
-public final class ResolverTlsType implements ValueType<ClientTlsFiles> {
+public final class ResolverTlsType implements ValueType<OutboundTlsSettings> {
     @Override
-    public ClientTlsFiles read(ConfigValue value) throws InvalidValueException {
+    public OutboundTlsSettings read(ConfigValue value) throws InvalidValueException {
         List<Fault> faults = new ArrayList<>();
         BlockReader block = new BlockReader(value, faults);
         String certificate = block.takeTextOr("cert_file", "");
@@ -31,12 +31,12 @@ public final class ResolverTlsType implements ValueType<ClientTlsFiles> {
     }
 
     @Override
-    public ClientTlsFiles parse(String text) throws InvalidValueException {
+    public OutboundTlsSettings parse(String text) throws InvalidValueException {
         throw invalidValue(text);
     }
 
     @Override
-    public String show(ClientTlsFiles value) {
+    public String show(OutboundTlsSettings value) {
         List<String> parts = new ArrayList<>();
         if (!value.certificate().file().isEmpty()) {
             parts.add("cert_file: " + ValueTypes.TEXT.show(value.certificate().file()));

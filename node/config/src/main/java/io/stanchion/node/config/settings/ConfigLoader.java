@@ -6,7 +6,7 @@ import io.stanchion.node.config.PeerSecurity;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.StreamingConfig;
 import io.stanchion.node.config.io.IoErrors;
-import io.stanchion.node.config.io.OldServerStore;
+import io.stanchion.node.config.io.OldFileStoreDetector;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.ConfigParser;
@@ -93,7 +93,7 @@ public final class ConfigLoader {
         CommandLine.parse(defaults).applyTo(values, errors);
         ConfigParser.Files files = path -> path.equals(file) ? text : Files.readString(path);
         String defaultDirectory = values.get(Settings.DIR);
-        readFile(files, file.toString(), ConfigFileScope.BOTH, new SectionReader(values, errors), errors);
+        readFile(files, file.toString(), ConfigFileScope.BOTH, new FileSettingsReader(values, errors), errors);
         values.check(() -> {
             if (values.isSet(JetStreamBlock.STORE_DIR)
                     && JetStreamBlock.isOn(values)
@@ -142,7 +142,7 @@ public final class ConfigLoader {
         ConfigErrors ofSettings = new ConfigErrors();
         SettingValues values = new SettingValues();
         if (file != null) {
-            readFile(file, ConfigFileScope.BOTH, new SectionReader(values, ofSettings), errors);
+            readFile(file, ConfigFileScope.BOTH, new FileSettingsReader(values, ofSettings), errors);
         }
         ofSettings.lines().stream()
                 .filter(line -> line.contains(Section.STORE_LIMITS.path()))
@@ -197,21 +197,25 @@ public final class ConfigLoader {
     /** Startup checks the directory only if the configuration is valid. This earlier check reports all problems of an old file at once. */
     private static void checkOldStore(SettingValues values, ConfigErrors errors) {
         if (!values.get(Settings.DIR).isEmpty()) {
-            OldServerStore.refusal(new File(values.get(Settings.DIR)))
+            OldFileStoreDetector.refusal(new File(values.get(Settings.DIR)))
                     .ifPresent(refusal -> errors.add(values.locationOf(Settings.DIR), "streaming.dir", refusal));
         }
     }
 
     private void readFile(String name, ConfigFileScope part, SettingValues values, ConfigErrors errors) {
-        readFile(name, part, new SectionReader(values, errors), errors);
+        readFile(name, part, new FileSettingsReader(values, errors), errors);
     }
 
-    private void readFile(String name, ConfigFileScope part, SectionReader settings, ConfigErrors errors) {
+    private void readFile(String name, ConfigFileScope part, FileSettingsReader settings, ConfigErrors errors) {
         readFile(Files::readString, name, part, settings, errors);
     }
 
     private void readFile(
-            ConfigParser.Files files, String name, ConfigFileScope part, SectionReader settings, ConfigErrors errors) {
+            ConfigParser.Files files,
+            String name,
+            ConfigFileScope part,
+            FileSettingsReader settings,
+            ConfigErrors errors) {
         try {
             ConfigParser parser = new ConfigParser(files, environment, errors);
             settings.readFile(parser.parse(Path.of(name)), part);

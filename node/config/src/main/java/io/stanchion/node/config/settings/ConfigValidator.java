@@ -104,12 +104,12 @@ final class ConfigValidator {
                     values.locationOf(ClusterSettings.PEERS),
                     "peers without a cluster; add -clustered, or remove them");
         } else if (isClustered && !hasPeers) {
-            AutoConfiguration.check(values, NodeConfigBuilder.directory(values), errors);
+            DiscoveryConfigBuilder.check(values, NodeConfigBuilder.directory(values), errors);
             return;
         } else if (isClustered && peers != null) {
             checkPeers(key, peers);
         }
-        AutoConfiguration.warnOfUnused(values, errors);
+        DiscoveryConfigBuilder.warnOfUnused(values, errors);
     }
 
     private void checkPeers(String key, Peers peers) {

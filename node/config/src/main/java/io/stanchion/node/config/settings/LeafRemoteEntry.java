@@ -3,7 +3,7 @@ package io.stanchion.node.config.settings;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.link.LinkUrl;
-import io.stanchion.gateway.link.leaf.LeafRemote;
+import io.stanchion.gateway.link.leaf.LeafRemoteConfig;
 import io.stanchion.node.config.type.Secret;
 import java.time.Duration;
 import java.util.List;
@@ -30,15 +30,15 @@ record LeafRemoteEntry(
         @Nullable Duration dialTimeout,
         boolean isDisabled) {
 
-    LeafRemote build(Duration commonDialTimeout) {
-        return new LeafRemote(
+    LeafRemoteConfig build(Duration commonDialTimeout) {
+        return new LeafRemoteConfig(
                 urls,
                 account.isEmpty() ? Account.GLOBAL : account,
                 credentialsFile,
                 seed.value(),
                 tls == null
                         ? null
-                        : new LeafRemote.Tls(tls.files(), tls.timeout().toMillis(), tls.isFirst()),
+                        : new LeafRemoteConfig.Tls(tls.files(), tls.timeout().toMillis(), tls.isFirst()),
                 denyImports,
                 denyExports,
                 noRandomize,

@@ -2,7 +2,7 @@ package io.stanchion.node.config.settings;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.link.leaf.LeafConfig;
-import io.stanchion.gateway.link.leaf.LeafRemote;
+import io.stanchion.gateway.link.leaf.LeafRemoteConfig;
 import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.NkeyPair;
 import io.stanchion.node.config.security.AuthorizationType;
@@ -22,7 +22,7 @@ import java.util.TreeMap;
 /** The list {@code leafnodes.remotes}. */
 final class LeafRemotesType extends NestedType<List<LeafRemoteEntry>> {
     private static final UrlsType URLS = new UrlsType(LeafConfig.PORT);
-    private static final Duration FIRST_INFO_TIMEOUT = Duration.ofMillis(LeafRemote.FIRST_INFO_TIMEOUT_MILLIS);
+    private static final Duration FIRST_INFO_TIMEOUT = Duration.ofMillis(LeafRemoteConfig.FIRST_INFO_TIMEOUT_MILLIS);
 
     /** The keys of nats-server without effect, with the reason. */
     private static final Map<String, String> IGNORED = new TreeMap<>(Map.of(

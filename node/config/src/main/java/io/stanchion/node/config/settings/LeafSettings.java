@@ -3,7 +3,7 @@ package io.stanchion.node.config.settings;
 import io.stanchion.gateway.link.LinkTimeouts;
 import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.link.leaf.LeafConfig;
-import io.stanchion.gateway.link.leaf.LeafRemote;
+import io.stanchion.gateway.link.leaf.LeafRemoteConfig;
 import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.tls.TlsSettings;
@@ -58,7 +58,7 @@ final class LeafSettings {
     static final Setting<Duration> DIAL_TIMEOUT = PORT.reloaded(
             "dial_timeout",
             TIMEOUT,
-            Duration.ofMillis(LeafRemote.DIAL_TIMEOUT_MILLIS),
+            Duration.ofMillis(LeafRemoteConfig.DIAL_TIMEOUT_MILLIS),
             "for the TCP connection to a hub");
 
     private LeafSettings() {}
@@ -84,7 +84,7 @@ final class LeafSettings {
     static Stream<String> accounts(SettingValues values) {
         LeafConfig config = build(values);
         return Stream.concat(
-                config.remotes().stream().map(LeafRemote::account),
+                config.remotes().stream().map(LeafRemoteConfig::account),
                 config.listener().authorization().users().stream().map(User::account));
     }
 
@@ -166,7 +166,7 @@ final class LeafSettings {
         String key = "leafnodes.remotes";
         Set<String> names = new HashSet<>();
         for (LeafRemoteEntry remote : enabled(values)) {
-            LeafRemote built = remote.build(values.get(DIAL_TIMEOUT));
+            LeafRemoteConfig built = remote.build(values.get(DIAL_TIMEOUT));
             checkAccount(built.account(), REMOTES, values, errors);
             if (!names.add(built.account()
                     + built.urls().stream().map(LinkUrl::address).sorted().toList())) {

@@ -62,7 +62,9 @@ final class NodeConfigBuilder {
     NodeConfig build(List<String> configFiles) {
         if (isClustered() && values.get(ClusterSettings.NODE_ID).isEmpty()) {
             values.put(
-                    ClusterSettings.NODE_ID, AutoConfiguration.nodeIdOf(directory), SourceLocation.unknown("node_id"));
+                    ClusterSettings.NODE_ID,
+                    DiscoveryConfigBuilder.nodeIdOf(directory),
+                    SourceLocation.unknown("node_id"));
         }
         return new NodeConfig(
                 gateway(),
@@ -241,7 +243,7 @@ final class NodeConfigBuilder {
 
     private ClusterConfig cluster() {
         if (ClusterSettings.isAutoConfigured(values)) {
-            AutoConfiguration auto = new AutoConfiguration(values, directory);
+            DiscoveryConfigBuilder auto = new DiscoveryConfigBuilder(values, directory);
             return cluster(List.of(auto.self()), auto.listenHost(), auto.discovery());
         }
         List<Member> members = new ArrayList<>();

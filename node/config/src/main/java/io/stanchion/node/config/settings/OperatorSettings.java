@@ -13,7 +13,7 @@ import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import io.stanchion.gateway.security.jwt.OperatorJwt;
 import io.stanchion.gateway.security.jwt.TrustedOperators;
 import io.stanchion.gateway.security.jwt.UserJwt;
-import io.stanchion.gateway.security.tls.ClientTlsFiles;
+import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import io.stanchion.node.config.AccountServerConfig;
 import io.stanchion.node.config.ReloadScope;
 import io.stanchion.node.config.ResolverConfig;
@@ -50,7 +50,7 @@ final class OperatorSettings {
             new ResolverType(),
             null,
             "where the JWTs of accounts are");
-    static final Setting<ClientTlsFiles> RESOLVER_TLS =
+    static final Setting<OutboundTlsSettings> RESOLVER_TLS =
             Setting.of(Section.TOP, "resolver_tls", new ResolverTlsType(), null, "TLS to the account server");
     static final Setting<List<AccountJwt>> PRELOAD = Setting.of(
             Section.TOP,
@@ -94,7 +94,7 @@ final class OperatorSettings {
             return ResolverConfig.MEMORY;
         }
         AccountServerConfig server = resolver.server();
-        ClientTlsFiles tls = values.find(RESOLVER_TLS);
+        OutboundTlsSettings tls = values.find(RESOLVER_TLS);
         return server == null || tls == null ? resolver : ResolverConfig.of(server.with(tls));
     }
 

@@ -1,6 +1,6 @@
 package io.stanchion.node.config.settings;
 
-import io.stanchion.gateway.security.tls.ClientTlsFiles;
+import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.node.config.syntax.ConfigValue;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isFirst whether the handshake comes before INFO
  */
-record RemoteTls(ClientTlsFiles files, Duration timeout, boolean isFirst) {
+record RemoteTls(OutboundTlsSettings files, Duration timeout, boolean isFirst) {
     private static final Duration TIMEOUT = Duration.ofMillis(TlsSettings.OFF.timeoutMillis());
 
     /**
@@ -29,7 +29,7 @@ record RemoteTls(ClientTlsFiles files, Duration timeout, boolean isFirst) {
             return null;
         }
         BlockReader block = new BlockReader(value, faults);
-        ClientTlsFiles files = new ClientTlsFiles(
+        OutboundTlsSettings files = new OutboundTlsSettings(
                 file(block, path, "cert_file"),
                 file(block, path, "key_file"),
                 file(block, path, "ca_file"),

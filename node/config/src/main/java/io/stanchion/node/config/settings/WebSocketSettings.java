@@ -5,7 +5,7 @@ import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.tls.TlsSettings;
-import io.stanchion.gateway.websocket.HandshakeRules;
+import io.stanchion.gateway.websocket.HandshakeSettings;
 import io.stanchion.gateway.websocket.WebOrigin;
 import io.stanchion.node.config.ReloadScope;
 import io.stanchion.node.config.security.Authorization;
@@ -48,7 +48,7 @@ final class WebSocketSettings {
     static final Setting<Duration> HANDSHAKE_TIMEOUT = add(
             "handshake_timeout",
             ValueTypes.duration(Duration.ofMillis(1)),
-            Duration.ofMillis(HandshakeRules.DEFAULTS.timeoutMillis()),
+            Duration.ofMillis(HandshakeSettings.DEFAULTS.timeoutMillis()),
             "for the HTTP request of a client");
     static final Setting<Duration> PING_INTERVAL = add(
             "ping_interval",
@@ -95,12 +95,12 @@ final class WebSocketSettings {
                 values.get(ADVERTISE),
                 values.get(TLS),
                 authenticator(values),
-                new HandshakeRules(
+                new HandshakeSettings(
                         values.get(SAME_ORIGIN),
                         values.get(ORIGINS),
                         values.get(COMPRESSION),
                         values.get(HANDSHAKE_TIMEOUT).toMillis(),
-                        new HandshakeRules.Cookies(
+                        new HandshakeSettings.Cookies(
                                 values.get(USER_COOKIE),
                                 values.get(PASSWORD_COOKIE),
                                 values.get(TOKEN_COOKIE),

@@ -1,7 +1,7 @@
 package io.stanchion.node.server.jetstream;
 
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.service.ExposedChannels;
+import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.proto.ChannelExposure;
 import io.stanchion.proto.ExposedNames;
 import io.stanchion.proto.jetstream.StreamConfig;
@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What the replica of this node has made of the channels of one account. Thread-safe. */
-final class ExposedChannelLookup implements ExposedChannels {
+final class ExposedChannelLookup implements JetStreamChannelView {
     private final String account;
     private final StreamCatalog catalog;
     private final Supplier<ChannelExposure> exposure;

@@ -4,16 +4,16 @@ import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.jetstream.JetStreamContext;
 import io.stanchion.gateway.jetstream.JetStreamResources;
 import io.stanchion.gateway.jetstream.JetStreamService;
-import io.stanchion.gateway.service.ExposedChannels;
-import io.stanchion.gateway.service.LeaderCalls;
+import io.stanchion.gateway.service.JetStreamChannelView;
+import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.memory.MemoryPool;
-import io.stanchion.node.calls.CallForwarder;
-import io.stanchion.node.calls.CallServer;
+import io.stanchion.node.calls.LeaderCallForwarder;
+import io.stanchion.node.calls.LeaderCallServer;
 import io.stanchion.node.config.JetStreamConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.delivery.JetStreamDeliveryContext;
-import io.stanchion.node.lifecycle.PeriodicTask;
+import io.stanchion.node.lifecycle.FailureLoggingTask;
 import io.stanchion.proto.ChannelExposure;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.Advisory;
@@ -46,9 +46,9 @@ public final class JetStreamNode implements AutoCloseable {
     private final ConfiguredJetStream configured;
     private final StreamCatalog catalog;
     private final RaftGroupInfo group;
-    private final LeaderQueries queries;
-    private final CallServer server;
-    private final CallForwarder calls;
+    private final LeaderQueryHandler queries;
+    private final LeaderCallServer server;
+    private final LeaderCallForwarder calls;
     private final StreamCopier copier;
     private final Republisher republisher;
     private final JetStreamResources resources;
@@ -72,9 +72,9 @@ public final class JetStreamNode implements AutoCloseable {
                 config.cluster().isStandalone() ? "" : config.gateway().clusterName(), parts);
         this.copier = new StreamCopier(parts);
         this.republisher = new Republisher(parts, catalog, config.memory());
-        this.queries = new LeaderQueries(parts, catalog, group, configured);
-        this.server = new CallServer(parts.calls(), queries, reply -> onReplies(List.of(reply)));
-        this.calls = new CallForwarder(
+        this.queries = new LeaderQueryHandler(parts, catalog, group, configured);
+        this.server = new LeaderCallServer(parts.calls(), queries, reply -> onReplies(List.of(reply)));
+        this.calls = new LeaderCallForwarder(
                 parts.calls(),
                 frame -> server.onFrame(parts.calls().nodeId(), frame),
                 config.memory().bytes(MemoryPool.LEADER_CALLS),
@@ -103,7 +103,7 @@ public final class JetStreamNode implements AutoCloseable {
     }
 
     /** @param account its name in JetStream, also for the home account of NATS Streaming */
-    public ExposedChannels exposedIn(String account) {
+    public JetStreamChannelView exposedIn(String account) {
         return new ExposedChannelLookup(account, catalog, () -> exposure);
     }
 
@@ -137,7 +137,7 @@ public final class JetStreamNode implements AutoCloseable {
                 catalog.add(account);
             }
         });
-        PeriodicTask.schedule(timers, "following the settings of JetStream", this::poll, 0, POLL_MILLIS);
+        FailureLoggingTask.schedule(timers, "following the settings of JetStream", this::poll, 0, POLL_MILLIS);
     }
 
     private void poll() {
@@ -253,7 +253,7 @@ public final class JetStreamNode implements AutoCloseable {
         return resources.traffic();
     }
 
-    public LeaderCalls calls() {
+    public LeaderRpcClient calls() {
         return calls;
     }
 

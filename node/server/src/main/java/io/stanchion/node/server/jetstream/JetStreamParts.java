@@ -3,7 +3,7 @@ package io.stanchion.node.server.jetstream;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.service.StreamLog;
-import io.stanchion.node.calls.CallContext;
+import io.stanchion.node.calls.LeaderCallContext;
 import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.cluster.RaftAdmin;
 import io.stanchion.node.delivery.Leadership;
@@ -25,5 +25,5 @@ public record JetStreamParts(
         RaftAdmin group,
         StreamLog log,
         Leadership leadership,
-        CallContext calls,
+        LeaderCallContext calls,
         BiConsumer<String, Throwable> onLeaderFault) {}

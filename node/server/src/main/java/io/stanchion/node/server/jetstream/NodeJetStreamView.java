@@ -1,6 +1,6 @@
 package io.stanchion.node.server.jetstream;
 
-import io.stanchion.gateway.service.LeaderCalls;
+import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.node.admin.JetStreamView;
 import io.stanchion.node.admin.JetStreamView.ApiRequests;
@@ -118,7 +118,7 @@ public record NodeJetStreamView(
     }
 
     @Override
-    public LeaderCalls leader() {
+    public LeaderRpcClient leader() {
         return node == null
                 ? (request, onReply) -> onReply.accept(LeaderReply.newBuilder()
                         .setFailure(LeaderReply.Failure.UNAVAILABLE)

@@ -12,9 +12,9 @@ import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.node.storage.CorruptDataException;
-import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.Records;
-import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.raftsm.model.ReplicaEvent.MessagesToRepublish;
 import io.stanchion.thread.Threads;
@@ -110,8 +110,8 @@ final class Republisher implements AutoCloseable {
 
     private boolean tryPublish(MessagesToRepublish.Message message, Republication republication) {
         ByteString record = Records.first(message.run());
-        LargeRecord large = LargeRecord.tryParse(record);
-        StreamRecords.Fields fields = StreamRecords.parse(large == null ? record : large.reply());
+        LargeMessageReference large = LargeMessageReference.tryParse(record);
+        StreamRecordCursor.Fields fields = StreamRecordCursor.parse(large == null ? record : large.reply());
         StoredMessage head = StoredMessage.newBuilder()
                 .setSequence(message.sequence())
                 .setTimeNanos(message.timeNanos())
@@ -124,7 +124,7 @@ final class Republisher implements AutoCloseable {
                 : republication.tryPublish(head, message.previous(), large.dataBytes(), () -> dataOf(large));
     }
 
-    private @Nullable ByteString dataOf(LargeRecord large) {
+    private @Nullable ByteString dataOf(LargeMessageReference large) {
         List<ByteString> chunks = new ArrayList<>();
         return parts.machine().messages().readData(large, chunks::add) ? ByteString.copyFrom(chunks) : null;
     }

@@ -5,8 +5,8 @@ import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairQueue;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.node.storage.CorruptDataException;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.LargeMessageUpload;
-import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.command.CommandProto;
@@ -145,9 +145,9 @@ final class StreamCopier implements AutoCloseable {
             } else if (parts.log().publishRefusal() != Refusal.Code.NONE) {
                 retry();
             } else {
-                CopyBatch batch = new CopyBatch(step);
+                CopyCommandBuilder batch = new CopyCommandBuilder(step);
                 batch.read(parts.machine().messages());
-                LargeRecord large = batch.large();
+                LargeMessageReference large = batch.large();
                 if (large == null) {
                     propose(batch.command().build(), () -> continueIn(0));
                 } else {
@@ -157,7 +157,8 @@ final class StreamCopier implements AutoCloseable {
         }
 
         /** Proposes the chunks from this offset on, and then the command. */
-        private void upload(LargeRecord large, LargeMessageUpload upload, int offset, CommandProto.Builder command) {
+        private void upload(
+                LargeMessageReference large, LargeMessageUpload upload, int offset, CommandProto.Builder command) {
             if (offset >= upload.bytes()) {
                 propose(command.setUpload(upload.toProto()).build(), () -> continueIn(0));
                 return;

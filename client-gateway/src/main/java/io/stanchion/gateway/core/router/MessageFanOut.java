@@ -1,0 +1,303 @@
+package io.stanchion.gateway.core.router;
+
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.MessagePage;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers one message from any origin to the subscribers, nodes and links that the {@link ForwardingTable} allows. Each node and each link
+ * gets one copy, with the names of the queue groups that it must serve. Owned by the publishing thread.
+ */
+final class MessageFanOut {
+    /** Most messages have few next hops, and a search costs less than a map. With more, the searches would take quadratic time. */
+    private static final int SEARCHES_MAX = 8;
+
+    private final Message message;
+    private final Origin origin;
+    private final Interests interests;
+
+    private boolean reachesMesh;
+    private Message forSubscribers;
+    private boolean reachesServices;
+    private boolean reachesLinks = true;
+    private boolean isTaken;
+
+    /** The next hops that must serve queue groups, as a linked list. */
+    private @Nullable Assignment assigned;
+
+    private int assignments;
+
+    // Null up to SEARCHES_MAX.
+    private @Nullable Map<NextHop, Assignment> assignmentsByHop;
+
+    /** The result of the latest {@link #draw}. */
+    private @Nullable NextHop drawn;
+
+    private static final class Assignment {
+        final NextHop next;
+        final @Nullable Assignment earlier;
+
+        /** Immutable while it has one group, so that a link can queue it without a copy. Empty when the message has been sent. */
+        List<Subject> groups;
+
+        Assignment(NextHop next, Subject group, @Nullable Assignment earlier) {
+            this.next = next;
+            this.earlier = earlier;
+            this.groups = List.of(group);
+        }
+
+        void add(Subject group) {
+            if (groups.size() == 1) {
+                groups = new ArrayList<>(groups);
+            }
+            groups.add(group);
+        }
+
+        List<Subject> take() {
+            List<Subject> taken = groups;
+            groups = List.of();
+            return taken;
+        }
+    }
+
+    MessageFanOut(Message message, Origin origin, Interests interests) {
+        this.message = message;
+        this.origin = origin;
+        this.interests = interests;
+        this.reachesMesh = ForwardingTable.allows(origin, Origin.MESH);
+        this.forSubscribers = message;
+    }
+
+    /** Lets the services of this node see the message, too. */
+    void includeServices() {
+        reachesServices = true;
+    }
+
+    /** Keeps the message in this cluster. */
+    void excludeLinks() {
+        reachesLinks = false;
+    }
+
+    /** Keeps the message from the other nodes, too, which could pass it to their links. */
+    void keepOnNode() {
+        reachesLinks = false;
+        reachesMesh = false;
+    }
+
+    /** Gives the subscribers of this node another form of the message than the next hops. */
+    void showSubscribers(Message changed) {
+        forSubscribers = changed;
+    }
+
+    /**
+     * Serves all plain subscribers, and one member of each queue group. Returns false if nobody has taken the message.
+     *
+     * @param queueGroups the groups that the previous hop has assigned to this node; null for all
+     */
+    boolean run(@Nullable List<Subject> queueGroups) {
+        for (LocalInterest[] chunk : interests.plain().chunks()) {
+            for (LocalInterest local : chunk) {
+                isTaken |= offer(local);
+            }
+        }
+        if (queueGroups == null) {
+            serveAllGroups();
+        } else if (!queueGroups.isEmpty()) {
+            serveGroups(queueGroups);
+        }
+        forward();
+        return isTaken;
+    }
+
+    private void serveAllGroups() {
+        for (QueueGroupInterest group : interests.groups()) {
+            serve(group);
+        }
+        if (interests.links().hasGroups()) {
+            interests.links().forEachGroup((name, members) -> {
+                if (interests.group(name) == null) {
+                    serve(QueueGroupInterest.empty(name));
+                }
+            });
+        }
+    }
+
+    /** A name that a link repeats counts once. */
+    private void serveGroups(List<Subject> names) {
+        for (Subject name : names.size() == 1 ? names : new LinkedHashSet<>(names)) {
+            QueueGroupInterest group = interests.group(name);
+            serve(group == null ? QueueGroupInterest.empty(name) : group);
+        }
+    }
+
+    private void serve(QueueGroupInterest group) {
+        List<LinkInterest> linked = interests.links().members(group.name());
+        if (serveInOwnCluster(group, linked)) {
+            isTaken = true;
+            return;
+        }
+        draw(linked, LinkInterest.Rank.LEAF_LINK);
+        NextHop next = drawn == null ? nearestCluster(linked) : drawn;
+        if (next != null) {
+            assign(next, group.name());
+        }
+    }
+
+    /** Each member has the same chance, whether it is on this node, on another node or behind a route. See {@link QueueGroupInterest}. */
+    private boolean serveInOwnCluster(QueueGroupInterest group, List<LinkInterest> linked) {
+        LocalInterestList members = group.members();
+        long inMesh = reachesMesh ? group.peerMembers() : 0;
+        long remote = inMesh + draw(linked, LinkInterest.Rank.OWN_CLUSTER);
+        NextHop route = drawn;
+        if (members.size() + remote == 0) {
+            return false;
+        }
+        long total = members.size() + remote;
+        long position = total == 1 ? 0 : ThreadLocalRandom.current().nextLong(total);
+        int start = (int) Math.min(position, members.size());
+        if (offer(members, start, members.size())) {
+            return true;
+        }
+        if (remote == 0) {
+            return offer(members, 0, start);
+        }
+        long far = position >= members.size()
+                ? position - members.size()
+                : ThreadLocalRandom.current().nextLong(remote);
+        assign(far < inMesh ? group.peerAt(members.size() + (int) far) : Objects.requireNonNull(route), group.name());
+        return true;
+    }
+
+    /** Draws one of the reachable members of a rank, by weight, in one pass. Returns the sum of their weights. */
+    private long draw(List<LinkInterest> members, LinkInterest.Rank rank) {
+        drawn = null;
+        long sum = 0;
+        for (int i = 0; i < members.size(); i++) { // without C2, each iterator is allocated
+            LinkInterest each = members.get(i);
+            if (each.rank() == rank && isReachable(each)) {
+                sum += each.weight();
+                if (drawn == null || ThreadLocalRandom.current().nextLong(sum) < each.weight()) {
+                    drawn = each.next();
+                }
+            }
+        }
+        return sum;
+    }
+
+    private @Nullable NextHop nearestCluster(List<LinkInterest> members) {
+        NextHop nearest = null;
+        for (LinkInterest each : members) {
+            if (each.rank() == LinkInterest.Rank.OTHER_CLUSTER
+                    && (nearest == null || each.next().roundTripNanos() < nearest.roundTripNanos())
+                    && isReachable(each)) {
+                nearest = each.next();
+            }
+        }
+        return nearest;
+    }
+
+    private boolean offer(LocalInterestList members, int from, int to) {
+        return members.anyMatch(from, to, this, (local, delivery) -> delivery.offer(local));
+    }
+
+    private boolean offer(LocalInterest local) {
+        SubscriptionScope scope = local.scope();
+        return (scope == SubscriptionScope.CLUSTER || (reachesServices && ForwardingTable.allows(origin.hop(), scope)))
+                && local.deliver(forSubscribers);
+    }
+
+    private boolean isReachable(LinkInterest interest) {
+        return reachesLinks
+                && ForwardingTable.allows(origin, interest.origin())
+                && interest.next().accepts(message);
+    }
+
+    private void assign(NextHop next, Subject group) {
+        Assignment known = assignmentOf(next);
+        if (known != null) {
+            known.add(group);
+            return;
+        }
+        assigned = new Assignment(next, group, assigned);
+        if (assignmentsByHop != null) {
+            assignmentsByHop.put(next, assigned);
+        } else if (++assignments > SEARCHES_MAX) {
+            assignmentsByHop = new HashMap<>();
+            for (Assignment each = assigned; each != null; each = each.earlier) {
+                assignmentsByHop.put(each.next, each);
+            }
+        }
+    }
+
+    private @Nullable Assignment assignmentOf(NextHop next) {
+        if (assignmentsByHop != null) {
+            return assignmentsByHop.get(next);
+        }
+        Assignment each = assigned;
+        while (each != null && !each.next.equals(next)) {
+            each = each.earlier;
+        }
+        return each;
+    }
+
+    private void forward() {
+        if (reachesMesh) {
+            for (Peer peer : interests.peers()) {
+                forwardTo(peer);
+            }
+        }
+        NextHop latest = null;
+        List<LinkInterest> plain = interests.links().plain();
+        for (int i = 0; i < plain.size(); i++) {
+            LinkInterest each = plain.get(i);
+            if (!each.next().equals(latest) && !interests.hasClientsAt(each.next()) && isReachable(each)) {
+                latest = each.next();
+                forwardTo(latest);
+            }
+        }
+        for (Assignment each = assigned; each != null; each = each.earlier) {
+            if (!each.groups.isEmpty()) {
+                each.next.forward(message, each.take(), origin);
+                isTaken = true;
+            }
+        }
+    }
+
+    private void forwardTo(NextHop next) {
+        Assignment assignment = assignmentOf(next);
+        next.forward(message, assignment == null ? List.of() : assignment.take(), origin);
+        isTaken = true;
+    }
+
+    /** Delivers a page of this node or of a peer to the plain subscribers. */
+    static void deliver(MessagePage page, Origin origin, Interests interests) {
+        for (LocalInterest[] chunk : interests.plain().chunks()) {
+            for (LocalInterest local : chunk) {
+                local.deliver(page);
+            }
+        }
+        if (ForwardingTable.allows(origin, Origin.MESH)) {
+            for (Peer peer : interests.peers()) {
+                peer.forward(page);
+            }
+        }
+        NextHop latest = null;
+        for (LinkInterest each : interests.links().plain()) {
+            if (!each.next().equals(latest)
+                    && !interests.hasClientsAt(each.next())
+                    && ForwardingTable.allows(origin, each.origin())) {
+                latest = each.next();
+                latest.forward(page);
+            }
+        }
+    }
+}

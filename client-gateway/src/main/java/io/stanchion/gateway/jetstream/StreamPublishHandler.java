@@ -1,0 +1,132 @@
+package io.stanchion.gateway.jetstream;
+
+import io.netty.util.concurrent.FastThreadLocal;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.account.RequestInfoHeader;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.LargeMessageReference;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.SubjectTransform;
+import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.StreamCommand;
+import java.util.List;
+
+/**
+ * Takes the messages on the subjects of one stream to the log; there may be a hundred thousand a second. Runs on the thread of the publisher.
+ * Thread-safe.
+ */
+final class StreamPublishHandler implements Subscriber {
+    /** The message that this thread has last passed to a stream with changed subjects. */
+    private static final FastThreadLocal<Message> LATEST = new FastThreadLocal<>();
+
+    private final PublishContext context;
+    private final StreamCommand command;
+    private final String fullName;
+    private final JetStreamPubAckEncoder acks;
+    private volatile boolean noAck;
+    private volatile StreamSubjectTransform transform =
+            StreamSubjectTransform.of(SubjectTransform.getDefaultInstance());
+    private volatile boolean hasChangedSubjects;
+    private List<String> subjects = List.of();
+
+    StreamPublishHandler(PublishContext context, String name) {
+        this.context = context;
+        this.command = StreamCommand.newBuilder()
+                .setAccount(context.account())
+                .setName(name)
+                .build();
+        this.fullName = context.account() + "/" + name;
+        this.acks = new JetStreamPubAckEncoder(name, context.domain());
+    }
+
+    /** To be called by one thread at a time, before the subscriptions change. */
+    void configure(StreamConfig config) {
+        if (!subjects.isEmpty() && !subjects.equals(config.getSubjectsList())) {
+            hasChangedSubjects = true;
+        }
+        subjects = config.getSubjectsList();
+        noAck = config.getNoAck();
+        transform = StreamSubjectTransform.of(config.getSubjectTransform());
+    }
+
+    PublishContext context() {
+        return context;
+    }
+
+    StreamCommand command() {
+        return command;
+    }
+
+    String fullName() {
+        return fullName;
+    }
+
+    /** The subject under which a message is stored. */
+    Subject transform(Subject published) {
+        return transform.apply(published);
+    }
+
+    JetStreamPubAckEncoder acks() {
+        return acks;
+    }
+
+    @Override
+    public boolean deliver(Message message) {
+        Subject subject = message.subject();
+        if (SubjectAuthorizer.isInternal(subject)
+                || context.router().streaming().isRequest(subject)) {
+            return false;
+        }
+        if (hasChangedSubjects && isRepeated(message)) {
+            return true;
+        }
+        if (RequestInfoHeader.isIn(message)) {
+            Message original = RequestInfoHeader.remove(message);
+            try {
+                store(original);
+            } finally {
+                original.content().release();
+            }
+        } else {
+            store(message);
+        }
+        return true;
+    }
+
+    private void store(Message message) {
+        context.traffic().onPublish(message.content().readableBytes());
+        ReplyAddress ackTo = noAck ? null : ReplyAddress.of(message);
+        try {
+            Sender sender = message.sender();
+            ApiException.refuseIf(
+                    sender != null && !context.channelAccess().mayPublish(sender.permissions(), command.getName()),
+                    JetStreamError.CHANNEL_NOT_PERMITTED);
+            PublishConditions.Builder conditions =
+                    message.headerBytes() == 0 ? null : PublishHeaders.read(message, command.getName());
+            int dataBytes = message.content().readableBytes() - message.headerBytes();
+            ApiException.refuseIf(
+                    dataBytes > LargeMessageReference.INLINE_BYTES_MAX
+                            && (dataBytes > LargeMessageReference.DATA_BYTES_MAX
+                                    || !context.memory()
+                                            .largeMessageProblem(dataBytes)
+                                            .isEmpty()),
+                    JetStreamError.MESSAGE_TOO_LARGE);
+            new PendingStreamPublication(this, message, ackTo, conditions).submit();
+        } catch (ApiException e) {
+            if (ackTo != null) {
+                context.responses().send(ackTo, acks.refused(e.error()));
+            }
+        }
+    }
+
+    /** During an update, a message can match both an old subject and a new one. The router then delivers the same object twice. */
+    @SuppressWarnings("ReferenceEquality")
+    private static boolean isRepeated(Message message) {
+        boolean isRepeated = LATEST.getIfExists() == message;
+        LATEST.set(message);
+        return isRepeated;
+    }
+}

@@ -1,0 +1,113 @@
+package io.stanchion.gateway.link.leaf;
+
+import io.stanchion.gateway.link.DialSettings;
+import io.stanchion.gateway.link.DialTls;
+import io.stanchion.gateway.link.LinkContext;
+import io.stanchion.gateway.link.LinkDialler;
+import io.stanchion.gateway.link.LinkUrl;
+import io.stanchion.gateway.link.RetryPolicy;
+import io.stanchion.gateway.link.status.LinkServiceStatus;
+import io.stanchion.gateway.link.wire.LinkProtocol;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps this node linked to the hub of one remote. Thread-safe. */
+final class HubConnector {
+    /** For TLS and the hub's check of the login, which may have to fetch an account. */
+    private static final long LOGIN_MILLIS = 5_000;
+
+    private final LinkContext context;
+    private final LeafRemoteConfig remote;
+    private final Function<String, LoopDetector> loopDetectors;
+
+    /** The end of one link may be reported after the start of the next. */
+    private final AtomicInteger establishedLinks = new AtomicInteger();
+
+    // Guarded by this.
+    private DialSettings dialSettings;
+    private @Nullable LinkDialler dialler;
+
+    /** A remote whose files have been read. */
+    record Settings(LeafRemoteConfig remote, DialSettings dial) {}
+
+    HubConnector(LinkContext context, Settings settings, Function<String, LoopDetector> loopDetectors) {
+        this.context = context;
+        this.remote = settings.remote();
+        this.dialSettings = settings.dial();
+        this.loopDetectors = loopDetectors;
+    }
+
+    /** @throws IOException if a file of any remote is unusable */
+    static List<Settings> loadAll(LeafConfig config) throws IOException {
+        List<Settings> loaded = new ArrayList<>();
+        for (LeafRemoteConfig remote : config.remotes()) {
+            RemoteCredentials.read(remote);
+            loaded.add(new Settings(remote, dialSettings(config, remote)));
+        }
+        return loaded;
+    }
+
+    private static DialSettings dialSettings(LeafConfig config, LeafRemoteConfig remote) throws IOException {
+        LeafRemoteConfig.Tls tls = remote.tls();
+        return new DialSettings(
+                LinkProtocol.LEAF,
+                remote.toString(),
+                remote.urls(),
+                !remote.noRandomize(),
+                tls == null ? null : DialTls.of(tls.files(), tls.timeoutMillis()),
+                tls != null && tls.isFirst(),
+                config.timeouts(LOGIN_MILLIS + remote.firstInfoTimeoutMillis()),
+                remote.dialTimeoutMillis(),
+                remote.firstInfoTimeoutMillis(),
+                RetryPolicy.forever(config.reconnectMillis()));
+    }
+
+    /** Does nothing if it has been called before. */
+    synchronized void dial() {
+        if (dialler == null) {
+            LoopDetector loops = loopDetectors.apply(remote.account());
+            dialler = context.dial(dialSettings, link -> new DialledLeafDialect(context, link, this, loops));
+        }
+    }
+
+    /** Applies to the next attempt. */
+    synchronized void reconfigure(Settings changed) {
+        dialSettings = changed.dial();
+        if (dialler != null) {
+            dialler.reconfigure(dialSettings);
+        }
+    }
+
+    LeafRemoteConfig remote() {
+        return remote;
+    }
+
+    /** For its links, which exist only after {@link #dial}. */
+    synchronized LinkDialler dialler() {
+        return Objects.requireNonNull(dialler);
+    }
+
+    void onEstablished() {
+        establishedLinks.incrementAndGet();
+    }
+
+    void onEnded() {
+        establishedLinks.decrementAndGet();
+    }
+
+    LinkServiceStatus.Remote status() {
+        return new LinkServiceStatus.Remote(
+                remote.account(), remote.urls().stream().map(LinkUrl::address).toList(), establishedLinks.get() > 0);
+    }
+
+    synchronized void close() {
+        if (dialler != null) {
+            dialler.close();
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package io.stanchion.gateway.link.leaf;
+
+import io.stanchion.gateway.core.Nuid;
+import io.stanchion.gateway.link.LinkContext;
+import io.stanchion.gateway.link.LinkService;
+import io.stanchion.gateway.link.status.LinkServiceStatus;
+import io.stanchion.gateway.link.wire.LinkProtocol;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The leaf links of this node: a port for spokes, and a link to each configured hub. Thread-safe. */
+public final class LeafNodeService implements LinkService {
+    private final LinkContext context;
+    private final String markerSuffix = Nuid.next();
+
+    /** Null without a port. */
+    private final @Nullable LeafPort port;
+
+    // Guarded by this.
+    private final Map<LeafRemoteConfig, HubConnector> hubs = new LinkedHashMap<>();
+    private LeafConfig config;
+    private boolean isOpen;
+
+    /**
+     * Reads the files that the configuration names, and reserves the port.
+     *
+     * @throws IOException with one line that names the setting
+     */
+    public LeafNodeService(LinkContext context, LeafConfig config) throws IOException {
+        this.context = context;
+        this.config = config;
+        HubConnector.loadAll(config).forEach(this::configure);
+        this.port = config.listener().isOn() ? new LeafPort(context, LeafPort.load(config), this::loopDetector) : null;
+    }
+
+    private LoopDetector loopDetector(String account) {
+        return new LoopDetector(context.clusterIdentity() + "\n" + context.clusterName(), markerSuffix, account);
+    }
+
+    @Override
+    public synchronized void open() throws IOException {
+        if (port != null) {
+            port.open();
+        }
+        isOpen = true;
+        hubs.values().forEach(HubConnector::dial);
+    }
+
+    /**
+     * Applies everything but the address of the port. A link stays up unless its remote, its login or its permissions have changed.
+     *
+     * @throws IOException if a file is unusable; then nothing changes
+     */
+    public synchronized void reconfigure(LeafConfig changed) throws IOException {
+        List<HubConnector.Settings> remotes = HubConnector.loadAll(changed);
+        if (port != null) {
+            port.reconfigure(LeafPort.load(changed));
+        }
+        config = changed;
+        for (LeafRemoteConfig remote : new ArrayList<>(hubs.keySet())) {
+            if (!changed.remotes().contains(remote)) {
+                hubs.remove(remote).close();
+            }
+        }
+        remotes.forEach(this::configure);
+    }
+
+    private void configure(HubConnector.Settings settings) {
+        HubConnector hub = hubs.computeIfAbsent(
+                settings.remote(), added -> new HubConnector(context, settings, this::loopDetector));
+        hub.reconfigure(settings);
+        if (isOpen) {
+            hub.dial();
+        }
+    }
+
+    /** Stops accepting spokes, and tells the connected ones not to come back to this node. Links stay up. */
+    @Override
+    public void becomeLameDuck() {
+        if (port != null) {
+            port.close();
+        }
+    }
+
+    @Override
+    public synchronized LinkServiceStatus status() {
+        LeafConfig.Listener listener = config.listener();
+        return new LinkServiceStatus(
+                LinkProtocol.LEAF,
+                "",
+                listener.host(),
+                port == null ? 0 : port.boundPort(),
+                listener.advertise(),
+                listener.authorization().timeoutMillis(),
+                listener.tls(),
+                false,
+                hubs.values().stream().map(HubConnector::status).toList());
+    }
+
+    @Override
+    public synchronized void close() {
+        isOpen = false;
+        if (port != null) {
+            port.close();
+        }
+        hubs.values().forEach(HubConnector::close);
+    }
+}

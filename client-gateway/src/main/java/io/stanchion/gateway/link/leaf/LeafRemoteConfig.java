@@ -1,0 +1,49 @@
+package io.stanchion.gateway.link.leaf;
+
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.link.LinkUrl;
+import io.stanchion.gateway.security.tls.OutboundTlsSettings;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A hub that this node dials: one entry of {@code leafnodes.remotes}.
+ *
+ * @param urls alternatives, of which one is in use at a time. They may contain a user and a password, or a token.
+ * @param account the local account that is joined to the hub
+ * @param credentialsFile a file with a user JWT and its seed; empty for none
+ * @param nkeySeed the seed of an NKey user; empty for none
+ * @param tls null without a block {@code tls}; TLS is then used if a URL or the hub asks for it
+ * @param denyImports subjects that are not taken from the hub
+ * @param denyExports subjects that are not sent to the hub
+ */
+public record LeafRemoteConfig(
+        List<LinkUrl> urls,
+        String account,
+        String credentialsFile,
+        String nkeySeed,
+        @Nullable Tls tls,
+        List<Subject> denyImports,
+        List<Subject> denyExports,
+        boolean noRandomize,
+        boolean ignoresDiscoveredServers,
+        long firstInfoTimeoutMillis,
+        long dialTimeoutMillis) {
+    public static final long FIRST_INFO_TIMEOUT_MILLIS = 1_000;
+    public static final long DIAL_TIMEOUT_MILLIS = 1_000;
+
+    /** @param isFirst whether the TLS handshake precedes the hub's INFO ({@code handshake_first}) */
+    public record Tls(OutboundTlsSettings files, long timeoutMillis, boolean isFirst) {}
+
+    /** Whether a hub without TLS must be refused. */
+    boolean requiresTls() {
+        return tls != null || urls.stream().anyMatch(LinkUrl::isTls);
+    }
+
+    /** Without the seed and the logins. */
+    @Override
+    public String toString() {
+        return urls.stream().map(LinkUrl::address).collect(Collectors.joining(",")) + " for account " + account;
+    }
+}

@@ -1,0 +1,102 @@
+package io.stanchion.gateway.security.tls;
+
+import io.stanchion.gateway.security.tls.TlsIdentity.Named;
+import java.io.IOException;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * TLS to another server, from PEM files.
+ *
+ * @param certificate the certificate that this node presents; its file is empty for none
+ * @param authority signs the certificate of the server; its file is empty for the trust store of the JVM
+ * @param skipsVerification accepts any certificate of the server
+ */
+public record OutboundTlsSettings(Named certificate, Named key, Named authority, boolean skipsVerification) {
+    /**
+     * Reads the files. The context verifies host names only if its user asks for that, as Java's HTTPS clients do.
+     *
+     * @throws IOException with one line that names the setting
+     */
+    public SSLContext newContext() throws IOException {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(keys(), trust(), new SecureRandom());
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IOException(certificate.setting() + ": " + TlsErrors.of(e), e);
+        }
+    }
+
+    /**
+     * Reads the earliest expiry of the certificate or of an issuer in its file. Empty without a certificate.
+     *
+     * @throws IOException with one line that names the setting
+     */
+    public Optional<Instant> readExpiry() throws IOException {
+        return certificate.file().isEmpty()
+                ? Optional.empty()
+                : Optional.of(ChainExpiry.of(CertifiedKey.read(certificate, key).chain(), List.of()));
+    }
+
+    /** The files that are set. */
+    public List<String> files() {
+        return Stream.of(certificate, key, authority)
+                .map(Named::file)
+                .filter(file -> !file.isEmpty())
+                .toList();
+    }
+
+    private KeyManager @Nullable [] keys() throws IOException {
+        return certificate.file().isEmpty()
+                ? null
+                : new KeyManager[] {new CertificateSelector(List.of(CertifiedKey.read(certificate, key)))};
+    }
+
+    private TrustManager @Nullable [] trust() throws IOException {
+        if (skipsVerification) {
+            return new TrustManager[] {new TrustAllManager()};
+        }
+        return authority.file().isEmpty()
+                ? null
+                : new TrustManager[] {CertificateChainVerifier.read(authority.setting(), authority.file())};
+    }
+
+    /** Accepts every certificate. */
+    private static final class TrustAllManager extends X509ExtendedTrustManager {
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String authType) {}
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket) {}
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine) {}
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String authType) {}
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket) {}
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine) {}
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return new X509Certificate[0];
+        }
+    }
+}

@@ -1,0 +1,283 @@
+package io.stanchion.node.calls;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.stanchion.gateway.core.EventLoopIteration;
+import io.stanchion.gateway.core.memory.MemoryLedger;
+import io.stanchion.gateway.service.LeaderRpcClient;
+import io.stanchion.memory.FairShare;
+import io.stanchion.node.peer.MeshConnection;
+import io.stanchion.proto.jetstream.LeaderFrame;
+import io.stanchion.proto.jetstream.LeaderReply;
+import io.stanchion.proto.jetstream.LeaderRequest;
+import io.stanchion.proto.jetstream.NumberedReply;
+import io.stanchion.proto.jetstream.NumberedRequest;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The gateway's end of the calls to the leader. The requests of one event loop iteration travel in one frame. Each is kept until it is
+ * answered, so that it can be sent again when the leader, its term or the connection to it changes. Thread-safe.
+ */
+public final class LeaderCallForwarder implements LeaderRpcClient, AutoCloseable {
+    static final LeaderReply UNAVAILABLE =
+            LeaderReply.newBuilder().setFailure(LeaderReply.Failure.UNAVAILABLE).build();
+
+    private static final LeaderReply OVERLOADED =
+            LeaderReply.newBuilder().setFailure(LeaderReply.Failure.OVERLOADED).build();
+    private static final long POLL_MILLIS = 50;
+    private static final int FRAME_BYTES_MAX = 256 << 10;
+    private static final FairShare USER_SHARE = new FairShare(1);
+    private static final FairShare ACCOUNT_SHARE = new FairShare(2);
+
+    private final LeaderCallContext context;
+    private final Consumer<LeaderFrame> ownServer;
+    private final long bytesMax;
+    private final Runnable flush = this::flush;
+
+    // Guarded by this.
+    private final Deque<PendingCall> unsent = new ArrayDeque<>();
+    private final Map<Long, PendingCall> sent = new LinkedHashMap<>();
+    private final MemoryLedger taken = new MemoryLedger();
+    private long nextNumber;
+    private @Nullable Destination destination;
+
+    /** Requests that the destination has refused. They are sent again before all others. */
+    private final Deque<PendingCall> refused = new ArrayDeque<>();
+
+    /** Only one thread sends, so that the frames stay in order. */
+    private boolean isFlushing;
+
+    private boolean isPolling;
+    private boolean isClosed;
+
+    /** @param connection null if this node leads */
+    private record Destination(
+            String nodeId, long term, @Nullable MeshConnection connection) {}
+
+    private record Outgoing(String nodeId, LeaderFrame frame) {}
+
+    /**
+     * @param ownServer receives the frames while this node leads
+     * @param bytesMax the memory for all unanswered requests. One user may hold as much as remains free, and one account twice that
+     * @param firstNumber greater than any number that an earlier process of this node has used
+     */
+    public LeaderCallForwarder(
+            LeaderCallContext context, Consumer<LeaderFrame> ownServer, long bytesMax, long firstNumber) {
+        this.context = context;
+        this.ownServer = ownServer;
+        this.bytesMax = bytesMax;
+        this.nextNumber = firstNumber;
+    }
+
+    @Override
+    public void call(LeaderRequest request, Consumer<LeaderReply> onReply) {
+        PendingCall call = new PendingCall(request, onReply, context.nanos());
+        LeaderReply refusal = tryAdd(call);
+        if (refusal != null) {
+            call.complete(refusal);
+        } else if (!EventLoopIteration.runOnceAtEnd(flush)) {
+            flush();
+        }
+    }
+
+    /** Returns the refusal, or null if the call was added. Pulls may wait for ever, so they leave room for the acks of their user. */
+    private synchronized @Nullable LeaderReply tryAdd(PendingCall call) {
+        long free = (bytesMax - taken.total()) / (call.isPull() ? 2 : 1);
+        if (isClosed
+                || !USER_SHARE.allows(taken.ofUser(call.owner()) + call.bytes(), free)
+                || !ACCOUNT_SHARE.allows(taken.ofAccount(call.owner()) + call.bytes(), free)) {
+            return isClosed ? UNAVAILABLE : OVERLOADED;
+        }
+        taken.add(call.owner(), call.bytes());
+        unsent.add(call);
+        if (!isPolling) {
+            isPolling = true;
+            context.timers().schedule(POLL_MILLIS, this::poll);
+        }
+        return null;
+    }
+
+    /** Returns the task that reports the reply, to be run without the lock. */
+    private Runnable finish(PendingCall call, LeaderReply reply) {
+        taken.add(call.owner(), -call.bytes());
+        return () -> call.complete(reply);
+    }
+
+    /** Sends what is waiting, without the delay of the next poll. Call this when a leader may have become ready. */
+    public void retry() {
+        synchronized (this) {
+            while (!refused.isEmpty()) {
+                unsent.addFirst(refused.removeLast());
+            }
+        }
+        flush();
+    }
+
+    private void flush() {
+        synchronized (this) {
+            if (isFlushing) {
+                return; // that thread also sends what was added meanwhile
+            }
+            isFlushing = true;
+        }
+        List<Runnable> finished = new ArrayList<>(0);
+        try {
+            for (Outgoing next = nextFrame(finished); next != null; next = nextFrame(finished)) {
+                send(next);
+            }
+        } catch (RuntimeException e) {
+            synchronized (this) {
+                isFlushing = false;
+            }
+            throw e;
+        }
+        finished.forEach(Runnable::run);
+    }
+
+    private void send(Outgoing next) {
+        if (next.nodeId.equals(context.nodeId())) {
+            ownServer.accept(next.frame);
+        } else {
+            context.mesh().send(next.nodeId, next.frame);
+        }
+    }
+
+    /** Returns null, and ends the flush, if nothing can be sent now. */
+    private synchronized @Nullable Outgoing nextFrame(List<Runnable> finished) {
+        Destination present = followLeader(finished);
+        if (present == null || unsent.isEmpty() || !refused.isEmpty()) {
+            isFlushing = false;
+            return null;
+        }
+        LeaderFrame.Builder frame = LeaderFrame.newBuilder().setTerm(present.term);
+        long now = context.nanos();
+        for (int size = 0; size < FRAME_BYTES_MAX && !unsent.isEmpty(); ) {
+            PendingCall call = unsent.remove();
+            LeaderRequest request = call.begin(now);
+            size += request.getSerializedSize();
+            sent.put(nextNumber, call);
+            frame.addRequests(
+                    NumberedRequest.newBuilder().setNumber(nextNumber++).setRequest(request));
+        }
+        return new Outgoing(present.nodeId, frame.build());
+    }
+
+    /** Reads the term after all unsent requests have arrived: the leader counts it as this node's answer to a {@link ReadIndexProbes probe}. */
+    private @Nullable Destination followLeader(List<Runnable> finished) {
+        String leader = context.leader().get();
+        MeshConnection connection = context.mesh().connection(leader);
+        boolean isReachable = connection != null || leader.equals(context.nodeId());
+        Destination present =
+                isReachable ? new Destination(leader, context.term().getAsLong(), connection) : null;
+        if (!Objects.equals(present, destination)) {
+            destination = present;
+            takeBack(finished);
+        }
+        return present;
+    }
+
+    private void takeBack(List<Runnable> finished) {
+        List<PendingCall> again = new ArrayList<>(refused);
+        for (PendingCall call : sent.values()) {
+            LeaderReply reply = call.replyAtLeaderChange();
+            if (reply == null) {
+                again.add(call);
+            } else {
+                finished.add(finish(call, reply));
+            }
+        }
+        again.addAll(unsent);
+        refused.clear();
+        sent.clear();
+        unsent.clear();
+        unsent.addAll(again);
+    }
+
+    /** Replies of a leader. Those to requests that were taken back or have expired are ignored. */
+    public void onReplies(List<NumberedReply> replies) {
+        for (NumberedReply reply : replies) {
+            Runnable finished = accept(reply);
+            if (finished != null) {
+                finished.run();
+            }
+        }
+    }
+
+    private synchronized @Nullable Runnable accept(NumberedReply reply) {
+        PendingCall call = reply.hasPart() ? sent.get(reply.getNumber()) : sent.remove(reply.getNumber());
+        if (call == null) {
+            return null;
+        }
+        switch (reply.getContentCase()) {
+            case NOT_LEADER -> refused.add(call);
+            case PART -> call.addPart(reply.getPart());
+            case LAST_PART -> {
+                return finish(call, parse(call.addPart(reply.getLastPart())));
+            }
+            default -> {
+                return finish(call, reply.getReply());
+            }
+        }
+        return null;
+    }
+
+    private static LeaderReply parse(ByteString parts) {
+        try {
+            return LeaderReply.parseFrom(parts);
+        } catch (InvalidProtocolBufferException e) {
+            return UNAVAILABLE; // a part was lost with its connection
+        }
+    }
+
+    private void poll() {
+        List<Runnable> finished = new ArrayList<>(0);
+        synchronized (this) {
+            long now = context.nanos();
+            expire(refused, call -> call.isOverdue(now, false), finished);
+            expire(unsent, call -> call.isOverdue(now, false), finished);
+            expire(sent.values(), call -> call.isOverdue(now, true), finished);
+            isPolling = taken.total() > 0;
+            if (isPolling) {
+                context.timers().schedule(POLL_MILLIS, this::poll);
+            }
+        }
+        finished.forEach(Runnable::run);
+        retry();
+    }
+
+    private void expire(Collection<PendingCall> calls, Predicate<PendingCall> isOver, List<Runnable> finished) {
+        calls.stream()
+                .filter(isOver)
+                .forEach(call -> finished.add(finish(call, isClosed ? UNAVAILABLE : call.replyWhenOverdue())));
+        calls.removeIf(isOver);
+    }
+
+    /** Whether all acks are committed, and all queries answered. A pull may wait indefinitely. */
+    public synchronized boolean hasOnlyPulls() {
+        return Stream.of(refused, unsent, sent.values())
+                .flatMap(Collection::stream)
+                .allMatch(PendingCall::isPull);
+    }
+
+    /** Fails all unanswered and later calls. */
+    @Override
+    public void close() {
+        List<Runnable> finished = new ArrayList<>();
+        synchronized (this) {
+            isClosed = true;
+            List.of(refused, unsent, sent.values()).forEach(calls -> expire(calls, call -> true, finished));
+        }
+        finished.forEach(Runnable::run);
+    }
+}

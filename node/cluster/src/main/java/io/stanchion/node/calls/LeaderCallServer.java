@@ -1,0 +1,121 @@
+package io.stanchion.node.calls;
+
+import io.stanchion.proto.jetstream.LeaderFrame;
+import io.stanchion.proto.jetstream.LeaderReply;
+import io.stanchion.proto.jetstream.LeaderRequest;
+import io.stanchion.proto.jetstream.NumberedReply;
+import io.stanchion.proto.jetstream.NumberedRequest;
+import io.stanchion.proto.jetstream.QueryReply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's end of the calls. It takes requests from the moment at which this node has applied all entries of earlier terms. Requests
+ * that a term leaves unanswered are not failed here: their gateways notice the change of leader. Thread-safe.
+ */
+public final class LeaderCallServer implements AutoCloseable {
+    private final LeaderCallContext context;
+    private final LeaderRequestHandler work;
+    private final LeaderQueryScheduler reads;
+    private final FollowerApplyBarriers barriers;
+    private final Map<String, ReceivedCall.Replies> repliesByGateway = new ConcurrentHashMap<>();
+
+    /** Null while this node does not lead. */
+    private volatile @Nullable ReadIndexProbes probes;
+
+    /** @param ownGateway receives the replies to this node's requests */
+    public LeaderCallServer(LeaderCallContext context, LeaderRequestHandler work, Consumer<NumberedReply> ownGateway) {
+        this.context = context;
+        this.work = work;
+        this.reads = new LeaderQueryScheduler(context, this::read);
+        this.barriers = new FollowerApplyBarriers(context);
+        repliesByGateway.put(
+                context.nodeId(),
+                new ReceivedCall.Replies((request, reply) -> ownGateway.accept(reply), account -> true));
+    }
+
+    public void onLeaderReady(long term) {
+        probes = new ReadIndexProbes(context, term);
+    }
+
+    public void onNotLeader() {
+        probes = null;
+    }
+
+    /** A frame of a peer, or of this node's own gateway. */
+    public void onFrame(String nodeId, LeaderFrame frame) {
+        ReadIndexProbes leading = probes;
+        if (frame.getRequestsCount() > 0) {
+            onRequests(nodeId, frame, leading);
+        } else if (frame.getIndexApplied() != 0) {
+            barriers.onApplied(nodeId, frame.getIndexApplied());
+        } else if (frame.getProbeAnswered() != 0 && leading != null) {
+            leading.onAnswer(nodeId, frame.getProbeAnswered(), frame.getTerm());
+        }
+    }
+
+    private void onRequests(String gateway, LeaderFrame frame, @Nullable ReadIndexProbes leading) {
+        ReceivedCall.Replies replies = repliesByGateway.computeIfAbsent(gateway, this::newReplies);
+        long now = context.nanos();
+        List<ReceivedCall> queries = new ArrayList<>();
+        for (NumberedRequest each : frame.getRequestsList()) {
+            ReceivedCall call = new ReceivedCall(gateway, each.getNumber(), each.getRequest(), now, replies);
+            if (leading == null) {
+                call.refuse();
+            } else if (call.request().hasRead()) {
+                queries.add(call);
+            } else {
+                onCall(call);
+            }
+        }
+        if (leading != null && !queries.isEmpty()) {
+            leading.confirm(gateway, frame.getTerm(), () -> queries.forEach(this::onConfirmed));
+        }
+    }
+
+    private ReceivedCall.Replies newReplies(String gateway) {
+        ReplyOutbox outbox = new ReplyOutbox(context, gateway);
+        return new ReceivedCall.Replies(outbox::add, outbox::hasRoom);
+    }
+
+    private void onCall(ReceivedCall call) {
+        LeaderRequest request = call.request();
+        if (request.hasBarrier()) {
+            barriers.await(() -> call.reply(LeaderReply.getDefaultInstance()));
+        } else if (!request.hasConsumer()) {
+            call.reply(LeaderCallForwarder.UNAVAILABLE); // a request of a later version
+        } else if (!work.onConsumerRequest(
+                request.getAccount(),
+                request.getConsumer(),
+                reply -> call.reply(LeaderReply.newBuilder().setConsumer(reply).build()))) {
+            call.refuse();
+        }
+    }
+
+    private void onConfirmed(ReceivedCall call) {
+        if (!work.onQuery(call.request().getAccount(), call.request().getRead(), call::reply, () -> reads.add(call))) {
+            call.refuse();
+        }
+    }
+
+    /** A former leader may replace its database at any time, and finds nothing meanwhile. */
+    private void read(ReceivedCall call, BooleanSupplier isInterrupted) {
+        QueryReply reply = work.read(call.request().getAccount(), call.request().getRead(), isInterrupted);
+        if (probes == null && !call.request().getRead().hasStepDown()) {
+            call.refuse();
+        } else {
+            call.reply(reply);
+        }
+    }
+
+    @Override
+    public void close() {
+        probes = null;
+        reads.close();
+    }
+}

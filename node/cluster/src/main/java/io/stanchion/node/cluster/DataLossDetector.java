@@ -1,0 +1,395 @@
+package io.stanchion.node.cluster;
+
+import io.stanchion.node.storage.CorruptDataException;
+import io.stanchion.node.storage.DataDirectory;
+import io.stanchion.node.storage.DataDirectoryException;
+import io.stanchion.node.storage.RaftLogStartupCheck;
+import io.stanchion.proto.peer.Member;
+import io.stanchion.proto.peer.PeerStateReply;
+import io.stanchion.proto.peer.Watermark;
+import io.stanchion.raftsm.ratis.GroupMember;
+import io.stanchion.raftsm.store.LogPosition;
+import io.stanchion.thread.Threads;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects that this node has lost data, with the help of the other nodes. A disk that has lost the end of the Raft log, or an old copy of
+ * the data directory, looks complete in itself. So this node reports its term and its committed index to the other nodes once a second, and
+ * asks them for these values at its next start.
+ *
+ * <p>Term and committed index only grow. If another node remembers higher values than this node has, this node's disk has lost data. Each
+ * node must be asked before the first report to it, because a report overwrites what that node remembers.
+ *
+ * <p>The nodes that answer may remember too little. So a node that cannot prove its log complete also waits for a {@link VoteFloor}.
+ *
+ * <p>Owned by the thread that starts the node, later by the thread {@code membership}.
+ */
+final class DataLossDetector {
+    private static final Logger log = LoggerFactory.getLogger(DataLossDetector.class);
+    private static final long ANSWER_MILLIS = 1_500;
+    private static final long ASK_AGAIN_MILLIS = 200;
+
+    /** Five seconds. A leader without a majority, whose member list may be outdated, steps down sooner. */
+    static final int ROUNDS_LEFT_OUT = 25;
+
+    private final DataDirectory data;
+    private final PeerAddresses others;
+    private final Membership.Peers peers;
+    private final BooleanSupplier stopped;
+    private final Set<String> asked = new TreeSet<>();
+
+    /** The answers of the last round, by node ID. */
+    private final Map<String, PeerStateReply> lastAnswers = new TreeMap<>();
+
+    /** Whether an operator has accepted the log as it is. */
+    private boolean isForced;
+
+    /** Members with a vote. A majority of them has to answer; this node counts as having answered. */
+    private Set<String> voters = Set.of();
+
+    /** Node IDs of the members according to the log of this node; empty if it lists none. */
+    private Set<String> inLog = Set.of();
+
+    /** The leader, if its list of members lacks this node; otherwise empty. */
+    private String leaderWithoutThisNode = "";
+
+    /** What the log of this node held at its start; null if there was no log to compare. */
+    private RaftLogStartupCheck.@Nullable LogRange atStart;
+
+    /** @param stopped whether to give up waiting */
+    DataLossDetector(DataDirectory data, PeerAddresses others, Membership.Peers peers, BooleanSupplier stopped) {
+        this.data = data;
+        this.others = others;
+        this.peers = peers;
+        this.stopped = stopped;
+    }
+
+    /**
+     * Reports to one other node. Before the first report it asks that node what it remembers. Blocks.
+     *
+     * @throws CorruptDataException if the other node remembers more than this node had at its start
+     */
+    void reportWatermark(String other, long term, long committed, boolean diskIsShort) throws CorruptDataException {
+        Watermark own = Watermark.newBuilder()
+                .setIncarnation(data.incarnation())
+                .setLogSince(data.logSince())
+                .setTerm(term)
+                .setIndex(committed)
+                .setDiskLow(diskIsShort)
+                .build();
+        try {
+            RaftLogStartupCheck.LogRange logRange = atStart;
+            if (logRange != null && !asked.contains(other)) {
+                compare(
+                        logRange,
+                        other,
+                        peers.exchangeWatermark(other, data.directoryId(), Watermark.getDefaultInstance())
+                                .getWatermark());
+                asked.add(other);
+            }
+            peers.exchangeWatermark(other, data.directoryId(), own);
+        } catch (CorruptDataException e) {
+            throw e;
+        } catch (IOException e) {
+            log.debug("could not report the watermark: {}", e.getMessage());
+        }
+    }
+
+    /**
+     * Asks the other nodes how far this node's log was when they last heard of it, and compares. Blocks until a majority of the voters has
+     * answered, and up to {@value #ANSWER_MILLIS} ms longer for the rest. The voters are those in the log, or those that the leader names
+     * if it answers. If the log is in doubt, it blocks until a leader or all voters have answered.
+     *
+     * @param members node IDs of the members according to the log; if it lists none, those in the configuration file count
+     * @param waitFor receives which answers are missing
+     * @return false if the cluster has removed this node. It must not vote: together with other removed nodes it could form a second
+     *     cluster
+     * @throws CorruptDataException if this node has less than another node remembers
+     */
+    boolean compare(RaftLogStartupCheck.LogRange logRange, Set<String> members, Consumer<String> waitFor)
+            throws IOException, InterruptedException {
+        atStart = logRange;
+        inLog = members;
+        // A removed node that is still in the configuration file may never answer.
+        voters = new TreeSet<>(members.isEmpty() ? others.inFile() : members);
+        if (members.isEmpty()) {
+            voters.add(data.nodeId());
+        }
+        askAll(logRange);
+        for (int leftOut = 0;
+                missing() > 0 || !leaderWithoutThisNode.isEmpty() || !trySetVoteFloor(logRange);
+                askAll(logRange)) {
+            if (stopped.getAsBoolean()) {
+                throw new InterruptedException("stopped while waiting for other nodes");
+            }
+            leftOut = leaderWithoutThisNode.isEmpty() ? 0 : leftOut + 1;
+            if (leftOut > ROUNDS_LEFT_OUT) {
+                return false;
+            }
+            waitFor.accept(obstacle(logRange));
+            TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MILLIS);
+        }
+        data.log().clearForcedVote();
+        waitFor.accept("");
+        return true;
+    }
+
+    /**
+     * A joining node that has received the log may be a voter already, even before it has applied that change. An election may need its
+     * vote, so it cannot wait for a leader. It compares its log as a member does.
+     */
+    boolean mustRejoinInDoubt(PeerProbe peerProbe, Consumer<String> waitFor) throws IOException, InterruptedException {
+        List<GroupMember> applied = data.members();
+        if (applied.isEmpty()) {
+            return peerProbe.isListedByLeader(waitFor);
+        }
+        if (applied.stream().noneMatch(member -> member.raftId().equals(data.raftId()))) {
+            PeerStateReply leaders = peerProbe.askLeader();
+            if (leaders != null && leaders.getCommitted()) {
+                return peerProbe.listsThisPeer(leaders);
+            }
+        }
+        Set<String> known = new TreeSet<>(others.all());
+        known.add(data.nodeId());
+        // If a leader does not list this node, it goes on waiting to be added.
+        compare(data.log().inspect(), known, waitFor);
+        return false;
+    }
+
+    private boolean isInDoubt() {
+        return !data.marks().doubt().isEmpty();
+    }
+
+    private VoteFloor voteFloor(RaftLogStartupCheck.LogRange logRange) {
+        Set<String> otherVoters = new TreeSet<>(voters);
+        otherVoters.remove(data.nodeId());
+        return VoteFloor.of(end(logRange), logRange.term(), otherVoters, lastAnswers);
+    }
+
+    private LogPosition end(RaftLogStartupCheck.LogRange logRange) {
+        return logRange.end().max(data.marks().committed());
+    }
+
+    /** Returns false if the node has to wait. */
+    private boolean trySetVoteFloor(RaftLogStartupCheck.LogRange logRange) throws IOException {
+        if (!isInDoubt()) {
+            return true;
+        }
+        VoteFloor floor = voteFloor(logRange);
+        if (floor.obstacle().isEmpty()) {
+            data.log().skipToTerm(floor.term());
+        } else if (isForced) {
+            log.warn(
+                    "an operator lets this node vote without waiting for {}; acknowledged messages may be lost",
+                    floor.obstacle());
+            data.log().skipToTerm(VoteFloor.unusedTerm(floor.term()));
+        } else {
+            return false;
+        }
+        if (isForced) {
+            data.log().accept();
+        }
+        data.marks().voteFrom(floor.position(), end(logRange));
+        return true;
+    }
+
+    private String obstacle(RaftLogStartupCheck.LogRange logRange) {
+        if (!leaderWithoutThisNode.isEmpty()) {
+            return "node " + leaderWithoutThisNode + " leads a cluster without this node";
+        }
+        if (isInDoubt() && !isForced) {
+            return "waiting for " + voteFloor(logRange).obstacle()
+                    + ": this node cannot prove that its log is complete, because "
+                    + data.marks().doubt() + "; if the missing data is gone for good, see \"stanchion help recover\"";
+        }
+        Set<String> absent = new TreeSet<>(voters);
+        absent.removeAll(asked);
+        absent.remove(data.nodeId());
+        return "waiting for " + missing() + " of the nodes " + String.join(", ", absent)
+                + " to report what they have recorded about this node";
+    }
+
+    /** Whether another node remembers a report of this data directory. Asks every node once. */
+    boolean peersHaveWatermark() throws InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ANSWER_MILLIS);
+        boolean areRemembered = false;
+        for (CompletableFuture<Optional<PeerStateReply>> asking :
+                others.all().stream().map(this::ask).toList()) {
+            Optional<PeerStateReply> answer = await(asking, deadline);
+            answer.ifPresent(others::learn);
+            areRemembered |= answer.isPresent() && answer.get().getWatermark().getTerm() > 0;
+        }
+        return areRemembered;
+    }
+
+    private int missing() {
+        long present = voters.stream()
+                .filter(voter -> voter.equals(data.nodeId()) || asked.contains(voter))
+                .count();
+        return voters.size() / 2 + 1 - (int) present;
+    }
+
+    /** Asks all nodes that have not answered yet, in parallel. A log in doubt needs the present answers of all. */
+    private void askAll(RaftLogStartupCheck.LogRange logRange)
+            throws DataDirectoryException, CorruptDataException, InterruptedException {
+        leaderWithoutThisNode = "";
+        lastAnswers.clear();
+        isForced = isInDoubt() && data.log().isVoteForced();
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ANSWER_MILLIS);
+        List<String> absent = others.all().stream()
+                .filter(other -> isInDoubt() || !asked.contains(other))
+                .toList();
+        List<CompletableFuture<Optional<PeerStateReply>>> answers =
+                absent.stream().map(this::ask).toList();
+        for (int i = 0; i < answers.size(); i++) {
+            Optional<PeerStateReply> answer = await(answers.get(i), deadline);
+            if (answer.isPresent() && leadsWithoutThisNode(absent.get(i), answer.get())) {
+                leaderWithoutThisNode = absent.get(i); // and is asked again
+            } else if (answer.isPresent()) {
+                refuseToRunBeside(absent.get(i), answer.get());
+                compare(logRange, absent.get(i), answer.get());
+                asked.add(absent.get(i));
+                lastAnswers.put(absent.get(i), answer.get());
+                adoptVoters(absent.get(i), answer.get());
+            }
+        }
+    }
+
+    /**
+     * A node that was restored from a backup is the only member according to its log. It must not serve clients while the original cluster
+     * is still running.
+     */
+    private void refuseToRunBeside(String other, PeerStateReply reply) throws DataDirectoryException {
+        boolean isOfOtherGroup = inLog.equals(Set.of(data.nodeId()))
+                && reply.getLeader().equals(other)
+                && reply.getCommitted()
+                && reply.getMembersList().stream()
+                        .anyMatch(member -> member.getNodeId().equals(data.nodeId())
+                                && !member.getRaftId().isEmpty()
+                                && !member.getRaftId().equals(data.raftId()));
+        if (isOfOtherGroup) {
+            throw new DataDirectoryException(
+                    "data directory " + data.root() + " is of another cluster than node " + other
+                            + ", which leads one with the same ID; if this directory was restored from a backup, first stop all"
+                            + " nodes of the old cluster");
+        }
+    }
+
+    private boolean leadsWithoutThisNode(String other, PeerStateReply reply) {
+        // A node may be removed before it has received its first configuration entry.
+        boolean wasMember =
+                inLog.isEmpty() ? data.stage() == DataDirectory.Stage.MEMBER : inLog.contains(data.nodeId());
+        return wasMember
+                && isLeadersList(other, reply)
+                && reply.getMembersList().stream()
+                        .noneMatch(member -> member.getNodeId().equals(data.nodeId()));
+    }
+
+    static boolean isLeadersList(String other, PeerStateReply reply) {
+        return reply.getLeader().equals(other) && reply.getCommitted() && reply.getMembersCount() > 0;
+    }
+
+    /** Adopts the list of voters from the leader. The list of any other node may be outdated. */
+    private void adoptVoters(String other, PeerStateReply reply) {
+        others.learn(reply);
+        if (isLeadersList(other, reply)) {
+            voters = reply.getMembersList().stream()
+                    .map(Member::getNodeId)
+                    .collect(Collectors.toCollection(TreeSet::new));
+        }
+    }
+
+    private CompletableFuture<Optional<PeerStateReply>> ask(String other) {
+        CompletableFuture<Optional<PeerStateReply>> answer = new CompletableFuture<>();
+        Threads.startDaemon("ask-" + other, () -> {
+            try {
+                answer.complete(Optional.of(
+                        peers.exchangeWatermark(other, data.directoryId(), Watermark.getDefaultInstance())));
+            } catch (IOException | RuntimeException e) {
+                answer.complete(Optional.empty());
+            }
+        });
+        return answer;
+    }
+
+    private static Optional<PeerStateReply> await(CompletableFuture<Optional<PeerStateReply>> answer, long deadline)
+            throws InterruptedException {
+        try {
+            return answer.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            return Optional.empty();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(Objects.requireNonNullElse(e.getCause(), e));
+        }
+    }
+
+    private void compare(RaftLogStartupCheck.LogRange logRange, String other, PeerStateReply reply)
+            throws DataDirectoryException, CorruptDataException {
+        if (isOlderThan(reply.getWatermark())) {
+            data.exceed(reply.getWatermark()
+                    .getIncarnation()); // otherwise the next start would look old as well if the clock was set back
+        }
+        compare(logRange, other, reply.getWatermark());
+        // In another term, a later leader may have replaced the entries that this leader counts.
+        Watermark matched = reply.getMatched();
+        long last = last(logRange);
+        if (reply.hasMatched() && matched.getTerm() == logRange.term() && matched.getIndex() > last) {
+            throw new CorruptDataException(lost(last, matched.getIndex(), other));
+        }
+    }
+
+    /** Compares only what this node itself has reported. What a leader knows to be stored here grows while this node runs. */
+    private void compare(RaftLogStartupCheck.LogRange logRange, String other, Watermark kept)
+            throws CorruptDataException {
+        if (isForced) {
+            return;
+        }
+        if (isOlderThan(kept)) {
+            throw new CorruptDataException(
+                    "it is older than what node " + other
+                            + " has seen of this node: a copy was put in its place, or the disk has lost what was written last");
+        }
+        long last = last(logRange);
+        boolean isAboutLog =
+                kept.getTerm() > 0; // otherwise the other node has restarted since, and remembers only the incarnation
+        if (isAboutLog && kept.getLogSince() == data.logSince()) {
+            if (kept.getIndex() > last) {
+                throw new CorruptDataException(lost(last, kept.getIndex(), other));
+            }
+            if (kept.getTerm() > logRange.term()) {
+                throw new CorruptDataException("its vote is of term " + logRange.term() + ", but node " + other
+                        + " has seen this node in term " + kept.getTerm());
+            }
+        }
+    }
+
+    private boolean isOlderThan(Watermark kept) {
+        return kept.getIncarnation() > data.earlierIncarnation();
+    }
+
+    private long last(RaftLogStartupCheck.LogRange logRange) {
+        return Math.max(logRange.last(), data.log().lastInstalled());
+    }
+
+    private static String lost(long last, long watermark, String other) {
+        return "the Raft log ends at entry " + last + ", but node " + other + " knows that this node had entry "
+                + watermark;
+    }
+}

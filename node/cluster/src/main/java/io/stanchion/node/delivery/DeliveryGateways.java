@@ -1,0 +1,39 @@
+package io.stanchion.node.delivery;
+
+import io.stanchion.proto.peer.PrefetchFrame;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The gateways of all nodes. Each keeps the acks of its clients until the log has them, and may hold the next messages of its subscribers
+ * in a {@link io.stanchion.raftsm.delivery.PrefetchBuffer}. Calls return at once.
+ */
+interface DeliveryGateways {
+    /**
+     * Requests the acks that may be uncommitted. They arrive through {@link Leadership#onAcks}.
+     *
+     * @param term of the leader that asks
+     * @return the node IDs of the gateways that will answer
+     */
+    Set<String> ask(long term);
+
+    /**
+     * Notifies a gateway that its acks are committed.
+     *
+     * @param nodeId the node that sent the acks
+     * @param frames the numbers of the frames that carried them
+     */
+    void recorded(String nodeId, List<Long> frames);
+
+    /**
+     * The node ID of the gateway where a subscriber listens; null if that gateway does not support prefetching.
+     *
+     * @param account of the subscriber; empty for the home account
+     */
+    @Nullable
+    String prefetchNode(String account, String inbox);
+
+    /** Updates the prefetch buffer of a subscriber. */
+    void sendPrefetch(String nodeId, PrefetchFrame frame);
+}

@@ -1,0 +1,204 @@
+package io.stanchion.node.delivery;
+
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.ReportProgressProto;
+import io.stanchion.raftsm.delivery.DirtyConsumers;
+import io.stanchion.raftsm.delivery.Dispatchers;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports deliveries and acks to the log: one entry for all subscriptions, a few milliseconds later. When a report is committed, the
+ * gateways may forget the acks that it contains. Owned by the thread {@code leader-term}.
+ */
+final class DeliveryProgressProposer {
+    /** A longer interval means fewer entries, and more redeliveries if all nodes crash at once. */
+    static final long INTERVAL_NANOS = 50_000_000L;
+
+    private static final long RELAX_NANOS = 1_000_000_000L;
+
+    private final Dispatchers dispatchers;
+    private final DirtyConsumers reports;
+    private final DeadLetters deadLetters;
+    private final Proposer proposer;
+    private final DeliveryGateways keepers;
+    private final Clocks clocks;
+
+    /** Frames with uncommitted acks, oldest first. */
+    private final Deque<Frame> frames = new ArrayDeque<>();
+
+    /** @param change the acks are committed when all changes up to this {@link DirtyConsumers#lastChange number} are */
+    private record Frame(String nodeId, long number, long change) {}
+
+    /** The tasks of each account that wait for a report, oldest first. No queue is empty. */
+    private final Map<String, Deque<Waiter>> waiters = new HashMap<>();
+
+    /** @param change as in {@link Frame}, but only the changes of the account count */
+    private record Waiter(String account, Runnable task, long change) {}
+
+    /** The tasks that wait only for the report in flight; null if none is in flight. */
+    private @Nullable List<Waiter> covered;
+
+    /** All changes up to this number are committed. */
+    private long recorded;
+
+    private boolean isUnanswered;
+
+    /** Dead letters were written since the last report. */
+    private boolean isReportNext;
+
+    private long relaxNanos;
+    private long dueNanos = DeadlineQueue.NONE;
+
+    DeliveryProgressProposer(
+            Dispatchers dispatchers,
+            DeadLetters deadLetters,
+            Proposer proposer,
+            DeliveryGateways keepers,
+            Clocks clocks) {
+        this.dispatchers = dispatchers;
+        this.reports = dispatchers.dirtyConsumers();
+        this.deadLetters = deadLetters;
+        this.proposer = proposer;
+        this.keepers = keepers;
+        this.clocks = clocks;
+        this.relaxNanos = clocks.monotonicNanos();
+    }
+
+    /** The dispatchers know these acks, so the next report contains them. */
+    void acknowledged(String nodeId, long frame) {
+        frames.add(new Frame(nodeId, frame, now()));
+    }
+
+    /** Runs a task when all that the dispatchers know now about this account is in the log. */
+    void whenRecorded(String account, Runnable task) {
+        if (hasUnreported(account)) {
+            awaitNextReport(account, task);
+        } else if (covered != null) {
+            covered.add(new Waiter(account, task, now()));
+        } else {
+            task.run();
+        }
+    }
+
+    boolean hasUnreported(String account) {
+        return reports.reportedUntil(account) < now();
+    }
+
+    private void awaitNextReport(String account, Runnable task) {
+        waiters.computeIfAbsent(account, first -> new ArrayDeque<>()).add(new Waiter(account, task, now()));
+    }
+
+    /** Removes and returns the tasks whose changes are all in reports. */
+    private List<Waiter> takeCovered() {
+        List<Waiter> taken = new ArrayList<>();
+        waiters.forEach((account, queue) -> {
+            long until = reports.reportedUntil(account);
+            while (!queue.isEmpty() && queue.element().change <= until) {
+                taken.add(queue.remove());
+            }
+        });
+        waiters.values().removeIf(Deque::isEmpty);
+        return taken;
+    }
+
+    /** The next report is due at once. */
+    void expedite() {
+        dueNanos = clocks.monotonicNanos();
+    }
+
+    /** The argument for {@link #hasRecorded} that covers everything until now. */
+    long now() {
+        return reports.lastChange();
+    }
+
+    boolean hasRecorded(long then) {
+        return recorded >= then || (covered == null && reports.isEmpty()); // the changed consumers may be gone
+    }
+
+    /** Proposes a report if there is progress and the interval has elapsed. At most one report is in flight. */
+    void propose() {
+        long now = clocks.monotonicNanos();
+        if (reports.isOverReserved() && now - relaxNanos >= 0) {
+            reports.shrinkReservations();
+            relaxNanos = now + RELAX_NANOS;
+        }
+        if (!isUnanswered && reports.hasExhausted() && !(isReportNext && isDue(now))) {
+            // Never concurrently with a report, which would still list the messages as pending.
+            isUnanswered = deadLetters.propose(() -> isUnanswered = false);
+            isReportNext |= isUnanswered;
+        }
+        if (isUnanswered || !isDue(now)) {
+            return;
+        }
+        isReportNext = false;
+        dueNanos = DeadlineQueue.NONE;
+        ReportProgressProto report = reports.next();
+        if (!reports.isEmpty()) {
+            dueNanos = now; // the rest of a long report comes at once
+        }
+        long then = reports.reportedUntil();
+        List<Waiter> tasks = takeCovered();
+        if (report.getConsumersCount() == 0) {
+            record(then, tasks); // acks that match no pending message
+            return;
+        }
+        isUnanswered = true;
+        covered = tasks;
+        proposer.proposeWithNextBatch(
+                CommandProto.newBuilder().setProgress(report).build(),
+                reply -> onReply(report, then, tasks, reply.hasRefusal()));
+    }
+
+    private boolean isDue(long now) {
+        if (!dispatchers.isActive() || (reports.isEmpty() && frames.isEmpty() && waiters.isEmpty())) {
+            dueNanos = DeadlineQueue.NONE; // the changed consumers may have been deleted since
+            return false;
+        }
+        if (dueNanos == DeadlineQueue.NONE) {
+            dueNanos = now + INTERVAL_NANOS;
+        }
+        return now - dueNanos >= 0 || reports.isBlockedOnReservation();
+    }
+
+    private void onReply(ReportProgressProto report, long then, List<Waiter> tasks, boolean isRefused) {
+        covered = null;
+        isUnanswered = false;
+        if (isRefused) {
+            dispatchers.onReportLost(report);
+            long later = now();
+            List<Frame> all = List.copyOf(frames);
+            frames.clear();
+            all.forEach(frame -> frames.add(new Frame(frame.nodeId, frame.number, later)));
+            waiters.values().forEach(tasks::addAll);
+            waiters.clear();
+            tasks.forEach(waiter -> awaitNextReport(waiter.account, waiter.task));
+        } else {
+            dispatchers.onReported(report);
+            record(then, tasks);
+        }
+    }
+
+    /** All changes up to this number are committed: the gateways may discard their acks. */
+    private void record(long then, List<Waiter> tasks) {
+        recorded = then;
+        Map<String, List<Long>> done = new HashMap<>();
+        for (Frame frame = frames.peek(); frame != null && frame.change <= then; frame = frames.peek()) {
+            done.computeIfAbsent(frame.nodeId, id -> new ArrayList<>()).add(frame.number);
+            frames.remove();
+        }
+        done.forEach(keepers::recorded);
+        tasks.forEach(waiter -> waiter.task.run());
+    }
+
+    /** Monotonic nanoseconds. */
+    long next() {
+        long relax = reports.isOverReserved() ? relaxNanos : DeadlineQueue.NONE;
+        return isUnanswered ? relax : Math.min(relax, dueNanos);
+    }
+}

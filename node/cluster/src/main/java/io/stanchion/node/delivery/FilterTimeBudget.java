@@ -1,0 +1,50 @@
+package io.stanchion.node.delivery;
+
+import java.util.function.LongSupplier;
+
+/** The time that the leader may spend on matching messages with the filters of one account. Owned by the thread {@code leader-term}. */
+final class FilterTimeBudget {
+    /** A token bucket gives matching one part in this many of the thread's time. */
+    private static final int TIME_PART = 4;
+
+    private static final long BURST_NANOS = 50_000_000L;
+
+    /** Many streams with a few cheap filters each can be slower to follow than to apply, too. */
+    private static final long FOLLOWING_NANOS_MAX = 100_000_000L;
+
+    private final LongSupplier clock;
+    private long leftNanos = BURST_NANOS;
+    private long filledNanos;
+    private long lastIteration;
+    private long followingNanos;
+
+    FilterTimeBudget(LongSupplier clock) {
+        this.clock = clock;
+        filledNanos = clock.getAsLong();
+    }
+
+    /** Limits the estimated time in one iteration, which takes all entries that were applied during the one before. */
+    boolean tryFollow(long iteration, long estimatedNanos) {
+        followingNanos = (iteration == lastIteration ? followingNanos : 0) + estimatedNanos;
+        lastIteration = iteration;
+        return followingNanos <= FOLLOWING_NANOS_MAX;
+    }
+
+    /**
+     * Runs the task if the estimated time is left, and charges the time that it has taken. The estimate can be several times too low on a slow
+     * or busy machine. The debt is limited, because that time may include a pause of the process.
+     */
+    boolean tryRun(long estimatedNanos, Runnable task) {
+        long now = clock.getAsLong();
+        leftNanos = Math.min(BURST_NANOS, leftNanos + (now - filledNanos) / TIME_PART);
+        filledNanos = now;
+        if (estimatedNanos > leftNanos) {
+            return false;
+        }
+        task.run();
+        filledNanos = clock.getAsLong();
+        long takenNanos = filledNanos - now;
+        leftNanos = Math.max(-BURST_NANOS, leftNanos - takenNanos + takenNanos / TIME_PART);
+        return true;
+    }
+}

@@ -1,0 +1,93 @@
+package io.stanchion.node.raft;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the memory of the work that is queued or in flight, and decides who is paused. The log is saturated from its limit until half of that is
+ * free again. If an account fills it with slow commands, that takes many seconds. So accounts with little in the queue are exempt. Thread-safe.
+ */
+public final class ProposalMemoryQuota {
+    /** An account is exempt up to this part of the limit. */
+    private static final int EXEMPT_PART = 32;
+
+    private final BatchSettings settings;
+    private final ProposalQueue waiting;
+    private final AtomicLong bytes = new AtomicLong();
+    private final AtomicBoolean saturated = new AtomicBoolean();
+    private final List<Runnable> reliefListeners = new CopyOnWriteArrayList<>();
+    private final List<Runnable> exemptionListeners = new CopyOnWriteArrayList<>();
+
+    /** The accounts that are not exempt; null for all. */
+    private final AtomicReference<@Nullable Set<String>> heavy = new AtomicReference<>();
+
+    ProposalMemoryQuota(BatchSettings settings, ProposalQueue waiting) {
+        this.settings = settings;
+        this.waiting = waiting;
+    }
+
+    long bytes() {
+        return bytes.get();
+    }
+
+    boolean isSaturated() {
+        return saturated.get();
+    }
+
+    /** Whether the clients of this account may go on although the log is saturated. */
+    public boolean isExempt(String account) {
+        if (memoryBytesAfter(0) > settings.exemptingBytesMax()) {
+            heavy.set(null);
+        }
+        Set<String> paused = heavy.get();
+        return paused != null && !paused.contains(account);
+    }
+
+    /** Whether pausing the clients was not enough, so that this item must be refused. */
+    boolean isOverrunBy(ProposalItem item) {
+        return saturated.get() && item.isClientRequest() && settings.isOverrun(memoryBytesAfter(0), item);
+    }
+
+    void onSaturationEnded(Runnable listener) {
+        reliefListeners.add(listener);
+    }
+
+    /** Calls back, on any thread, each time an account has become exempt. */
+    public void onExempted(Runnable listener) {
+        exemptionListeners.add(listener);
+    }
+
+    void add(long addedBytes) {
+        if (memoryBytesAfter(addedBytes) > settings.bufferedBytesMax()) {
+            saturated.set(true);
+            release(0); // all work may have been done meanwhile, and no later event would release the sockets
+        }
+    }
+
+    void release(long releasedBytes) {
+        if (memoryBytesAfter(-releasedBytes) < settings.bufferedBytesMax() / 2
+                && saturated.compareAndSet(true, false)) {
+            reliefListeners.forEach(Runnable::run);
+        }
+    }
+
+    /** Only on the thread that builds the batches. */
+    void updateExemptions() {
+        Set<String> present = saturated.get() && memoryBytesAfter(0) <= settings.exemptingBytesMax()
+                ? waiting.accountsAbove(settings.bufferedBytesMax() / EXEMPT_PART)
+                : null;
+        Set<String> former = heavy.getAndSet(present);
+        if (present != null && (former == null || !present.containsAll(former))) {
+            exemptionListeners.forEach(Runnable::run);
+        }
+    }
+
+    private long memoryBytesAfter(long addedBytes) {
+        return BatchSettings.memoryBytes(bytes.addAndGet(addedBytes), waiting.urgent());
+    }
+}

@@ -1,0 +1,154 @@
+package io.stanchion.node.server.jetstream;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.jetstream.Headers;
+import io.stanchion.gateway.jetstream.StoredHeaders;
+import io.stanchion.gateway.jetstream.StreamSubjectTransform;
+import io.stanchion.proto.LargeMessageReference;
+import io.stanchion.proto.Records;
+import io.stanchion.proto.StreamRecordCursor;
+import io.stanchion.proto.StreamSources;
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.jetstream.SubjectTransform;
+import io.stanchion.proto.stream.CopyProto;
+import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.PublishProto;
+import io.stanchion.proto.stream.StreamCommand;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.model.CopyStep;
+import io.stanchion.raftsm.store.MessageReader;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the messages of one {@link CopyStep}, as many as fit into one command, and builds that command. Owned by {@code jetstream-copy}. */
+final class CopyCommandBuilder implements MessageReader.ReferenceSink {
+    /** A batch ends with the message that reaches this size. */
+    private static final int BYTES_MAX = 256 << 10;
+
+    private final CopyStep step;
+    private final List<SubjectTransform> configured;
+    private final List<StreamSubjectTransform> transforms;
+    private final StreamSubjectTransform ofStream;
+    private final CopyProto.Builder copy;
+    private final PublishProto.Builder run = PublishProto.newBuilder();
+    private final List<ByteString> records = new ArrayList<>();
+    private int bytes;
+    private boolean isFull;
+
+    /** The only message of this batch, if it is large. */
+    private @Nullable LargeMessageReference large;
+
+    CopyCommandBuilder(CopyStep step) {
+        this.step = step;
+        configured = StreamSources.transformsOf(step.source());
+        transforms = configured.stream().map(StreamSubjectTransform::of).toList();
+        ofStream = StreamSubjectTransform.of(step.config().getSubjectTransform());
+        copy = step.command().toBuilder();
+    }
+
+    /** Reads the disk one page at a time, so it reads little more than the batch can take. */
+    void read(MessageReader messages) {
+        long origin = copy.getOriginId();
+        SequenceRanges ranges = step.ranges();
+        for (int i = 0; i < ranges.ranges() && !isFull; i++) {
+            long last = ranges.last(i);
+            for (long next = ranges.first(i); next <= last && !isFull; ) {
+                if (messages.lastInMemory(origin, next, next) < next) {
+                    messages.preload(origin, next, last);
+                }
+                long end = Math.max(next, messages.lastInMemory(origin, next, last));
+                messages.read(origin, next, end, this);
+                next = end + 1;
+            }
+        }
+    }
+
+    @Override
+    public void onMessage(long sequence, long timestampNanos, ByteString record) {
+        if (!isFull) {
+            add(sequence, timestampNanos, StreamRecordCursor.parse(record));
+            if (bytes >= BYTES_MAX) {
+                endAt(sequence);
+            }
+        }
+    }
+
+    @Override
+    public void onLargeMessage(long sequence, long timestampNanos, LargeMessageReference record) {
+        if (isFull) {
+            return;
+        }
+        if (records.isEmpty()) {
+            large = record;
+            add(sequence, timestampNanos, StreamRecordCursor.parse(record.reply()));
+            endAt(sequence);
+        } else {
+            endAt(sequence - 1);
+        }
+    }
+
+    private void endAt(long sequence) {
+        copy.setLast(sequence);
+        isFull = true;
+    }
+
+    private void add(long sequence, long timestampNanos, StreamRecordCursor.Fields message) {
+        ByteString original = message.subject();
+        Subject subject = Subject.ofBytes(original.toByteArray());
+        int match = 0;
+        while (match < transforms.size() - 1 && !transforms.get(match).matches(subject)) {
+            match++;
+        }
+        Subject stored = ofStream.applyToCopy(transforms.get(match).applyToCopy(subject));
+        ByteString headers = message.headers();
+        if (!headers.isEmpty()) {
+            addConditions(new Headers(headers));
+        }
+        if (!step.config().hasMirror()) {
+            headers = StoredHeaders.withSource(
+                    headers, step.source().getName(), sequence, configured.get(match), original);
+        }
+        ByteString record = Records.of(
+                StreamRecordCursor.of(UnsafeByteOperations.unsafeWrap(stored.array()), headers, message.data()));
+        records.add(record);
+        bytes += record.size();
+        copy.addSequences(sequence).addTimesNanos(timestampNanos);
+    }
+
+    /** The origin has checked the expectations. A mirror takes duplicates too, because it must not differ from its origin. */
+    private void addConditions(Headers header) {
+        PublishConditions.Builder conditions = PublishConditions.newBuilder();
+        while (header.next()) {
+            if (header.name().equals("Msg-Id") && !step.config().hasMirror()) {
+                conditions.setMessageId(header.value());
+            } else if (header.name().equals("Rollup") && step.config().getAllowRollup()) {
+                if (header.text().equalsIgnoreCase("sub")) {
+                    conditions.setRollup(PublishConditions.Rollup.SUBJECT);
+                } else if (header.text().equalsIgnoreCase("all")) {
+                    conditions.setRollup(PublishConditions.Rollup.ALL);
+                }
+            }
+        }
+        if (!conditions.getMessageId().isEmpty() || conditions.getRollup() != PublishConditions.Rollup.NONE) {
+            run.addConditions(conditions.setIndex(records.size()));
+            bytes += conditions.getMessageId().size();
+        }
+    }
+
+    /** The message whose data must be uploaded before the command; null if there is none. */
+    @Nullable
+    LargeMessageReference large() {
+        return large;
+    }
+
+    CommandProto.Builder command() {
+        return CommandProto.newBuilder()
+                .setStream(StreamCommand.newBuilder()
+                        .setAccount(step.account())
+                        .setName(step.config().getName())
+                        .setPublish(run.setRecords(ByteString.copyFrom(records)).setCopy(copy)));
+    }
+}

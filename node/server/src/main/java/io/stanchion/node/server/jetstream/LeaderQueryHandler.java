@@ -1,0 +1,192 @@
+package io.stanchion.node.server.jetstream;
+
+import io.stanchion.node.calls.LeaderRequestHandler;
+import io.stanchion.node.delivery.Leadership;
+import io.stanchion.node.storage.CorruptDataException;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.jetstream.ConsumerQuery;
+import io.stanchion.proto.jetstream.ConsumerReply;
+import io.stanchion.proto.jetstream.ConsumerRequest;
+import io.stanchion.proto.jetstream.ListQuery;
+import io.stanchion.proto.jetstream.MessageQuery;
+import io.stanchion.proto.jetstream.Query;
+import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.proto.jetstream.StoredMessage;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.StreamInfo;
+import io.stanchion.proto.jetstream.StreamQuery;
+import io.stanchion.raftsm.model.view.ListPage;
+import io.stanchion.raftsm.ratis.StanchionStateMachine;
+import io.stanchion.raftsm.store.StreamDescriptor;
+import io.stanchion.raftsm.store.StreamReader;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** Answers the queries of gateways while this node leads: those about consumers on {@code leader-term}, the others from the store. Thread-safe. */
+final class LeaderQueryHandler implements LeaderRequestHandler {
+    /** A page of a list ends after this size, so that a client with the default {@code max_payload} can take its JSON. */
+    private static final int PAGE_BYTES_MAX = 512 << 10;
+
+    /** All streams and channels share the leader, and each transfer pauses their publishers. */
+    private static final long STEP_DOWN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final StanchionStateMachine machine;
+    private final Leadership leadership;
+    private final StreamCatalog catalog;
+    private final RaftGroupInfo group;
+    private final ConfiguredJetStream configured;
+    private final BiConsumer<String, Throwable> onFault;
+    private volatile long leadingSinceNanos;
+
+    LeaderQueryHandler(
+            JetStreamParts parts, StreamCatalog catalog, RaftGroupInfo group, ConfiguredJetStream configured) {
+        this.configured = configured;
+        this.machine = parts.machine();
+        this.leadership = parts.leadership();
+        this.catalog = catalog;
+        this.group = group;
+        this.onFault = parts.onLeaderFault();
+    }
+
+    void onLeaderReady() {
+        leadingSinceNanos = System.nanoTime();
+    }
+
+    @Override
+    public boolean onConsumerRequest(String account, ConsumerRequest request, Consumer<ConsumerReply> onReply) {
+        return leadership.onConsumerRequest(account, request, onReply);
+    }
+
+    @Override
+    public boolean onQuery(String account, Query query, Consumer<QueryReply> onReply, Runnable readLater) {
+        StreamConfig stream = query.getMessage().getDirect()
+                ? catalog.findForDirectGet(account, query.getStream())
+                : catalog.find(account, query.getStream());
+        if (query.hasAccountInfo() || query.hasStreams()) {
+            readLater.run();
+        } else if (stream == null) {
+            onReply.accept(failure(JetStreamError.STREAM_NOT_FOUND.toProto()));
+        } else if (query.hasConsumerInfo() || query.hasConsumers()) {
+            return leadership.queryConsumers(account, query, reply -> onReply.accept(withCluster(reply.toBuilder())));
+        } else if (!query.getStepDown().getConsumer().isEmpty()) {
+            return requireConsumer(account, query, onReply, readLater);
+        } else if (stream.getRetention() != StreamConfig.Retention.LIMITS) {
+            return leadership.afterAcksCommitted(account, readLater); // they remove messages
+        } else {
+            readLater.run();
+        }
+        return true;
+    }
+
+    private boolean requireConsumer(String account, Query stepDown, Consumer<QueryReply> onFailure, Runnable onFound) {
+        Query info = stepDown.toBuilder()
+                .setConsumerInfo(ConsumerQuery.newBuilder()
+                        .setName(stepDown.getStepDown().getConsumer()))
+                .build();
+        return leadership.queryConsumers(account, info, reply -> {
+            if (reply.hasError()) {
+                onFailure.accept(reply);
+            } else {
+                onFound.run();
+            }
+        });
+    }
+
+    @Override
+    public QueryReply read(String account, Query query, BooleanSupplier isInterrupted) {
+        try {
+            return answer(machine.streams().until(isInterrupted), account, query);
+        } catch (RuntimeException e) {
+            if (!CorruptDataException.reasonIn(e).isEmpty()) {
+                onFault.accept("a JetStream query has failed", e);
+            }
+            throw e;
+        }
+    }
+
+    private QueryReply answer(StreamReader reader, String account, Query query) {
+        return switch (query.getQueryCase()) {
+            case ACCOUNT_INFO -> accountInfo(account);
+            case STREAM_INFO -> streamInfo(reader, account, query.getStream(), query.getStreamInfo());
+            case STREAMS -> streams(reader, account, query.getStreams());
+            case MESSAGE -> message(reader, account, query.getStream(), query.getMessage());
+            case STEP_DOWN -> stepDown(query.getStepDown().getPreferred());
+            default -> failure(JetStreamError.UNAVAILABLE.toProto()); // a query of a later version
+        };
+    }
+
+    private QueryReply accountInfo(String account) {
+        return QueryReply.newBuilder()
+                .setAccount(machine.streams().usage(account))
+                .build();
+    }
+
+    private QueryReply streamInfo(StreamReader reader, String account, String name, StreamQuery query) {
+        StreamReader.Details details =
+                reader.details(account, name, query.getDeletedDetails(), query.getSubjectsFilter(), query.getOffset());
+        return details == null
+                ? failure(JetStreamError.STREAM_NOT_FOUND.toProto())
+                : withCluster(QueryReply.newBuilder().addStreams(details.info()).setTotal(details.total()));
+    }
+
+    private QueryReply streams(StreamReader reader, String account, ListQuery query) {
+        ListPage<StreamInfo> page = reader.list(account, query.getSubject(), query.getOffset(), query.getLimit());
+        QueryReply.Builder reply = QueryReply.newBuilder().setTotal(page.total());
+        if (query.getNamesOnly()) {
+            page.items().forEach(info -> reply.addNames(info.getConfig().getName()));
+            return reply.build();
+        }
+        int bytes = 0;
+        for (int i = 0; i < page.items().size() && bytes < PAGE_BYTES_MAX; i++) {
+            reply.addStreams(page.items().get(i));
+            bytes += page.items().get(i).getSerializedSize();
+        }
+        return withCluster(reply);
+    }
+
+    private QueryReply message(StreamReader reader, String account, String name, MessageQuery query) {
+
+        StreamConfig direct = query.getDirect() ? catalog.findForDirectGet(account, name) : null;
+        StreamDescriptor stream = reader.find(account, direct == null ? name : direct.getName());
+        if (stream == null) {
+            return failure(JetStreamError.STREAM_NOT_FOUND.toProto());
+        }
+        long from =
+                query.hasStartTimeNanos() ? reader.firstSince(stream.id(), query.getStartTimeNanos()) : query.getSeq();
+        StoredMessage found;
+        if (!query.getLastBySubject().isEmpty()) {
+            found = reader.last(stream.id(), SubjectFilter.of(query.getLastBySubject()));
+        } else if (!query.getNextBySubject().isEmpty()) {
+            found = reader.next(stream.id(), SubjectFilter.of(query.getNextBySubject()), from);
+        } else if (query.hasStartTimeNanos()) {
+            found = reader.next(stream.id(), SubjectFilter.ALL, from);
+        } else {
+            found = reader.message(stream.id(), query.getSeq());
+        }
+        return found == null
+                ? failure(JetStreamError.NO_MESSAGE_FOUND.toProto())
+                : QueryReply.newBuilder().setMessage(found).build();
+    }
+
+    private QueryReply stepDown(String preferred) {
+        if (group.nodeCount() > 1 && !configured.allowsStepDown()) {
+            return failure(
+                    JetStreamError.NOT_SUPPORTED.with("without the setting jetstream.allow_step_down, a step-down"));
+        }
+        boolean isTooSoon = group.nodeCount() > 1 && System.nanoTime() - leadingSinceNanos < STEP_DOWN_PAUSE_NANOS;
+        ApiError error = isTooSoon ? JetStreamError.UNAVAILABLE.toProto() : group.stepDown(preferred);
+        return error == null ? QueryReply.getDefaultInstance() : failure(error);
+    }
+
+    private QueryReply withCluster(QueryReply.Builder reply) {
+        return reply.setCluster(group.describe()).build();
+    }
+
+    private static QueryReply failure(ApiError error) {
+        return QueryReply.newBuilder().setError(error).build();
+    }
+}

@@ -1,0 +1,60 @@
+package io.stanchion.raftsm.delivery.jetstream;
+
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.raftsm.delivery.PullMember;
+import io.stanchion.raftsm.delivery.state.MessageSet;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.StreamChange;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Drops the pending and exhausted messages of a JetStream member when the stream deletes them. Owned by the leader's thread. */
+record DeletedMessageHandler(
+        PullMember member,
+        PendingMessages exhausted,
+        FirstDeliverySequences firstDeliveries,
+        ConsumerAdvisories advisories) {
+
+    void onStreamChanged(StreamChange change) {
+        if (!member.pending().isEmpty()) {
+            change.removed().forEach(removed -> drop(removed, change.cause()));
+        }
+        dropBelow(change.first());
+    }
+
+    private void drop(MessageSet removed, StreamChange.Cause cause) {
+        if (!member.pending().hasAny(removed.first(), removed.last())) {
+            return;
+        }
+        SequenceRanges deleted = removed.ranges(SubjectFilter.ALL, removed.first(), removed.last());
+        if (cause == StreamChange.Cause.LIMITS || cause == StreamChange.Cause.DELETE) {
+            List<Range> pending = new ArrayList<>();
+            for (int i = 0; i < deleted.ranges(); i++) {
+                pending.addAll(member.pending().within(deleted.first(i), deleted.last(i)));
+            }
+            advisories.onDeleted(
+                    pending,
+                    cause == StreamChange.Cause.LIMITS
+                            ? "Message deleted by stream limits"
+                            : "Unacknowledged message was deleted",
+                    firstDeliveries);
+        }
+        drop(deleted);
+    }
+
+    /** Without memory for the gaps, a deleted message stays pending until it is due. */
+    void drop(SequenceRanges deleted) {
+        if (member.pending().settle(deleted, member.rangeLimits()::maySplit) > 0) {
+            member.markChanged();
+        }
+    }
+
+    void dropBelow(long firstStored) {
+        if (member.pending().dropBelow(firstStored)) {
+            member.markChanged();
+        }
+        exhausted.dropBelow(firstStored);
+    }
+}

@@ -1,0 +1,193 @@
+package io.stanchion.raftsm.model;
+
+import io.stanchion.proto.GoDuration;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.PatternOverlapIndex;
+import io.stanchion.proto.command.JetStreamAccountLimits;
+import io.stanchion.proto.command.JetStreamSettings;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.ConsumerLimits;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.model.limits.JetStreamLimits;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/** The rules for the configuration of a consumer that depend on its stream, its account and the other consumers. The gateway checks all others. */
+public final class ConsumerConfigRules {
+    private static final long MAX_ACK_PENDING = 1_000;
+    private static final long EPHEMERAL_NANOS = 5_000_000_000L;
+
+    /** Replies are kept in the replicated state, so an error names only this many consumers. */
+    private static final int NAMES_MAX = 8;
+
+    /** The leader matches each new subject with all filters of its stream. The first filter of a consumer does not count. */
+    private static final int FURTHER_FILTERS_MAX = 16_384;
+
+    /** What an update must not change, as the error names it. */
+    private static final List<Map.Entry<String, Function<ConsumerConfig, Object>>> FIXED = List.of(
+            Map.entry("deliver policy", ConsumerConfig::getDeliverPolicyValue),
+            Map.entry("start sequence", ConsumerConfig::getOptStartSeq),
+            Map.entry("start time", ConsumerConfig::getOptStartTimeNanos),
+            Map.entry("ack policy", ConsumerConfig::getAckPolicyValue),
+            Map.entry("replay policy", ConsumerConfig::getReplayPolicyValue),
+            Map.entry("heart beats", ConsumerConfig::getIdleHeartbeatNanos),
+            Map.entry("flow control", ConsumerConfig::getFlowControl),
+            Map.entry("max waiting", config -> config.getDeliverSubject().isEmpty() ? config.getMaxWaiting() : 0L),
+            Map.entry("storage type", ConsumerConfig::getMemStorage),
+            Map.entry("durable name", ConsumerConfig::getDurableName));
+
+    private final StreamConfig stream;
+    private final JetStreamSettings settings;
+    private final JetStreamAccountLimits account;
+    private final Collection<JetStreamMember> consumers;
+
+    public ConsumerConfigRules(Stream stream, JetStreamLimits limits, Collection<JetStreamMember> consumers) {
+        this.stream = stream.config();
+        this.settings = limits.settings();
+        this.account = limits.of(stream.account());
+        this.consumers = consumers;
+    }
+
+    /** The lowest limit of {@code max_ack_pending}; {@code Long.MAX_VALUE} if there is none. */
+    private long ackPendingLimit() {
+        return LongStream.of(
+                        stream.getConsumerLimits().getMaxAckPending(),
+                        account.getMaxAckPending(),
+                        settings.getMaxAckPending())
+                .filter(limit -> limit > 0)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Fills in the defaults that the gateway cannot know. nats-server accepts an unlimited {@code max_ack_pending} in spite of a limit; here it gets the limit. */
+    public ConsumerConfig withDefaults(ConsumerConfig config) {
+        ConsumerConfig.Builder filled = config.toBuilder();
+        ConsumerLimits limits = stream.getConsumerLimits();
+        if (config.getMaxAckPending() == 0 && config.getAckPolicy() != ConsumerConfig.AckPolicy.ACK_NONE) {
+            filled.setMaxAckPending(Math.min(
+                    ackPendingLimit(), limits.getMaxAckPending() > 0 ? limits.getMaxAckPending() : MAX_ACK_PENDING));
+        } else if (isUnlimited(config) && ackPendingLimit() != Long.MAX_VALUE) {
+            filled.setMaxAckPending(ackPendingLimit());
+        }
+        if (config.getInactiveThresholdNanos() == 0) {
+            long unlimited = config.getDurableName().isEmpty() ? EPHEMERAL_NANOS : 0;
+            filled.setInactiveThresholdNanos(
+                    limits.getInactiveThresholdNanos() > 0 ? limits.getInactiveThresholdNanos() : unlimited);
+        }
+        if (config.getMaxBatch() == 0 && config.getDeliverSubject().isEmpty()) {
+            filled.setMaxBatch(settings.getMaxRequestBatch());
+        }
+        return filled.build();
+    }
+
+    private static boolean isUnlimited(ConsumerConfig config) {
+        return config.getMaxAckPending() < 0 && config.getAckPolicy() != ConsumerConfig.AckPolicy.ACK_NONE;
+    }
+
+    /** Why the stream cannot have a consumer with this configuration; null if it can. */
+    public @Nullable ApiError check(String name, ConsumerConfig config) {
+        long threshold = stream.getConsumerLimits().getInactiveThresholdNanos();
+        String deliverSubject = config.getDeliverSubject();
+        if (config.getNumReplicas() > stream.getNumReplicas()) {
+            return JetStreamError.CONSUMER_REPLICAS_EXCEED_STREAM.toProto();
+        } else if (stream.getRetention() != StreamConfig.Retention.LIMITS
+                && config.getNumReplicas() != 0
+                && config.getNumReplicas() != stream.getNumReplicas()) {
+            return JetStreamError.CONSUMER_REPLICAS_MUST_MATCH.toProto();
+        } else if (!deliverSubject.isEmpty()
+                && PatternOverlapIndex.of(List.of(deliverSubject)).overlapsAny(stream.getSubjectsList())) {
+            return JetStreamError.DELIVER_SUBJECT_CYCLE.toProto();
+        } else if (settings.getMaxRequestBatch() > 0 && config.getMaxBatch() > settings.getMaxRequestBatch()) {
+            return JetStreamError.MAX_BATCH_EXCEEDED.with(settings.getMaxRequestBatch());
+        } else if (config.getMaxAckPending() > ackPendingLimit()) {
+            return JetStreamError.MAX_ACK_PENDING_EXCEEDED.with(ackPendingLimit());
+        } else if (threshold > 0 && config.getInactiveThresholdNanos() > threshold) {
+            return JetStreamError.INACTIVE_THRESHOLD_EXCEEDED.with(GoDuration.print(threshold));
+        } else if (config.getFilterSubjectsCount() > 1 && furtherFilters(name, config) > FURTHER_FILTERS_MAX) {
+            return JetStreamError.CONSUMER_CREATE_FAILED.with(
+                    "the consumers of this stream have too many subject filters, use wildcards");
+        }
+        return stream.getRetention() == StreamConfig.Retention.WORKQUEUE ? checkWorkQueue(name, config) : null;
+    }
+
+    private int furtherFilters(String name, ConsumerConfig config) {
+        return config.getFilterSubjectsCount()
+                - 1
+                + consumers.stream()
+                        .filter(other -> !other.name().equals(name))
+                        .mapToInt(other -> other.filter().patterns().size() - 1)
+                        .sum();
+    }
+
+    private @Nullable ApiError checkWorkQueue(String name, ConsumerConfig config) {
+        if (config.getAckPolicy() != ConsumerConfig.AckPolicy.ACK_EXPLICIT) {
+            boolean isPullWithoutAcks =
+                    config.getDeliverSubject().isEmpty() && config.getAckPolicy() == ConsumerConfig.AckPolicy.ACK_NONE;
+            return (isPullWithoutAcks
+                            ? JetStreamError.WORKQUEUE_PULL_REQUIRES_ACK
+                            : JetStreamError.WORKQUEUE_REQUIRES_EXPLICIT_ACK)
+                    .toProto();
+        }
+        List<String> filters = JetStreamMemberState.filtersOf(config);
+        PatternOverlapIndex wanted = PatternOverlapIndex.of(filters);
+        for (JetStreamMember other : consumers) {
+            if (other.name().equals(name)) {
+                continue;
+            }
+            List<String> taken = JetStreamMemberState.filtersOf(other.config());
+            if (filters.isEmpty()) {
+                return JetStreamError.WORKQUEUE_MULTIPLE_UNFILTERED.toProto();
+            } else if (taken.isEmpty() || wanted.overlapsAny(taken)) {
+                return JetStreamError.WORKQUEUE_FILTER_NOT_UNIQUE.toProto();
+            } else if (wanted.isExhausted()) {
+                return JetStreamError.CONSUMER_CREATE_FAILED.with(
+                        "too many subject filters to compare in this work queue, use fewer");
+            }
+        }
+        return config.getDeliverPolicy() == ConsumerConfig.DeliverPolicy.DELIVER_ALL
+                ? null
+                : JetStreamError.WORKQUEUE_REQUIRES_DELIVER_ALL.toProto();
+    }
+
+    /** Whether one more consumer would exceed the limit of the stream or of the account. */
+    public boolean isFull() {
+        return (stream.getMaxConsumers() > 0 && consumers.size() >= stream.getMaxConsumers())
+                || (account.getMaxConsumers() >= 0 && consumers.size() >= account.getMaxConsumers());
+    }
+
+    /** Why a consumer cannot get another configuration; null if it can. */
+    public static @Nullable ApiError checkUpdate(ConsumerConfig present, ConsumerConfig wanted) {
+        if (present.getDeliverSubject().isEmpty() != wanted.getDeliverSubject().isEmpty()) {
+            return (present.getDeliverSubject().isEmpty() ? JetStreamError.PULL_TO_PUSH : JetStreamError.PUSH_TO_PULL)
+                    .toProto();
+        }
+        return FIXED.stream()
+                .filter(field ->
+                        !field.getValue().apply(present).equals(field.getValue().apply(wanted)))
+                .map(field -> JetStreamError.CONSUMER_FIELD_NOT_UPDATABLE.with(field.getKey()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Why a stream with these consumers cannot get another configuration; null if it can. */
+    static @Nullable ApiError checkStreamUpdate(StreamConfig wanted, Collection<JetStreamMember> consumers) {
+        long threshold = wanted.getConsumerLimits().getInactiveThresholdNanos();
+        long ackPending = wanted.getConsumerLimits().getMaxAckPending();
+        String violating = consumers.stream()
+                .filter(consumer -> (threshold > 0 && consumer.config().getInactiveThresholdNanos() > threshold)
+                        || (ackPending > 0
+                                && (consumer.config().getMaxAckPending() > ackPending
+                                        || isUnlimited(consumer.config()))))
+                .limit(NAMES_MAX)
+                .map(JetStreamMember::name)
+                .collect(Collectors.joining(", "));
+        return violating.isEmpty() ? null : JetStreamError.LIMITS_VIOLATE_CONSUMERS.with(violating);
+    }
+}

@@ -1,0 +1,206 @@
+package io.stanchion.raftsm.model;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.stanchion.proto.stream.MessageIdGeneration;
+import io.stanchion.proto.stream.MessageIdsRow;
+import io.stanchion.raftsm.model.row.Index;
+import io.stanchion.raftsm.model.row.IndexKey;
+import io.stanchion.raftsm.model.row.IndexRow;
+import io.stanchion.raftsm.model.row.IndexRowReader;
+import io.stanchion.raftsm.model.row.IndexRowWriter;
+import io.stanchion.raftsm.model.row.IndexSpace;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * The IDs of the messages that a stream has stored within its duplicate window. They outlive their messages. Owned by the apply thread.
+ *
+ * <p>No ID is deleted by itself. The IDs of a period form a generation, which is dropped when its last ID has expired.
+ */
+final class MessageDeduplicationIndex {
+    private static final char KIND = 'i';
+
+    /** A generation takes IDs for at least this long, so that a short window does not cause many range deletes. */
+    private static final long PERIOD_NANOS_MIN = TimeUnit.MINUTES.toNanos(1);
+
+    /** A longer ID is replaced by its beginning and its hash. */
+    private static final int ID_BYTES_MAX = 128;
+
+    private static final int HASH_BYTES = 16;
+
+    /** What a row takes on disk besides the ID. */
+    private static final int ROW_BYTES = 32;
+
+    private final Index index;
+    private final LongSupplier spaceIds;
+
+    /** The newest last. */
+    private final List<Generation> generations = new ArrayList<>(2);
+
+    private ByteString lastId;
+
+    private static final class Generation {
+        private final IndexSpace space;
+        private final long firstNanos;
+        private long lastNanos;
+        private long bytes;
+
+        private Generation(MessageIdGeneration stored) {
+            space = new IndexSpace(stored.getSpace());
+            firstNanos = stored.getFirstNanos();
+            lastNanos = stored.getLastNanos();
+            bytes = stored.getBytes();
+        }
+
+        private boolean isOpen(long windowNanos, long nowNanos) {
+            return nowNanos - firstNanos < Math.max(windowNanos, PERIOD_NANOS_MIN);
+        }
+    }
+
+    private static final class Row extends IndexRow {
+        private long sequence;
+        private long timeNanos;
+
+        private Row(IndexSpace space, IndexKey key) {
+            super(space, key);
+        }
+
+        private static Row decode(IndexSpace space, IndexKey key, IndexRowReader value) {
+            Row row = new Row(space, key);
+            row.sequence = value.number();
+            row.timeNanos = value.number();
+            return row;
+        }
+
+        @Override
+        protected void encode(IndexRowWriter value) {
+            value.number(sequence).number(timeNanos);
+        }
+
+        @Override
+        protected int heapBytes() {
+            return 2 * Long.BYTES;
+        }
+    }
+
+    MessageDeduplicationIndex(Index index, LongSupplier spaceIds, MessageIdsRow stored) {
+        this.index = index;
+        this.spaceIds = spaceIds;
+        lastId = stored.getLastId();
+        stored.getGenerationsList().forEach(generation -> generations.add(new Generation(generation)));
+    }
+
+    MessageIdsRow toRow() {
+        MessageIdsRow.Builder row = MessageIdsRow.newBuilder().setLastId(lastId);
+        for (Generation generation : generations) {
+            row.addGenerations(MessageIdGeneration.newBuilder()
+                    .setSpace(generation.space.toRow())
+                    .setFirstNanos(generation.firstNanos)
+                    .setLastNanos(generation.lastNanos)
+                    .setBytes(generation.bytes));
+        }
+        return row.build();
+    }
+
+    /** The form in which all other methods take an ID: bounded, and not a slice of its entry. */
+    static ByteString normalize(ByteString id) {
+        if (id.size() < ID_BYTES_MAX) {
+            return id.isEmpty() ? ByteString.EMPTY : UnsafeByteOperations.unsafeWrap(id.toByteArray());
+        }
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(id.toByteArray());
+            byte[] shortened = id.substring(0, ID_BYTES_MAX).toByteArray();
+            System.arraycopy(hash, 0, shortened, ID_BYTES_MAX - HASH_BYTES, HASH_BYTES);
+            return UnsafeByteOperations.unsafeWrap(shortened);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this Java has no SHA-256", e);
+        }
+    }
+
+    boolean isLast(ByteString id) {
+        return lastId.equals(id);
+    }
+
+    /** The ID of the last message, for an error text. */
+    String describeLast() {
+        return lastId.size() < ID_BYTES_MAX
+                ? lastId.toStringUtf8()
+                : lastId.substring(0, ID_BYTES_MAX - HASH_BYTES).toStringUtf8() + "...";
+    }
+
+    /** The disk space of the IDs, approximately. */
+    long bytes() {
+        long bytes = 0;
+        for (Generation generation : generations) {
+            bytes += generation.bytes;
+        }
+        return bytes;
+    }
+
+    /** The sequence of the message that had this ID within the window; 0 if there was none. */
+    long find(ByteString id, long windowNanos, long nowNanos) {
+        for (int i = generations.size() - 1; i >= 0; i--) {
+            IndexSpace space = generations.get(i).space;
+            Row row = index.get(space, key(space, id), Row::decode);
+            if (row != null) {
+                return nowNanos - row.timeNanos < windowNanos ? row.sequence : 0;
+            }
+        }
+        return 0;
+    }
+
+    /** @param id empty if the message has none */
+    void onStored(ByteString id, long sequence, long windowNanos, long nowNanos) {
+        lastId = id;
+        if (id.isEmpty() || windowNanos <= 0) {
+            return;
+        }
+        Generation generation = openGeneration(windowNanos, nowNanos);
+        IndexKey key = key(generation.space, id);
+        Row row = index.get(generation.space, key, Row::decode);
+        if (row == null) {
+            row = new Row(generation.space, key);
+            index.add(row);
+            generation.bytes += ROW_BYTES + id.size();
+        }
+        row.sequence = sequence;
+        row.timeNanos = nowNanos;
+        index.changed(row);
+        generation.lastNanos = nowNanos;
+    }
+
+    private Generation openGeneration(long windowNanos, long nowNanos) {
+        if (generations.isEmpty() || !generations.get(generations.size() - 1).isOpen(windowNanos, nowNanos)) {
+            generations.add(new Generation(MessageIdGeneration.newBuilder()
+                    .setSpace(new IndexSpace(spaceIds.getAsLong()).toRow())
+                    .setFirstNanos(nowNanos)
+                    .build()));
+        }
+        return generations.get(generations.size() - 1);
+    }
+
+    private IndexKey key(IndexSpace space, ByteString id) {
+        return IndexKey.of(space, KIND, index.keyOf(id, 0, id.size()));
+    }
+
+    /** Drops the generations that have expired. Returns whether there were any. */
+    boolean expire(long windowNanos, long nowNanos) {
+        int before = generations.size();
+        while (!generations.isEmpty()
+                && !generations.get(0).isOpen(windowNanos, nowNanos)
+                && nowNanos - generations.get(0).lastNanos >= windowNanos) {
+            index.drop(generations.remove(0).space);
+        }
+        return generations.size() < before;
+    }
+
+    void dropAll() {
+        generations.forEach(generation -> index.drop(generation.space));
+        generations.clear();
+    }
+}

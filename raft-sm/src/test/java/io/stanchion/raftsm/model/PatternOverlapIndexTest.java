@@ -1,0 +1,67 @@
+package io.stanchion.raftsm.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.PatternOverlapIndex;
+import io.stanchion.proto.Wildcards;
+import java.util.List;
+import java.util.Random;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class PatternOverlapIndexTest {
+    private static final List<String> TOKENS = List.of("a", "ab", "b", "*a", "*", ">");
+
+    private final Random random = new Random(1);
+
+    private String randomPattern() {
+        StringBuilder pattern = new StringBuilder();
+        for (int i = random.nextInt(4); i > 0; i--) {
+            pattern.append(TOKENS.get(random.nextInt(TOKENS.size() - 1))).append('.');
+        }
+        return pattern + TOKENS.get(random.nextInt(TOKENS.size()));
+    }
+
+    private static List<String> many(IntFunction<String> pattern) {
+        return IntStream.range(0, 1_024).mapToObj(pattern).toList();
+    }
+
+    @Test
+    void shouldFindWhatComparingAllPairsFinds() {
+        for (int i = 0; i < 2_000; i++) {
+            List<String> patterns = List.of(randomPattern(), randomPattern(), randomPattern());
+            String other = randomPattern();
+
+            assertThat(PatternOverlapIndex.of(patterns).overlapsAny(List.of(other)))
+                    .as("%s and %s", patterns, other)
+                    .isEqualTo(patterns.stream().anyMatch(own -> Wildcards.overlap(own, other)))
+                    .isEqualTo(patterns.stream()
+                            .map(ByteString::copyFromUtf8)
+                            .anyMatch(Wildcards.overlapping(ByteString.copyFromUtf8(other))));
+        }
+    }
+
+    @Test
+    void shouldGiveUpOnlyIfWildcardsForceManyComparisons() {
+        PatternOverlapIndex set = PatternOverlapIndex.of(many(i -> "orders." + i + ".>"));
+
+        assertThat(set.overlapsAny(many(i -> "orders.x" + i + ".*"))).isFalse();
+        assertThat(set.isExhausted()).isFalse();
+        assertThat(set.overlapsAny(many(i -> "*." + "x".repeat(100) + i))).isFalse();
+        assertThat(set.isExhausted()).isTrue();
+    }
+
+    @Test
+    void shouldCompareInAlphabeticalOrderUntilTheStepsAreUsedUp() {
+        PatternOverlapIndex set = PatternOverlapIndex.of(List.of("z.*", "y.*"));
+        for (int i = 0; i < 10_000; i++) {
+            set.add("a" + i);
+        }
+
+        assertThat(set.findOverlap("*.x")).isEqualTo("y.*");
+        assertThat(set.findOverlap("*." + "x".repeat(4_000))).isEmpty();
+        assertThat(set.isExhausted()).isTrue();
+    }
+}
