@@ -68,10 +68,6 @@ public final class LinkAcceptor implements AutoCloseable {
         settings = new Settings(timeouts, tls);
     }
 
-    public @Nullable ServerTls tls() {
-        return settings.tls;
-    }
-
     /** Begins to accept links. {@code dialects} is called on the event loop of each new link. */
     public void open(Function<Link, LinkDialect> dialects) throws IOException {
         if (context.server().eventLoops().listen(acceptor, pipeline -> accept(pipeline, dialects))) {

@@ -40,11 +40,6 @@ public final class Channels {
         counts.merge(QualifiedName.of(channel.name()).account(), -1, Integer::sum);
     }
 
-    public boolean hasSeveralAccounts() {
-        return counts.entrySet().stream()
-                .anyMatch(account -> !account.getKey().equals(QualifiedName.HOME) && account.getValue() > 0);
-    }
-
     @Nullable
     Channel byName(String name) {
         return byName.get(name);

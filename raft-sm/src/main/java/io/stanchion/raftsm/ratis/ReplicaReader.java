@@ -86,11 +86,6 @@ public final class ReplicaReader implements ReplicaView {
     }
 
     @Override
-    public boolean hasSeveralAccounts() {
-        return query(false, StateQueries::hasSeveralAccounts);
-    }
-
-    @Override
     public ListPage<ChannelStatus> channels(int offset, int limit) {
         return list(StateQueries::channels, StateQueries::channelsAfter, ChannelStatus::name, offset, limit);
     }

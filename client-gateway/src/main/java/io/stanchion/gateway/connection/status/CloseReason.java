@@ -31,7 +31,6 @@ public enum CloseReason {
     DUPLICATE_LINK("Duplicate Link"),
     WRONG_CLUSTER("Wrong Cluster"),
     LOOP_DETECTED("Loop Detected"),
-    PERMISSIONS_VIOLATION("Permissions Violation"),
     MINIMUM_VERSION("Minimum Version Required"),
     REMOTE_ERROR("Remote Error"),
     REMOVED("Removed"),

@@ -33,7 +33,7 @@ public record LinksConfig(
 
     /** Whether the node accepts or dials any link. */
     public boolean isOn() {
-        return leaf.listener().isOn() || !leaf.remotes().isEmpty() || superCluster != null || routes != null;
+        return leaf.isOn() || superCluster != null || routes != null;
     }
 
     /** The names of all PEM files. */

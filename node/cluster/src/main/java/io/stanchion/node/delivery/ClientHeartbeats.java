@@ -113,10 +113,6 @@ final class ClientHeartbeats {
         return due.earliest();
     }
 
-    int size() {
-        return sessions.size();
-    }
-
     private void ask(Session session) {
         if (!isOpen(session)) {
             return;

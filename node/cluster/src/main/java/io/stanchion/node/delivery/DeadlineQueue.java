@@ -54,10 +54,6 @@ final class DeadlineQueue<K> {
         return byTime.isEmpty() ? NONE : byTime.first().nanos;
     }
 
-    int size() {
-        return byKey.size();
-    }
-
     /** @param number breaks ties between equal deadlines in FIFO order */
     private record Entry<K>(K key, long nanos, long number) implements Comparable<Entry<K>> {
         @Override

@@ -194,11 +194,6 @@ public final class PeerMesh implements AutoCloseable {
         return caller != null && caller.complete && isConnected(nodeId);
     }
 
-    /** Number of peers, connected or not. */
-    public int size() {
-        return links.size();
-    }
-
     /** The clocks of the connected peers. */
     public PeerClocks clocks() {
         return clocks;

@@ -125,10 +125,6 @@ final class LogBatch {
         return parts.size();
     }
 
-    boolean isEmpty() {
-        return items == 0;
-    }
-
     boolean isFull(BatchSettings settings) {
         return items >= settings.batchItemsMax() || bytes >= settings.batchBytesMax();
     }

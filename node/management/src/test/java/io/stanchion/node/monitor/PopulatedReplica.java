@@ -86,11 +86,6 @@ final class PopulatedReplica implements ReplicaView {
     }
 
     @Override
-    public boolean hasSeveralAccounts() {
-        return false;
-    }
-
-    @Override
     public ListPage<ChannelStatus> channels(int offset, int limit) {
         return part(CHANNELS, offset, limit);
     }

@@ -34,9 +34,6 @@ public interface ReplicaView {
     /** The limits that administrators have set for channel patterns. */
     PatternLimits patternLimits();
 
-    /** Whether there are channels of other accounts than the home account. */
-    boolean hasSeveralAccounts();
-
     /**
      * One page of the channels, ordered by name.
      *

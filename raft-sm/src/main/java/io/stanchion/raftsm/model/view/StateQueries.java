@@ -48,11 +48,6 @@ public final class StateQueries {
         return state.channels().size();
     }
 
-    /** Whether there are channels of other accounts than the home account. */
-    public boolean hasSeveralAccounts() {
-        return state.channelTable().hasSeveralAccounts();
-    }
-
     /** At most {@code max} channels whose names follow {@code name}, ordered by name. */
     public List<ChannelStatus> channelsAfter(String name, int max) {
         return first(max, state.channelTable().after(name), StateQueries::status);

@@ -66,10 +66,6 @@ public final class TargetLogAppender implements ImportBatcher.Log, AutoCloseable
                 channels);
     }
 
-    public String clusterId() {
-        return clusterId;
-    }
-
     /** Blocks until the log has applied the commands, and returns a reply to each. Elections are waited for. */
     @Override
     public List<ReplyProto> append(List<CommandProto> commands) throws IOException, InterruptedException {
