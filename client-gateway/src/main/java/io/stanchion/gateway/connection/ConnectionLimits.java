@@ -61,30 +61,6 @@ public record ConnectionLimits(
                 writeDeadlineMillis);
     }
 
-    public ConnectionLimits withPendingMaxBytes(long bytes) {
-        return new ConnectionLimits(
-                controlLineMaxBytes,
-                payloadMaxBytes,
-                bytes,
-                subscriptionsMax,
-                subscriptionTokensMax,
-                pingIntervalMillis,
-                pingsOutMax,
-                writeDeadlineMillis);
-    }
-
-    ConnectionLimits withSubscriptionsMax(int subscriptions, int tokens) {
-        return new ConnectionLimits(
-                controlLineMaxBytes,
-                payloadMaxBytes,
-                pendingMaxBytes,
-                subscriptions,
-                tokens,
-                pingIntervalMillis,
-                pingsOutMax,
-                writeDeadlineMillis);
-    }
-
     public ConnectionLimits withPings(long intervalMillis, int outMax) {
         return new ConnectionLimits(
                 controlLineMaxBytes,

@@ -27,7 +27,7 @@ class LargeOutputTest {
     private static final int MESSAGE_BYTES = 2 << 20;
 
     private final ConnectionLimits limits =
-            ConnectionLimits.defaults().withPayloadMaxBytes(MESSAGE_BYTES).withPendingMaxBytes(4 << 20);
+            TestLimits.withPendingMaxBytes(ConnectionLimits.defaults().withPayloadMaxBytes(MESSAGE_BYTES), 4 << 20);
     private final GatewayContext gateway =
             new GatewayContext(new Accounts(), limits, 10, 0, () -> false, () -> true, () -> 0);
     private final EmbeddedChannel socket = new EmbeddedChannel();

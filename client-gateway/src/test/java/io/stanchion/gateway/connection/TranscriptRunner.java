@@ -224,8 +224,8 @@ final class TranscriptRunner {
             switch (parts[0]) {
                 case "payload" -> limits = limits.withPayloadMaxBytes(value);
                 case "control" -> limits = limits.withControlLineMaxBytes(value);
-                case "subscriptions" -> limits = limits.withSubscriptionsMax(value, 0);
-                case "tokens" -> limits = limits.withSubscriptionsMax(0, value);
+                case "subscriptions" -> limits = TestLimits.withSubscriptionsMax(limits, value, 0);
+                case "tokens" -> limits = TestLimits.withSubscriptionsMax(limits, 0, value);
                 case "ping" -> limits = limits.withPings(value, 2);
                 case "connections" -> connectionsMax = value;
                 default -> throw new IllegalArgumentException(setting);

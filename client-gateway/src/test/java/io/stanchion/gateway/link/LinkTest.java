@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.connection.ConnectionLimits;
+import io.stanchion.gateway.connection.TestLimits;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
@@ -110,7 +111,7 @@ class LinkTest {
 
     @Test
     void shouldPauseAFloodInsteadOfEndingTheLink() throws Exception {
-        start(LIMITS.withPendingMaxBytes(4 << 20), NO_TIMEOUTS);
+        start(TestLimits.withPendingMaxBytes(LIMITS, 4 << 20), NO_TIMEOUTS);
         RawPeer slow = subscriber("{}", "a");
         Link link = node.nextAccepted().link;
         String payload = "x".repeat(100_000);
@@ -271,7 +272,7 @@ class LinkTest {
     void shouldDropAServerThatDoesNotRead(long pendingMaxBytes, long deadlineMillis, CloseReason reason)
             throws Exception {
         long deadline = deadlineMillis > 0 ? deadlineMillis : NO_TIMEOUTS.writeDeadlineMillis();
-        start(LIMITS.withPendingMaxBytes(pendingMaxBytes), new LinkTimeouts(NO_TIMEOUTS.loginMillis(), 0, 0, deadline));
+        start(TestLimits.withPendingMaxBytes(LIMITS, pendingMaxBytes), new LinkTimeouts(NO_TIMEOUTS.loginMillis(), 0, 0, deadline));
         subscriber("{}", "a");
         MinimalDialect dialect = node.nextAccepted();
         Message message = message("a", "x".repeat(100_000));

@@ -2,7 +2,6 @@ package io.stanchion.gateway.link;
 
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.router.Hop;
-import io.stanchion.gateway.core.router.InterestFilter;
 import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.LinkJson;
@@ -82,7 +81,7 @@ final class MinimalDialect implements LinkDialect {
                     Login.ANONYMOUS,
                     message -> true);
             if (!link.isDialled()) { // both ends may be in one server, where interest would circle
-                binding.announce(InterestFilter.ALL);
+                binding.announce((anyPattern, anyGroup) -> true);
             }
             bound.complete(binding);
         }

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.connection.ConnectionLimits;
+import io.stanchion.gateway.connection.TestLimits;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
@@ -206,7 +207,7 @@ class NatsServerTest {
     @Test
     void shouldDropAConsumerThatDoesNotRead() throws Exception {
         NatsServer server = start(config().toBuilder()
-                .limits(ConnectionLimits.defaults().withPayloadMaxBytes(1 << 20).withPendingMaxBytes(4 << 20))
+                .limits(TestLimits.withPendingMaxBytes(ConnectionLimits.defaults().withPayloadMaxBytes(1 << 20), 4 << 20))
                 .build());
         RawClient slow = open(RawClient.connected(server.port()));
         slow.say("SUB flood 1\r\nPING\r\n");

@@ -48,14 +48,6 @@ record ChannelAppend(String channel, List<Publisher> publishers, ByteString reco
             long connectedNanos,
             int instance,
             long linkEpoch) {
-        Publisher(ByteString connId, String clientId, int count, boolean isAdmin, Login login) {
-            this(connId, clientId, count, isAdmin, login, 0, 0, 0);
-        }
-
-        Publisher(ByteString connId, String clientId, int count) {
-            this(connId, clientId, count, false, Login.ANONYMOUS);
-        }
-
         /** Returns null for an administrator, and if the publisher has no session that its user may act for. */
         private @Nullable ClientSession session(MachineState state) {
             if (isAdmin) {

@@ -20,11 +20,6 @@ record ApplyBatch(
         List<ChangeSet.Row> rows,
         Index.Writes index,
         LogPosition position) {
-    /** A batch that does not concern streams. */
-    ApplyBatch(List<PutRun> runs, List<ChangeSet.Trim> trims, List<ChangeSet.Row> rows, LogPosition position) {
-        this(runs, List.of(), trims, rows, Index.Writes.NONE, position);
-    }
-
     private record RunKey(long channelId, long first) {}
 
     /** Puts everything into a WriteBatch, in the order that the model asks for. */

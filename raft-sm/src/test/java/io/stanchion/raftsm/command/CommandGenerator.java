@@ -16,6 +16,7 @@ import io.stanchion.raftsm.model.Subscription;
 import io.stanchion.raftsm.model.SubscriptionOptions;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
 import io.stanchion.raftsm.model.limits.ChannelPattern;
+import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 import io.stanchion.raftsm.model.row.Digest;
 import java.util.ArrayList;
@@ -130,7 +131,7 @@ final class CommandGenerator {
     ChannelAppend burst() {
         int count = random.nextInt(20, 80);
         List<ChannelAppend.Publisher> publishers =
-                List.of(new ChannelAppend.Publisher(ByteString.EMPTY, pick(CLIENTS), count));
+                List.of(new ChannelAppend.Publisher(ByteString.EMPTY, pick(CLIENTS), count, false, Login.ANONYMOUS, 0, 0, 0));
         return new ChannelAppend(channel(), publishers, Script.records(count, 2));
     }
 
@@ -220,15 +221,7 @@ final class CommandGenerator {
         for (int i = random.nextInt(3); i > 0; i--) {
             special.put(ChannelPattern.of(pick(PATTERNS)), limits());
         }
-        ReplicatedSettings settings = new ReplicatedSettings(
-                random.nextInt(3) * 3L,
-                limits(),
-                special,
-                random.nextInt(1, 6),
-                random.nextBoolean(),
-                random.nextBoolean(),
-                random.nextInt(3) * 40_000L,
-                false);
+        ReplicatedSettings settings = new ReplicatedSettings(random.nextInt(3) * 3L, limits(), special, random.nextInt(1, 6), random.nextBoolean(), random.nextBoolean(), random.nextInt(3) * 40_000L, false, JetStreamLimits.OFF);
         return new Configure(settings, random.nextInt(5));
     }
 

@@ -3,6 +3,7 @@ package io.stanchion.raftsm.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.Login;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.proto.command.MemberProgress;
@@ -68,7 +69,7 @@ class DigestTest {
 
     private static ChannelAppend publish(String text) {
         ByteString record = ByteString.copyFromUtf8((char) text.length() + text);
-        return new ChannelAppend("orders", List.of(new ChannelAppend.Publisher(ByteString.EMPTY, "me", 1)), record);
+        return new ChannelAppend("orders", List.of(new ChannelAppend.Publisher(ByteString.EMPTY, "me", 1, false, Login.ANONYMOUS, 0, 0, 0)), record);
     }
 
     private Digest digest() {

@@ -3,6 +3,7 @@ package io.stanchion.raftsm.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.Login;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.command.ImportDurableProto;
@@ -209,7 +210,7 @@ final class MemoryBudgetTest {
     private String publish(String clientId, String channel) {
         ChannelAppend append = new ChannelAppend(
                 channel,
-                List.of(new ChannelAppend.Publisher(ByteString.EMPTY, clientId, 1)),
+                List.of(new ChannelAppend.Publisher(ByteString.EMPTY, clientId, 1, false, Login.ANONYMOUS, 0, 0, 0)),
                 ByteString.copyFrom(new byte[1]));
         return append.apply(new EntryMetadata(1, 1, 0), state).reply().getAppend().getRefusedList().stream()
                 .map(refused -> StanErrors.of(refused.getRefusal()))

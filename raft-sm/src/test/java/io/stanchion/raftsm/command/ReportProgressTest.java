@@ -3,6 +3,7 @@ package io.stanchion.raftsm.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.Login;
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.proto.command.MemberProgress;
 import io.stanchion.proto.command.ReportProgressProto;
@@ -52,7 +53,7 @@ final class ReportProgressTest {
         ByteString record = ByteString.copyFromUtf8("\u0001x");
         apply(new ChannelAppend(
                 "orders",
-                List.of(new ChannelAppend.Publisher(ByteString.EMPTY, "me", 4)),
+                List.of(new ChannelAppend.Publisher(ByteString.EMPTY, "me", 4, false, Login.ANONYMOUS, 0, 0, 0)),
                 record.concat(record).concat(record).concat(record)));
     }
 

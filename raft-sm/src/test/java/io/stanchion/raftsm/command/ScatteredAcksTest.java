@@ -3,6 +3,7 @@ package io.stanchion.raftsm.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.Login;
 import io.stanchion.proto.command.ReportProgressProto;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.raftsm.MemoryStore;
@@ -325,7 +326,7 @@ final class ScatteredAcksTest {
     private void append(int count) {
         unacknowledged.set(published + 1, published + count + 1);
         published += count;
-        ChannelAppend.Publisher publisher = new ChannelAppend.Publisher(ByteString.EMPTY, "me", count);
+        ChannelAppend.Publisher publisher = new ChannelAppend.Publisher(ByteString.EMPTY, "me", count, false, Login.ANONYMOUS, 0, 0, 0);
         apply(new ChannelAppend("orders", List.of(publisher), ByteString.copyFrom(new byte[count])));
     }
 

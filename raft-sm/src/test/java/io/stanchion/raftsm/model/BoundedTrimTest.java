@@ -8,6 +8,7 @@ import io.stanchion.raftsm.MemoryStore;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
+import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -74,7 +75,6 @@ class BoundedTrimTest {
     }
 
     private static ReplicatedSettings settings(long maxMessages, long maxBytes, long maxAge) {
-        return new ReplicatedSettings(
-                0, new ChannelLimits(0, maxMessages, maxBytes, maxAge, 0), new TreeMap<>(), 10, false, false, 0, false);
+        return new ReplicatedSettings(0, new ChannelLimits(0, maxMessages, maxBytes, maxAge, 0), new TreeMap<>(), 10, false, false, 0, false, JetStreamLimits.OFF);
     }
 }

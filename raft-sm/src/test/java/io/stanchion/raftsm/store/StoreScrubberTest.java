@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
+import io.stanchion.raftsm.model.row.Index;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -38,7 +39,7 @@ class StoreScrubberTest {
         List<PutRun> written = List.of(Runs.of(CHANNEL, 1, MESSAGES, 10));
         written.forEach(runs::add);
         try (WriteBatch batch = new WriteBatch()) {
-            new ApplyBatch(written, List.of(), List.of(), new LogPosition(1, 1))
+            new ApplyBatch(written, List.of(), List.of(), List.of(), Index.Writes.NONE, new LogPosition(1, 1))
                     .writeTo(
                             batch,
                             database,

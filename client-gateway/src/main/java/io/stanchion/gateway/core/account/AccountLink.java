@@ -72,23 +72,13 @@ public final class AccountLink implements AutoCloseable {
         return unreported;
     }
 
-    /** Delivers a message of the other server to the plain subscribers, and to one member of each named group. Its sender is the link. */
-    public void deliver(Message message, List<Subject> queueGroups) {
-        link.deliver(message, null, queueGroups, "");
-    }
-
-    /** For a route, which names the spoke cluster that the message comes from. */
-    public void deliver(Message message, List<Subject> queueGroups, String spokeCluster) {
-        link.deliver(message, null, queueGroups, spokeCluster);
-    }
-
     /**
-     * Delivers with a match that the caller has already looked up.
+     * Delivers a message of the other server to the plain subscribers, and to one member of each named group. Its sender is the link.
      *
-     * @param match a current match of the account's router for the message's subject
+     * @param match a current match of the account's router for the message's subject; null to look it up
      * @param spokeCluster empty for that of the link
      */
-    public void deliver(Message message, SubjectMatch match, List<Subject> queueGroups, String spokeCluster) {
+    public void deliver(Message message, @Nullable SubjectMatch match, List<Subject> queueGroups, String spokeCluster) {
         link.deliver(message, match, queueGroups, spokeCluster);
     }
 

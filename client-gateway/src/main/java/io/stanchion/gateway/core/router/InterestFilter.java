@@ -6,8 +6,6 @@ import org.jspecify.annotations.Nullable;
 /** Selects the interest that may be announced on a link. It must always give the same answer for the same arguments. */
 @FunctionalInterface
 public interface InterestFilter {
-    InterestFilter ALL = (pattern, queueGroup) -> true;
-
     /** @param queueGroup null for plain subscriptions */
     boolean allows(Subject pattern, @Nullable Subject queueGroup);
 }

@@ -29,8 +29,6 @@ public record LinksConfig(
         LeafConfig leaf,
         @Nullable SuperClusterConfig superCluster,
         @Nullable RouteConfig routes) {
-    public static final LinksConfig OFF = new LinksConfig(LeafConfig.OFF, null, null);
-
     /** Whether the node accepts or dials any link. */
     public boolean isOn() {
         return leaf.isOn() || superCluster != null || routes != null;

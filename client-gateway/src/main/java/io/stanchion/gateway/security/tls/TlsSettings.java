@@ -33,31 +33,7 @@ public record TlsSettings(
 
     /** No TLS. */
     public static final TlsSettings OFF =
-            new TlsSettings(List.of(), "", ClientCertificate.NONE, "TLSv1.2", List.of(), Set.of(), 2_000, 0, false);
-
-    /** Settings that allow all curves. */
-    public TlsSettings(
-            List<Files> certificates,
-            String authorityFile,
-            ClientCertificate clientCertificate,
-            String minVersion,
-            List<String> cipherSuites,
-            Set<String> pinnedKeys,
-            long timeoutMillis,
-            long firstMillis,
-            boolean allowsPlaintext) {
-        this(
-                certificates,
-                authorityFile,
-                clientCertificate,
-                minVersion,
-                cipherSuites,
-                List.of(),
-                pinnedKeys,
-                timeoutMillis,
-                firstMillis,
-                allowsPlaintext);
-    }
+            new TlsSettings(List.of(), "", ClientCertificate.NONE, "TLSv1.2", List.of(), List.of(), Set.of(), 2_000, 0, false);
 
     /** PEM files with a certificate chain and its private key. */
     public record Files(String certificate, String key) {}

@@ -180,13 +180,13 @@ class LinkForwardingTest {
     @Test
     void shouldNameSpokeClustersOnARouteAndSendNothingBackToThem() {
         RecordingLink route = link(Hop.ROUTE);
-        route.link.announceBySpoke(InterestFilter.ALL, route);
+        route.link.announceBySpoke((anyPattern, anyGroup) -> true, route);
         RecordingLink east = leaf("east").announcing().subscribe("a");
         RecordingLink west = leaf("west").announcing();
         subscribe("a", null, SubscriptionScope.CLUSTER);
         route.link.onInterest(Subject.of("b"), null, "east", 1);
 
-        route.link.deliver(message("a", null), List.of(), "east");
+        route.link.deliver(message("a", null), null, List.of(), "east");
         east.publish("b");
         west.publish("b");
 

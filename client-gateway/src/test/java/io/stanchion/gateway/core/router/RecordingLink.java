@@ -50,7 +50,7 @@ final class RecordingLink implements LinkPeer, LinkInterestListener {
     }
 
     RecordingLink announcing() {
-        link.announce(InterestFilter.ALL, this);
+        link.announce((anyPattern, anyGroup) -> true, this);
         return this;
     }
 
@@ -64,11 +64,11 @@ final class RecordingLink implements LinkPeer, LinkInterestListener {
     }
 
     void publish(String subject, String... groups) {
-        link.deliver(message(subject, null), Stream.of(groups).map(Subject::of).toList());
+        link.deliver(message(subject, null), null, Stream.of(groups).map(Subject::of).toList(), "");
     }
 
     void request(String subject, String reply) {
-        link.deliver(message(subject, reply), List.of());
+        link.deliver(message(subject, reply), null, List.of(), "");
     }
 
     @Override

@@ -189,9 +189,9 @@ final class SimulatedNetwork {
             LinkInterestListener listener =
                     (pattern, group, spoke, weight) -> wire.add(() -> other.onInterest(pattern, group, spoke, weight));
             if (link.kind() == Hop.ROUTE) {
-                link.announceBySpoke(InterestFilter.ALL, listener);
+                link.announceBySpoke((anyPattern, anyGroup) -> true, listener);
             } else {
-                link.announce(InterestFilter.ALL, listener);
+                link.announce((anyPattern, anyGroup) -> true, listener);
             }
         }
 
@@ -202,7 +202,7 @@ final class SimulatedNetwork {
 
         @Override
         public void send(Message message, List<Subject> queueGroups, String spokeCluster) {
-            wire.add(() -> other.deliver(message, queueGroups, link.kind() == Hop.ROUTE ? spokeCluster : ""));
+            wire.add(() -> other.deliver(message, null, queueGroups, link.kind() == Hop.ROUTE ? spokeCluster : ""));
         }
 
         @Override

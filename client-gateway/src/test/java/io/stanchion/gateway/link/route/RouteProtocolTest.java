@@ -281,7 +281,7 @@ class RouteProtocolTest {
                 new MemoryCharge(node.server.state().clientMemory(), ClientMemoryQuota.Owner.of("A", "user", 0));
         long third = MemoryPlan.ofWholeHeap().bytes(MemoryPool.SUBSCRIPTIONS) / 3;
 
-        resources.add(new ServerLinks(node.context, LinksConfig.OFF));
+        resources.add(new ServerLinks(node.context, new LinksConfig(LeafConfig.OFF, null, null)));
         assertThat(client.tryResize(third)).isTrue();
         client.release();
 

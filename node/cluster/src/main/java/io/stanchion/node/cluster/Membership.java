@@ -80,13 +80,8 @@ public final class Membership {
     /**
      * @param self this node, as configured
      * @param stopped whether to give up waiting
+     * @param timeout how long a new cluster waits for nodes that do not answer
      */
-    public Membership(
-            DataDirectory data, GroupMember self, PeerAddresses others, Peers peers, BooleanSupplier stopped) {
-        this(data, self, others, peers, stopped, TIMEOUT);
-    }
-
-    /** @param timeout how long a new cluster waits for nodes that do not answer */
     public Membership(
             DataDirectory data,
             GroupMember self,

@@ -203,7 +203,7 @@ class RaftNodeIT extends RaftGroupTestBase {
     @Test
     void shouldStartNodesAgainThatWereStoppedBeforeTheirFirstElection() throws Exception {
         List<GroupMember> voters = voters("a", "b");
-        start(LogBudget.defaults(), voters, new ElectionTimeouts(3_600_000, 7_200_000));
+        start(LogBudget.defaults(), voters, new ElectionTimeouts(3_600_000, 7_200_000, 3_600_000));
         TestMember.together(members, TestMember::stop);
         assertThat(RaftLogStartupCheck.read(DataDirectory.logIn(directory.resolve("a")))
                         .isNothing())

@@ -32,6 +32,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -113,7 +114,7 @@ final class TestMember implements RoleListener, Membership.Peers, GroupRole, Mem
         try {
             log.start();
             DataDirectory own = data; // this node may be started again before the watch of this start ends
-            membership = new Membership(own, self(), known, this, () -> !running || data != own);
+            membership = new Membership(own, self(), known, this, () -> !running || data != own, Duration.ofSeconds(10));
             raft.start(membership.mayVote(), loss -> onCorruption(loss.getMessage(), loss));
             membership.complete(this);
             attend(membership);
@@ -227,7 +228,7 @@ final class TestMember implements RoleListener, Membership.Peers, GroupRole, Mem
 
     /** The same member with other election timeouts: the shortest one of a group wins the election. */
     TestMember electing(long minMillis, long maxMillis) {
-        return with(settings.voters(), new ElectionTimeouts(minMillis, maxMillis));
+        return with(settings.voters(), new ElectionTimeouts(minMillis, maxMillis, minMillis));
     }
 
     private TestMember with(List<GroupMember> voters, ElectionTimeouts elections) {

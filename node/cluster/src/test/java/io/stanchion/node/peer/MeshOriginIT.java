@@ -45,7 +45,7 @@ class MeshOriginIT {
         cluster.settle();
 
         b.publish("orders", "from a client");
-        eastAtB.link.deliver(MeshNode.message("orders", "from east"), List.of(Subject.of("q")));
+        eastAtB.link.deliver(MeshNode.message("orders", "from east"), null, List.of(Subject.of("q")), "");
         cluster.settle();
 
         assertThat(east.sent).containsExactly("from a client []");

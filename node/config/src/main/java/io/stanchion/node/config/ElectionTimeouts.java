@@ -6,11 +6,6 @@ package io.stanchion.node.config;
  * @param firstMinMillis replaces {@code minMillis} until the node has seen a leader since its start
  */
 public record ElectionTimeouts(long minMillis, long maxMillis, long firstMinMillis) {
-    /** Uses the same bounds for the first election. */
-    public ElectionTimeouts(long minMillis, long maxMillis) {
-        this(minMillis, maxMillis, minMillis);
-    }
-
     /** The upper bound of the first election, in the same ratio to its lower bound as for later ones. */
     public long firstMaxMillis() {
         return Math.max(firstMinMillis + 1, firstMinMillis * maxMillis / minMillis);

@@ -55,10 +55,6 @@ public record NodeConfig(
                 plan);
     }
 
-    public List<String> effective() {
-        return report.effective();
-    }
-
     /** Where messages are kept. */
     public enum Store {
         FILE,

@@ -56,7 +56,7 @@ class AccountsTest {
         assertThat(config.accounts().rules()).containsOnlyKeys("SHOP", "STORE");
         assertThat(config.accounts().system()).isEqualTo("$SYS");
         assertThat(config.accounts().streaming()).isEqualTo("$G");
-        assertThat(String.join("\n", config.effective()))
+        assertThat(String.join("\n", config.report().effective()))
                 .contains("\"SHOP\": { users:")
                 .doesNotContain("pw");
     }
@@ -106,7 +106,7 @@ class AccountsTest {
                         imported(Kind.STREAM, "news.*.new", "from.news.*.new", Responses.DEFAULT),
                         imported(Kind.STREAM, "special", "special", Responses.DEFAULT),
                         imported(Kind.SERVICE, "ask.*.*", "news.$2.$1", new Responses(false, 5_000, true)));
-        assertThat(file.load(String.join("\n", config.effective())).accounts()).isEqualTo(config.accounts());
+        assertThat(file.load(String.join("\n", config.report().effective())).accounts()).isEqualTo(config.accounts());
     }
 
     private static Import imported(Kind kind, String subject, String local, Responses responses) {

@@ -71,7 +71,7 @@ class PeerSecurityTest {
     void shouldNeverShowTheSecret() throws Exception {
         NodeConfig config = file.load(CLUSTER.formatted("10.0.0.1", ", secret: \"known to the nodes only\""));
 
-        assertThat(config.effective()).contains("    secret: \"********\"");
+        assertThat(config.report().effective()).contains("    secret: \"********\"");
         assertThat(config.toString()).doesNotContain("known to the nodes");
     }
 

@@ -202,7 +202,7 @@ class SecretsTest {
         file = file.with(Map.of("NATS_STREAMING_ENCRYPTION_KEY", SECRET));
         assertHidden("streaming { encrypt: true }");
         assertHidden("streaming { encrypt: maybe, dri: 5 }");
-        assertThat(file.load("streaming { encrypt: true }").effective()).contains("  encryption_key: \"********\"");
+        assertThat(file.load("streaming { encrypt: true }").report().effective()).contains("  encryption_key: \"********\"");
     }
 
     @ParameterizedTest
@@ -220,7 +220,7 @@ class SecretsTest {
 
     @Test
     void shouldRefuseTheStarsThatItShowsItself() throws Exception {
-        List<String> shown = file.load("streaming { ns: a, password: x }").effective();
+        List<String> shown = file.load("streaming { ns: a, password: x }").report().effective();
         assertThat(file.problems(String.join("\n", shown)))
                 .singleElement()
                 .asString()
@@ -256,7 +256,7 @@ class SecretsTest {
         String what = text + " " + List.of(flags);
         try {
             NodeConfig config = file.load(text, flags);
-            assertThat(String.join("\n", config.effective())).as(what).doesNotContain(SECRET);
+            assertThat(String.join("\n", config.report().effective())).as(what).doesNotContain(SECRET);
             assertThat(config.report().warnings().toString()).as(what).doesNotContain(SECRET);
             assertThat(config.report().settings().toString()).as(what).doesNotContain(SECRET);
             assertThat(config.toString()).as(what).doesNotContain(SECRET);

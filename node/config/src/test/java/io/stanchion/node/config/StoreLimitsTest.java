@@ -162,8 +162,8 @@ class StoreLimitsTest {
     @Test
     void shouldShowTheEntriesAsAFileWouldSayThem() throws Exception {
         NodeConfig config = load("streaming { store_limits { channels { \"a.*\" { ma: \"90s\", mm: 5 } } } }");
-        assertThat(config.effective()).contains("    channels: {\"a.*\" {max_msgs: 5, max_age: \"1m30s\"}}");
-        NodeConfig again = load(String.join("\n", config.effective()));
+        assertThat(config.report().effective()).contains("    channels: {\"a.*\" {max_msgs: 5, max_age: \"1m30s\"}}");
+        NodeConfig again = load(String.join("\n", config.report().effective()));
         assertThat(again.streaming().limits()).isEqualTo(config.streaming().limits());
     }
 
@@ -172,7 +172,7 @@ class StoreLimitsTest {
         assertThat(load("").streaming().ackWaitMillis()).isFalse();
         assertThat(load("streaming { ack_wait_millis: true }").streaming().ackWaitMillis())
                 .isTrue();
-        assertThat(load("").effective()).noneMatch(line -> line.contains("ack_wait"));
+        assertThat(load("").report().effective()).noneMatch(line -> line.contains("ack_wait"));
         assertThat(FlagHelp.help(ProgramName.STANCHION)).doesNotContain("ack_wait");
     }
 

@@ -28,34 +28,7 @@ public record ConsumerState(
         BudgetOwner owner,
         long sourceId,
         SequenceRanges deleted) {
-    /** A consumer of a channel that has all its messages itself. */
-    public ConsumerState(
-            long id,
-            long channelId,
-            String channel,
-            long firstStored,
-            long lastStored,
-            String durableName,
-            String queueGroup,
-            long lastSent,
-            long reservedSequence,
-            BudgetOwner owner) {
-        this(
-                id,
-                channelId,
-                channel,
-                firstStored,
-                lastStored,
-                durableName,
-                queueGroup,
-                lastSent,
-                reservedSequence,
-                owner,
-                channelId,
-                SequenceRanges.EMPTY);
-    }
-
-    /** A consumer that no client owns. */
+    /** A consumer that no client owns, of a channel that has all its messages itself. */
     public ConsumerState(
             long id,
             long channelId,
@@ -76,7 +49,7 @@ public record ConsumerState(
                 queueGroup,
                 lastSent,
                 reservedSequence,
-                BudgetOwner.adminOf(channel));
+                BudgetOwner.adminOf(channel), channelId, SequenceRanges.EMPTY);
     }
 
     /**

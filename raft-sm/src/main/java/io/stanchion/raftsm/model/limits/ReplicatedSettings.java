@@ -28,29 +28,7 @@ public record ReplicatedSettings(
 
     /** The settings before the first leader has proposed its own. */
     public static final ReplicatedSettings NONE =
-            new ReplicatedSettings(0, ChannelLimits.NONE, new TreeMap<>(), 0, false, false, 0, false);
-
-    /** Without JetStream. */
-    public ReplicatedSettings(
-            long maxChannels,
-            ChannelLimits defaultLimits,
-            TreeMap<ChannelPattern, ChannelLimits> limitsByPattern,
-            int heartbeatFailCount,
-            boolean replaceDurable,
-            boolean ackWaitMillis,
-            long maxMemoryBytes,
-            boolean partitioning) {
-        this(
-                maxChannels,
-                defaultLimits,
-                limitsByPattern,
-                heartbeatFailCount,
-                replaceDurable,
-                ackWaitMillis,
-                maxMemoryBytes,
-                partitioning,
-                JetStreamLimits.OFF);
-    }
+            new ReplicatedSettings(0, ChannelLimits.NONE, new TreeMap<>(), 0, false, false, 0, false, JetStreamLimits.OFF);
 
     public static ReplicatedSettings from(SettingsProto proto) {
         TreeMap<ChannelPattern, ChannelLimits> special = new TreeMap<>();

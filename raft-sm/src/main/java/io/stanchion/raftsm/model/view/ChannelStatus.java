@@ -30,30 +30,4 @@ public record ChannelStatus(
         OwnLimitsProto ownLimits,
         SequenceRanges deleted,
         String viewedStream) {
-    /** A channel that has all its messages itself. */
-    public ChannelStatus(
-            long id,
-            String name,
-            long messages,
-            long bytes,
-            long first,
-            long last,
-            long lastTimestampNanos,
-            int subscriptions,
-            ChannelLimits limits,
-            OwnLimitsProto ownLimits) {
-        this(
-                id,
-                name,
-                messages,
-                bytes,
-                first,
-                last,
-                lastTimestampNanos,
-                subscriptions,
-                limits,
-                ownLimits,
-                SequenceRanges.EMPTY,
-                "");
-    }
 }

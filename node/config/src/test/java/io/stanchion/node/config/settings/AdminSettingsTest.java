@@ -118,7 +118,7 @@ class AdminSettingsTest {
     void shouldNeverShowThePasswordOfAnAdministrator() throws Exception {
         NodeConfig config = file.load("http_admins: [{ user: ann, password: hidden }]");
 
-        assertThat(config.effective()).contains("http_admins: [{ user: \"ann\", password: \"********\" }]");
+        assertThat(config.report().effective()).contains("http_admins: [{ user: \"ann\", password: \"********\" }]");
         assertThat(config.gateway().authenticator().hasUsers()).isFalse();
         assertThat(file.problems("http_admins: hidden"))
                 .singleElement()

@@ -159,7 +159,7 @@ class ConfigLoaderTest {
     void shouldShowNoPasswords() throws Exception {
         NodeConfig config =
                 load("streaming { ns: \"nats://me:hush@a:4222\", user: u, password: hush2 }", "-auth", "hush3");
-        assertThat(config.effective())
+        assertThat(config.report().effective())
                 .contains("  nats_server_url: \"nats://a:4222\"")
                 .noneMatch(line -> line.contains("hush"));
     }

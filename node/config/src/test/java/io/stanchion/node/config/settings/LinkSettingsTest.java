@@ -110,10 +110,10 @@ class LinkSettingsTest {
     @ValueSource(strings = {LEAF_NODES, GATEWAY_AND_ROUTES})
     void shouldPrintBlocksWithoutPasswordsThatItCanReadAgain(String text) throws Exception {
         NodeConfig config = file.load(text);
-        String shown = String.join("\n", config.effective());
+        String shown = String.join("\n", config.report().effective());
 
         assertThat(shown + config.links()).doesNotContain("hush", "hu,sh");
-        assertThat(file.load(shown.replace(Secret.SHOWN, "hush")).effective()).isEqualTo(config.effective());
+        assertThat(file.load(shown.replace(Secret.SHOWN, "hush")).report().effective()).isEqualTo(config.report().effective());
     }
 
     @Test

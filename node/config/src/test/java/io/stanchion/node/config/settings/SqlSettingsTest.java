@@ -25,7 +25,7 @@ class SqlSettingsTest {
         assertThat(config.store()).isEqualTo(NodeConfig.Store.SQL);
         assertThat(config.sql().hasDirectory()).isFalse();
         assertThat(config.report().warnings()).isEmpty();
-        assertThat(config.effective() + " " + config.sql())
+        assertThat(config.report().effective() + " " + config.sql())
                 .contains("sql_options")
                 .doesNotContain("hidden");
     }

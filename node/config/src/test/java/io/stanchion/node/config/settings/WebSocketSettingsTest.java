@@ -54,7 +54,7 @@ class WebSocketSettingsTest {
         assertThat(web.handshake().cookies().user()).isEqualTo("u");
         assertThat(config.report().warnings()).isEmpty();
 
-        String shown = String.join("\n", config.effective()).replace("********", "secret");
+        String shown = String.join("\n", config.report().effective()).replace("********", "secret");
         assertThat(file.load(shown).gateway().webSocket()).isEqualTo(web);
     }
 
