@@ -16,7 +16,7 @@ import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.type.FeaturePredicate;
 import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
-import io.stanchion.node.config.type.ValueType;
+import io.stanchion.node.config.type.NestedType;
 import io.stanchion.node.config.type.ValueTypes;
 import io.stanchion.proto.command.JetStreamAccountLimits;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the block {@code accounts} of nats-server, or a list of names. */
-public final class AccountsType implements ValueType<ConfiguredAccounts> {
+public final class AccountsType extends NestedType<ConfiguredAccounts> {
     private static final Pattern ACCOUNT_KEY = Pattern.compile("A[A-Z2-7]{55}");
 
     /** An account whose imports are not resolved yet, because they depend on the exports of other accounts. */
@@ -42,9 +42,12 @@ public final class AccountsType implements ValueType<ConfiguredAccounts> {
         static final Draft EMPTY = new Draft(List.of(), Limits.NONE, List.of(), null, null);
     }
 
+    public AccountsType() {
+        super("a block in { }, or a list of names");
+    }
+
     @Override
-    public ConfiguredAccounts read(ConfigValue value) throws InvalidValueException {
-        List<Fault> faults = new ArrayList<>();
+    protected ConfiguredAccounts read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
         Map<String, Draft> drafts = new LinkedHashMap<>();
         if (value instanceof Listing list) {
             list.elements().forEach(element -> addNamed(element, drafts, faults));
@@ -57,9 +60,7 @@ public final class AccountsType implements ValueType<ConfiguredAccounts> {
         } else if (!(value instanceof Unreadable) && !FeaturePredicate.isOff(value)) {
             throw invalidValue(value);
         }
-        ConfiguredAccounts accounts = complete(drafts, faults);
-        InvalidValueException.throwIfAny(faults);
-        return accounts;
+        return complete(drafts, faults);
     }
 
     private static void addNamed(ConfigValue element, Map<String, Draft> drafts, List<Fault> faults) {
@@ -94,17 +95,17 @@ public final class AccountsType implements ValueType<ConfiguredAccounts> {
         if (key != null && !ACCOUNT_KEY.matcher(key).matches()) {
             block.fault("nkey: is not the public key of an account, which begins with A and has 56 characters");
         }
-        refuse(
+        refuseEach(
                 block,
                 "mappings maps",
                 "subjects are not mapped here; remove it, and let clients use the mapped subject");
         JetStreamAccountLimits jetStream = JetStreamLimitsReader.read(entry.key(), block.take("jetstream"), faults);
-        refuse(block, "msg_trace trace_dest", "messages are not traced here; remove it");
+        refuseEach(block, "msg_trace trace_dest", "messages are not traced here; remove it");
         block.finish();
         return new Draft(List.copyOf(users), limits, exports, imports, jetStream);
     }
 
-    private static void refuse(BlockReader block, String names, String reason) {
+    private static void refuseEach(BlockReader block, String names, String reason) {
         for (String name : names.split(" ", -1)) {
             ConfigValue value = block.take(name);
             if (value != null && !FeaturePredicate.isOff(value)) {
@@ -162,18 +163,8 @@ public final class AccountsType implements ValueType<ConfiguredAccounts> {
     }
 
     @Override
-    public ConfiguredAccounts parse(String text) throws InvalidValueException {
-        throw new InvalidValueException("must be " + expected());
-    }
-
-    @Override
     public String show(ConfiguredAccounts value) {
         return value.accounts().isEmpty() ? "" : value.show();
-    }
-
-    @Override
-    public String expected() {
-        return "a block in { }, or a list of names";
     }
 
     @Override

@@ -6,24 +6,24 @@ import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.type.BlockReader;
-import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
-import io.stanchion.node.config.type.ValueType;
-import io.stanchion.node.config.type.ValueTypes;
+import io.stanchion.node.config.type.NestedType;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the block {@code authorization} of nats-server. */
-public final class AuthorizationType implements ValueType<Authorization> {
+public final class AuthorizationType extends NestedType<Authorization> {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+    public AuthorizationType() {
+        super("a block in { }");
+    }
+
     @Override
-    public Authorization read(ConfigValue value) throws InvalidValueException {
-        List<Fault> faults = new ArrayList<>();
+    protected Authorization read(ConfigValue value, List<Fault> faults) {
         BlockReader block = new BlockReader(value, faults);
-        Duration timeout = block.take("timeout", new SecondsType());
+        Duration timeout = seconds(block, "timeout", TIMEOUT);
         ConfigValue defaults = block.take("default_permissions default_permission permissions");
         Permissions permissions = defaults == null ? Permissions.ALL : new PermissionsReader(faults).read(defaults);
         List<User> users = new UsersReader(Account.GLOBAL, permissions, faults).read(block.take("users"));
@@ -42,8 +42,7 @@ public final class AuthorizationType implements ValueType<Authorization> {
             block.fault("auth_callout is not supported; remove it, and list the users here");
         }
         block.finish();
-        InvalidValueException.throwIfAny(faults);
-        return new Authorization(users, single != null, timeout == null ? TIMEOUT : timeout);
+        return new Authorization(users, single != null, timeout);
     }
 
     /** The user or the token that is set directly in the block. */
@@ -67,46 +66,9 @@ public final class AuthorizationType implements ValueType<Authorization> {
         return name == null || password == null ? null : User.withPassword(name, password);
     }
 
-    /** A number of seconds, also with a fraction, or a duration. */
-    public static final class SecondsType implements ValueType<Duration> {
-        @Override
-        public Duration parse(String text) throws InvalidValueException {
-            Duration duration;
-            try {
-                duration = Duration.ofMillis(Math.round(Double.parseDouble(text) * 1000));
-            } catch (NumberFormatException e) {
-                duration = ValueTypes.TIME.parse(text);
-            }
-            if (duration.compareTo(Duration.ofMillis(1)) < 0) {
-                throw new InvalidValueException("must be at least 1ms");
-            }
-            return duration;
-        }
-
-        @Override
-        public String show(Duration value) {
-            return ValueTypes.TIME.show(value);
-        }
-
-        @Override
-        public String expected() {
-            return "a number of seconds, or a duration like 500ms, and at least 1ms";
-        }
-    }
-
-    @Override
-    public Authorization parse(String text) throws InvalidValueException {
-        throw new InvalidValueException("must be " + expected());
-    }
-
     @Override
     public String show(Authorization value) {
         return value.show();
-    }
-
-    @Override
-    public String expected() {
-        return "a block in { }";
     }
 
     @Override

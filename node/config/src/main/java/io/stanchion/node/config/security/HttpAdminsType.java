@@ -7,21 +7,23 @@ import io.stanchion.node.config.syntax.ConfigValue.Listing;
 import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
-import io.stanchion.node.config.type.ValueType;
-import java.util.ArrayList;
+import io.stanchion.node.config.type.NestedType;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the list {@code http_admins}: names and passwords for HTTP Basic. */
-public final class HttpAdminsType implements ValueType<List<User>> {
+public final class HttpAdminsType extends NestedType<List<User>> {
+    public HttpAdminsType() {
+        super("a list like [{ user: admin, password: \"...\" }]");
+    }
+
     @Override
-    public List<User> read(ConfigValue value) throws InvalidValueException {
+    protected List<User> read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
         if (!(value instanceof Listing list)) {
             throw new InvalidValueException("must be " + expected());
         }
-        List<Fault> faults = new ArrayList<>();
         Map<String, User> admins = new LinkedHashMap<>();
         for (ConfigValue element : list.elements()) {
             BlockReader block = new BlockReader(element, faults);
@@ -30,7 +32,6 @@ public final class HttpAdminsType implements ValueType<List<User>> {
                 block.fault("there are two users of this name; rename or remove one");
             }
         }
-        InvalidValueException.throwIfAny(faults);
         return List.copyOf(admins.values());
     }
 
@@ -46,18 +47,8 @@ public final class HttpAdminsType implements ValueType<List<User>> {
     }
 
     @Override
-    public List<User> parse(String text) throws InvalidValueException {
-        throw new InvalidValueException("must be " + expected());
-    }
-
-    @Override
     public String show(List<User> value) {
         return Authorization.showUsers(value);
-    }
-
-    @Override
-    public String expected() {
-        return "a list like [{ user: admin, password: \"...\" }]";
     }
 
     @Override

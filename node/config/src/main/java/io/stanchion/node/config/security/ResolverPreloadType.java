@@ -8,20 +8,23 @@ import io.stanchion.node.config.syntax.ConfigValue.Block;
 import io.stanchion.node.config.syntax.ConfigValue.Unreadable;
 import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
-import io.stanchion.node.config.type.ValueType;
+import io.stanchion.node.config.type.NestedType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
 /** Reads the block {@code resolver_preload} of nats-server: public keys of accounts, and their JWTs. */
-public final class ResolverPreloadType implements ValueType<List<AccountJwt>> {
+public final class ResolverPreloadType extends NestedType<List<AccountJwt>> {
+    public ResolverPreloadType() {
+        super("a block in { } with the public keys of accounts and their JWTs");
+    }
+
     @Override
-    public List<AccountJwt> read(ConfigValue value) throws InvalidValueException {
+    protected List<AccountJwt> read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
         if (!(value instanceof Block block)) {
             throw invalidValue(value);
         }
         List<AccountJwt> accounts = new ArrayList<>();
-        List<Fault> faults = new ArrayList<>();
         for (Entry entry : block.map().entries()) {
             String text = entry.value().text();
             if (entry.value() instanceof Unreadable) {
@@ -38,13 +41,7 @@ public final class ResolverPreloadType implements ValueType<List<AccountJwt>> {
                 faults.add(new Fault(entry.location(), "the JWT of this account " + e.getMessage()));
             }
         }
-        InvalidValueException.throwIfAny(faults);
         return List.copyOf(accounts);
-    }
-
-    @Override
-    public List<AccountJwt> parse(String text) throws InvalidValueException {
-        throw new InvalidValueException("must be " + expected());
     }
 
     @Override
@@ -54,10 +51,5 @@ public final class ResolverPreloadType implements ValueType<List<AccountJwt>> {
                 : value.stream()
                         .map(account -> account.head().subject() + ": " + account.token())
                         .collect(Collectors.joining(", ", "{ ", " }"));
-    }
-
-    @Override
-    public String expected() {
-        return "a block in { } with the public keys of accounts and their JWTs";
     }
 }

@@ -4,18 +4,18 @@ import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import io.stanchion.node.config.AccountServerConfig;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.type.BlockReader;
-import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
-import io.stanchion.node.config.type.ValueType;
-import io.stanchion.node.config.type.ValueTypes;
-import java.util.ArrayList;
+import io.stanchion.node.config.type.NestedType;
 import java.util.List;
 
 /** Reads the block {@code resolver_tls} of nats-server. */
-public final class ResolverTlsType implements ValueType<OutboundTlsSettings> {
+public final class ResolverTlsType extends NestedType<OutboundTlsSettings> {
+    public ResolverTlsType() {
+        super("a block in { }");
+    }
+
     @Override
-    public OutboundTlsSettings read(ConfigValue value) throws InvalidValueException {
-        List<Fault> faults = new ArrayList<>();
+    protected OutboundTlsSettings read(ConfigValue value, List<Fault> faults) {
         BlockReader block = new BlockReader(value, faults);
         String certificate = block.takeTextOr("cert_file", "");
         String key = block.takeTextOr("key_file", "");
@@ -26,31 +26,16 @@ public final class ResolverTlsType implements ValueType<OutboundTlsSettings> {
         if (certificate.isEmpty() != key.isEmpty()) {
             block.fault("cert_file and key_file must be set together");
         }
-        InvalidValueException.throwIfAny(faults);
         return AccountServerConfig.tls(certificate, key, authority, isInsecure);
     }
 
     @Override
-    public OutboundTlsSettings parse(String text) throws InvalidValueException {
-        throw invalidValue(text);
-    }
-
-    @Override
     public String show(OutboundTlsSettings value) {
-        List<String> parts = new ArrayList<>();
-        if (!value.certificate().file().isEmpty()) {
-            parts.add("cert_file: " + ValueTypes.TEXT.show(value.certificate().file()));
-            parts.add("key_file: " + ValueTypes.TEXT.show(value.key().file()));
-        }
-        if (!value.authority().file().isEmpty()) {
-            parts.add("ca_file: " + ValueTypes.TEXT.show(value.authority().file()));
-        }
-        parts.add("insecure: " + value.skipsVerification());
-        return "{ " + String.join(", ", parts) + " }";
-    }
-
-    @Override
-    public String expected() {
-        return "a block in { }";
+        return new Shown()
+                .text("cert_file", value.certificate().file())
+                .text("key_file", value.key().file())
+                .text("ca_file", value.authority().file())
+                .add("insecure", String.valueOf(value.skipsVerification()))
+                .toString();
     }
 }

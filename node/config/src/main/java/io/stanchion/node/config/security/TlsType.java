@@ -9,7 +9,7 @@ import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.type.FeaturePredicate;
 import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
-import io.stanchion.node.config.type.ValueType;
+import io.stanchion.node.config.type.NestedType;
 import io.stanchion.node.config.type.ValueTypes;
 import io.stanchion.proto.GoDuration;
 import java.time.Duration;
@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the block {@code tls} of nats-server. */
-public final class TlsType implements ValueType<TlsSettings> {
+public final class TlsType extends NestedType<TlsSettings> {
     private static final long AUTO_MILLIS = 50;
 
     /** The curves by their names in nats-server, with their names in the TLS registry. */
@@ -34,14 +34,17 @@ public final class TlsType implements ValueType<TlsSettings> {
     private static final Set<String> HYBRID_GROUPS =
             Set.of("X25519MLKEM768", "SecP256r1MLKEM768", "SecP384r1MLKEM1024");
 
+    public TlsType() {
+        super("a block in { }");
+    }
+
     @Override
-    public TlsSettings read(ConfigValue value) throws InvalidValueException {
-        List<Fault> faults = new ArrayList<>();
+    protected TlsSettings read(ConfigValue value, List<Fault> faults) {
         BlockReader block = new BlockReader(value, faults);
         List<Files> certificates = certificates(block, faults);
         boolean verify = block.takeFlag("verify");
         boolean map = block.takeFlag("verify_and_map");
-        Duration timeout = block.take("timeout", new AuthorizationType.SecondsType());
+        Duration timeout = block.take("timeout", ValueTypes.SECONDS);
         TlsSettings off = TlsSettings.OFF;
         TlsSettings settings = new TlsSettings(
                 certificates,
@@ -62,7 +65,6 @@ public final class TlsType implements ValueType<TlsSettings> {
         if (!settings.isOn() && asksForTls && faults.isEmpty()) {
             block.fault("cert_file and key_file are missing; name the certificate of this server and its key");
         }
-        InvalidValueException.throwIfAny(faults);
         return settings;
     }
 
@@ -184,11 +186,6 @@ public final class TlsType implements ValueType<TlsSettings> {
     }
 
     @Override
-    public TlsSettings parse(String text) throws InvalidValueException {
-        throw invalidValue(text);
-    }
-
-    @Override
     public String show(TlsSettings value) {
         if (!value.isOn()) {
             return "";
@@ -228,10 +225,5 @@ public final class TlsType implements ValueType<TlsSettings> {
         }
         parts.add("timeout: \"" + GoDuration.print(Duration.ofMillis(value.timeoutMillis())) + '"');
         return "{ " + String.join(", ", parts) + " }";
-    }
-
-    @Override
-    public String expected() {
-        return "a block in { }";
     }
 }

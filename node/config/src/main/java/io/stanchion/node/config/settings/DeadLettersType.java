@@ -8,6 +8,7 @@ import io.stanchion.node.config.syntax.ConfigValue.Unreadable;
 import io.stanchion.node.config.syntax.SourceLocation;
 import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
+import io.stanchion.node.config.type.NestedType;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
 import io.stanchion.raftsm.model.limits.ChannelPattern;
@@ -20,17 +21,20 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Reads {@code [{ channel: "orders.>", max_deliveries: 5 }]}: rules, of which the first match applies. */
-final class DeadLettersType implements ValueType<List<DeadLetterRule>> {
+final class DeadLettersType extends NestedType<List<DeadLetterRule>> {
     private static final String ALL = ">";
     private static final String TARGET_PRESET = "dead.>";
 
     /** What a rule may set. */
     private static final List<String> KEYS = List.of("channel", "durable", "queue", "max_deliveries", "to", "discard");
 
+    DeadLettersType() {
+        super("a list of rules like [{ channel: \"orders.>\", max_deliveries: 5 }]");
+    }
+
     @Override
-    public List<DeadLetterRule> read(ConfigValue value) throws InvalidValueException {
+    protected List<DeadLetterRule> read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
         List<DeadLetterRule> rules = new ArrayList<>();
-        List<Fault> faults = new ArrayList<>();
         for (ConfigValue element : value.asList()) {
             if (element instanceof Block block) {
                 DeadLetterRule rule = rule(block, faults);
@@ -45,7 +49,6 @@ final class DeadLettersType implements ValueType<List<DeadLetterRule>> {
         if (faults.isEmpty()) {
             checkChains(rules, value.location(), faults);
         }
-        InvalidValueException.throwIfAny(faults);
         return List.copyOf(rules);
     }
 
@@ -146,11 +149,6 @@ final class DeadLettersType implements ValueType<List<DeadLetterRule>> {
     }
 
     @Override
-    public List<DeadLetterRule> parse(String text) throws InvalidValueException {
-        throw invalidValue(text);
-    }
-
-    @Override
     public String show(List<DeadLetterRule> value) {
         return value.isEmpty()
                 ? ""
@@ -172,10 +170,5 @@ final class DeadLettersType implements ValueType<List<DeadLetterRule>> {
             text.append(", discard: true");
         }
         return text.append('}').toString();
-    }
-
-    @Override
-    public String expected() {
-        return "a list of rules like [{ channel: \"orders.>\", max_deliveries: 5 }]";
     }
 }

@@ -4,8 +4,10 @@ import io.stanchion.node.config.syntax.ConfigMap.Entry;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.syntax.ConfigValue.Block;
 import io.stanchion.node.config.type.InvalidValueException;
-import io.stanchion.node.config.type.ValueType;
+import io.stanchion.node.config.type.InvalidValueException.Fault;
+import io.stanchion.node.config.type.NestedType;
 import io.stanchion.node.config.type.ValueTypes;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -13,11 +15,15 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** HTTP headers and their values. The headers of the handshake itself cannot be set. */
-final class HeadersType implements ValueType<Map<String, String>> {
+final class HeadersType extends NestedType<Map<String, String>> {
     private static final Set<String> OWN = Set.of("host", "content-length", "connection", "upgrade", "nats-no-masking");
 
+    HeadersType() {
+        super("a block with names and values of headers, like { X-Served-By: \"a\" }");
+    }
+
     @Override
-    public Map<String, String> read(ConfigValue value) throws InvalidValueException {
+    protected Map<String, String> read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
         if (!(value instanceof Block block)) {
             throw invalidValue(value);
         }
@@ -36,11 +42,6 @@ final class HeadersType implements ValueType<Map<String, String>> {
     }
 
     @Override
-    public Map<String, String> parse(String text) throws InvalidValueException {
-        throw invalidValue(text);
-    }
-
-    @Override
     public String show(Map<String, String> value) {
         return value.isEmpty()
                 ? ""
@@ -48,10 +49,5 @@ final class HeadersType implements ValueType<Map<String, String>> {
                         .entrySet().stream()
                                 .map(header -> header.getKey() + ": " + ValueTypes.TEXT.show(header.getValue()))
                                 .collect(Collectors.joining(", ", "{ ", " }"));
-    }
-
-    @Override
-    public String expected() {
-        return "a block with names and values of headers, like { X-Served-By: \"a\" }";
     }
 }

@@ -10,6 +10,7 @@ import io.stanchion.node.config.security.UsersReader;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
+import io.stanchion.node.config.type.NestedType;
 import io.stanchion.node.config.type.Secret;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ final class LeafLoginsType extends NestedType<LeafConfig.Authorization> {
     }
 
     @Override
-    LeafConfig.Authorization read(ConfigValue value, List<Fault> faults) {
+    protected LeafConfig.Authorization read(ConfigValue value, List<Fault> faults) {
         BlockReader block = new BlockReader(value, faults);
         String account = block.takeTextOr("account", "");
         Duration timeout = seconds(block, "timeout", ServerLogin.NONE.timeout());

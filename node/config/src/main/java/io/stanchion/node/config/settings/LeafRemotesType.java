@@ -5,12 +5,12 @@ import io.stanchion.gateway.link.leaf.LeafConfig;
 import io.stanchion.gateway.link.leaf.LeafRemoteConfig;
 import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.NkeyPair;
-import io.stanchion.node.config.security.AuthorizationType;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.type.FeaturePredicate;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
+import io.stanchion.node.config.type.NestedType;
 import io.stanchion.node.config.type.Secret;
 import io.stanchion.node.config.type.ValueTypes;
 import java.time.Duration;
@@ -51,7 +51,7 @@ final class LeafRemotesType extends NestedType<List<LeafRemoteEntry>> {
     }
 
     @Override
-    List<LeafRemoteEntry> read(ConfigValue value, List<Fault> faults) {
+    protected List<LeafRemoteEntry> read(ConfigValue value, List<Fault> faults) {
         return blocks(value, faults).stream()
                 .map(element -> remote(new BlockReader(element, faults), faults))
                 .toList();
@@ -69,7 +69,7 @@ final class LeafRemotesType extends NestedType<List<LeafRemoteEntry>> {
                 block.takeFlag("no_randomize dont_randomize"),
                 block.takeFlag("ignore_discovered_servers"),
                 seconds(block, "first_info_timeout", FIRST_INFO_TIMEOUT),
-                block.take("dial_timeout", new AuthorizationType.SecondsType()),
+                block.take("dial_timeout", ValueTypes.SECONDS),
                 block.takeFlag("disabled"));
         refuse(block, "hub", "remove it, and let the other server dial this one");
         refuse(block, "isolate_leafnode_interest isolate", "remove it");

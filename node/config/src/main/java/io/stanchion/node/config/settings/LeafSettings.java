@@ -8,12 +8,10 @@ import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
-import io.stanchion.node.config.security.AuthorizationType;
 import io.stanchion.node.config.security.TlsType;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.SourceLocation;
-import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
 import java.time.Duration;
 import java.util.HashSet;
@@ -25,8 +23,6 @@ import java.util.stream.Stream;
 /** The block {@code leafnodes}: the port at which this node is a hub, and the hubs that it dials. */
 final class LeafSettings {
     static final LinkPortSettings PORT = new LinkPortSettings(Section.LEAFNODES, "leaf nodes");
-
-    private static final ValueType<Duration> TIMEOUT = new AuthorizationType.SecondsType();
 
     /** Earlier servers do not send their version. */
     private static final Pattern MIN_VERSIONS = Pattern.compile("|v?(2\\.([89]|[1-9]\\d)|[3-9]\\.\\d{1,2})\\.\\d{1,4}");
@@ -52,12 +48,12 @@ final class LeafSettings {
             PORT.reloaded("remotes", new LeafRemotesType(), List.of(), "the hubs to dial");
     static final Setting<Duration> RECONNECT = PORT.reloaded(
             "reconnect reconnect_delay reconnect_interval",
-            TIMEOUT,
+            ValueTypes.SECONDS,
             Duration.ofMillis(LeafConfig.RECONNECT_MILLIS),
             "between two attempts to reach a hub");
     static final Setting<Duration> DIAL_TIMEOUT = PORT.reloaded(
             "dial_timeout",
-            TIMEOUT,
+            ValueTypes.SECONDS,
             Duration.ofMillis(LeafRemoteConfig.DIAL_TIMEOUT_MILLIS),
             "for the TCP connection to a hub");
 

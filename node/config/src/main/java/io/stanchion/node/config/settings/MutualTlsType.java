@@ -7,6 +7,7 @@ import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
+import io.stanchion.node.config.type.NestedType;
 import java.util.List;
 
 /** The block {@code tls} of a port for routes or gateways. Both sides always present a certificate, and TLS begins at the first byte. */
@@ -18,14 +19,8 @@ final class MutualTlsType extends NestedType<TlsSettings> {
     }
 
     @Override
-    TlsSettings read(ConfigValue value, List<Fault> faults) {
-        TlsSettings tls;
-        try {
-            tls = common.read(value);
-        } catch (InvalidValueException e) {
-            faults.addAll(e.faults());
-            return TlsSettings.OFF;
-        }
+    protected TlsSettings read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
+        TlsSettings tls = common.read(value);
         BlockReader block = new BlockReader(value, faults);
         refuse(block, "insecure", "remove it, and name the authority of the other servers in ca_file");
         refuse(block, "verify_and_map", "remove it, and limit the servers with ca_file or pinned_certs");

@@ -7,9 +7,8 @@ import io.stanchion.node.config.syntax.ConfigValue.Block;
 import io.stanchion.node.config.syntax.ConfigValue.Unreadable;
 import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
-import io.stanchion.node.config.type.ValueType;
+import io.stanchion.node.config.type.NestedType;
 import io.stanchion.raftsm.model.limits.ChannelPattern;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -19,14 +18,17 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Reads {@code channels { "orders.*" { max_msgs: 10 } }}. */
-final class PerChannelLimitsType implements ValueType<PerChannelLimits> {
+final class PerChannelLimitsType extends NestedType<PerChannelLimits> {
+    PerChannelLimitsType() {
+        super("a block in { }");
+    }
+
     @Override
-    public PerChannelLimits read(ConfigValue value) throws InvalidValueException {
+    protected PerChannelLimits read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
         if (!(value instanceof Block block)) {
             throw invalidValue(value);
         }
         TreeMap<ChannelPattern, Section> byPattern = new TreeMap<>();
-        List<Fault> faults = new ArrayList<>();
         for (Entry entry : block.map().entries()) {
             if (ChannelPattern.isValid(entry.key())) {
                 byPattern.put(ChannelPattern.of(entry.key()), section(entry, faults));
@@ -34,7 +36,6 @@ final class PerChannelLimitsType implements ValueType<PerChannelLimits> {
                 faults.add(new Fault(entry.location(), "invalid channel name \"" + entry.key() + '"'));
             }
         }
-        InvalidValueException.throwIfAny(faults);
         return new PerChannelLimits(byPattern);
     }
 
@@ -80,17 +81,7 @@ final class PerChannelLimitsType implements ValueType<PerChannelLimits> {
     }
 
     @Override
-    public PerChannelLimits parse(String text) throws InvalidValueException {
-        throw invalidValue(text);
-    }
-
-    @Override
     public String show(PerChannelLimits value) {
         return value.show();
-    }
-
-    @Override
-    public String expected() {
-        return "a block in { }";
     }
 }

@@ -6,6 +6,7 @@ import io.stanchion.gateway.link.supercluster.SuperClusterConfig;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
+import io.stanchion.node.config.type.NestedType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,7 @@ final class RemoteClustersType extends NestedType<List<RemoteClusterConfig>> {
     }
 
     @Override
-    List<RemoteClusterConfig> read(ConfigValue value, List<Fault> faults) {
+    protected List<RemoteClusterConfig> read(ConfigValue value, List<Fault> faults) {
         List<RemoteClusterConfig> clusters = new ArrayList<>();
         for (ConfigValue element : blocks(value, faults)) {
             BlockReader block = new BlockReader(element, faults);

@@ -6,6 +6,7 @@ import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
+import io.stanchion.node.config.type.NestedType;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -5,6 +5,7 @@ import io.stanchion.node.config.security.Authorization;
 import io.stanchion.node.config.security.PermissionsReader;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
+import io.stanchion.node.config.type.NestedType;
 import java.util.List;
 
 /** The block {@code cluster.permissions}. As in nats-server, {@code import} is read as {@code publish}, and {@code export} as {@code subscribe}. */
@@ -14,7 +15,7 @@ final class RoutePermissionsType extends NestedType<Permissions> {
     }
 
     @Override
-    Permissions read(ConfigValue value, List<Fault> faults) {
+    protected Permissions read(ConfigValue value, List<Fault> faults) {
         Permissions read = new PermissionsReader(faults).read(value);
         if (read.responsesMax() != 0 || read.channels() != null) {
             faults.add(new Fault(value.location(), "routes have only import and export; remove the other keys"));

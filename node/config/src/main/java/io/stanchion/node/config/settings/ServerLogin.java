@@ -5,6 +5,7 @@ import io.stanchion.node.config.security.UsersReader;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
+import io.stanchion.node.config.type.NestedType;
 import io.stanchion.node.config.type.Secret;
 import io.stanchion.node.config.type.ValueType;
 import java.time.Duration;
@@ -20,7 +21,7 @@ record ServerLogin(String user, Secret password, Duration timeout) {
 
     static final ValueType<ServerLogin> TYPE = new NestedType<>("a block in { }") {
         @Override
-        ServerLogin read(ConfigValue value, List<Fault> faults) {
+        protected ServerLogin read(ConfigValue value, List<Fault> faults) {
             BlockReader block = new BlockReader(value, faults);
             String user = block.takeTextOr("user username", "");
             String password = block.takeText("password pass");

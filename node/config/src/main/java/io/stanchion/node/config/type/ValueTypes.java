@@ -30,6 +30,7 @@ public final class ValueTypes {
     public static final ValueType<Long> NUMBER = new LongType(Long.MIN_VALUE, Long.MAX_VALUE, "a number");
     public static final ValueType<Long> SIZE = new LongType(Long.MIN_VALUE, Long.MAX_VALUE, "a size");
     public static final ValueType<Duration> TIME = new DurationType(Duration.ofNanos(Long.MIN_VALUE));
+    public static final ValueType<Duration> SECONDS = new SecondsType();
     public static final ValueType<ConfigValue> ANYTHING = new AnyType();
 
     private ValueTypes() {}
@@ -327,6 +328,33 @@ public final class ValueTypes {
         @Override
         public String expected() {
             return "a duration like 30s or 1m30s, with the units " + GoDuration.NAMES_OF_UNITS;
+        }
+    }
+
+    /** A number of seconds, also with a fraction, or a duration. */
+    private static final class SecondsType implements ValueType<Duration> {
+        @Override
+        public Duration parse(String text) throws InvalidValueException {
+            Duration duration;
+            try {
+                duration = Duration.ofMillis(Math.round(Double.parseDouble(text) * 1000));
+            } catch (NumberFormatException e) {
+                duration = TIME.parse(text);
+            }
+            if (duration.compareTo(Duration.ofMillis(1)) < 0) {
+                throw new InvalidValueException("must be at least 1ms");
+            }
+            return duration;
+        }
+
+        @Override
+        public String show(Duration value) {
+            return TIME.show(value);
+        }
+
+        @Override
+        public String expected() {
+            return "a number of seconds, or a duration like 500ms, and at least 1ms";
         }
     }
 }

@@ -1,15 +1,9 @@
-package io.stanchion.node.config.settings;
+package io.stanchion.node.config.type;
 
-import io.stanchion.node.config.security.AuthorizationType;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.syntax.ConfigValue.Block;
 import io.stanchion.node.config.syntax.ConfigValue.Listing;
-import io.stanchion.node.config.type.BlockReader;
-import io.stanchion.node.config.type.FeaturePredicate;
-import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
-import io.stanchion.node.config.type.ValueType;
-import io.stanchion.node.config.type.ValueTypes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,16 +12,16 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /** A value with parts, which only a file can have. All its errors are reported together. */
-abstract class NestedType<T> implements ValueType<T> {
+public abstract class NestedType<T> implements ValueType<T> {
     private final String expected;
 
     /** @param expected completes "must be" in an error message */
-    NestedType(String expected) {
+    protected NestedType(String expected) {
         this.expected = expected;
     }
 
     /** The result is discarded if there are faults. */
-    abstract T read(ConfigValue value, List<Fault> faults);
+    protected abstract T read(ConfigValue value, List<Fault> faults) throws InvalidValueException;
 
     @Override
     public final T read(ConfigValue value) throws InvalidValueException {
@@ -48,7 +42,7 @@ abstract class NestedType<T> implements ValueType<T> {
     }
 
     /** The blocks in a list; none if the value is null. Reports the other elements. */
-    static List<ConfigValue> blocks(@Nullable ConfigValue value, List<Fault> faults) {
+    public static List<ConfigValue> blocks(@Nullable ConfigValue value, List<Fault> faults) {
         if (value instanceof Listing list) {
             list.elements().stream()
                     .filter(element -> !(element instanceof Block))
@@ -61,12 +55,12 @@ abstract class NestedType<T> implements ValueType<T> {
         return List.of();
     }
 
-    static Duration seconds(BlockReader block, String names, Duration preset) {
-        return Objects.requireNonNullElse(block.take(names, new AuthorizationType.SecondsType()), preset);
+    public static Duration seconds(BlockReader block, String names, Duration preset) {
+        return Objects.requireNonNullElse(block.take(names, ValueTypes.SECONDS), preset);
     }
 
     /** Reports a key of nats-server that asks for a feature that this server lacks. */
-    static void refuse(BlockReader block, String names, String remedy) {
+    public static void refuse(BlockReader block, String names, String remedy) {
         ConfigValue value = block.takeUnlisted(names);
         if (value != null && !FeaturePredicate.isOff(value)) {
             block.fault(value, names.split(" ", -1)[0] + ": is not supported; " + remedy);
@@ -74,26 +68,26 @@ abstract class NestedType<T> implements ValueType<T> {
     }
 
     /** Formats a block in configuration syntax. */
-    static final class Shown {
+    public static final class Shown {
         private final StringJoiner parts = new StringJoiner(", ", "{ ", " }");
 
         /** Leaves out an empty value. */
-        Shown add(String key, String value) {
+        public Shown add(String key, String value) {
             if (!value.isEmpty()) {
                 parts.add(key + ": " + value);
             }
             return this;
         }
 
-        Shown text(String key, String value) {
+        public Shown text(String key, String value) {
             return add(key, value.isEmpty() ? "" : ValueTypes.TEXT.show(value));
         }
 
-        Shown flag(String key, boolean value) {
+        public Shown flag(String key, boolean value) {
             return add(key, value ? "true" : "");
         }
 
-        Shown time(String key, @Nullable Duration value) {
+        public Shown time(String key, @Nullable Duration value) {
             return add(key, value == null ? "" : ValueTypes.TIME.show(value));
         }
 
