@@ -8,15 +8,29 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
-/** Syncs, renames and links files. All methods block. Thread-safe. */
+/** Lists, syncs, renames and links files. All methods block. Thread-safe. */
 public final class FileOperations {
     private static final int RENAME_ATTEMPTS = 100;
     private static final long RENAME_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private FileOperations() {}
+
+    /** The entries of a directory, in no particular order. */
+    public static List<Path> list(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.toList();
+        }
+    }
+
+    /** The names of these entries. */
+    public static List<String> listNames(Path directory) throws IOException {
+        return list(directory).stream().map(entry -> String.valueOf(entry.getFileName())).toList();
+    }
 
     /** Makes the content of a file survive a crash. */
     public static void syncFile(Path file) throws IOException {

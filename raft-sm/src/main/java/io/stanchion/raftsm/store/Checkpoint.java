@@ -1,10 +1,9 @@
 package io.stanchion.raftsm.store;
 
+import io.stanchion.platform.FileOperations;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** A copy of the database at one position, made of hard links. Its files never change. Closing it deletes them. */
 public final class Checkpoint implements AutoCloseable {
@@ -29,9 +28,7 @@ public final class Checkpoint implements AutoCloseable {
 
     /** All its files; there are no subdirectories. */
     public List<Path> files() throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.sorted().toList();
-        }
+        return FileOperations.list(directory).stream().sorted().toList();
     }
 
     /** Whether a file of this name has the same content in all checkpoints of a database: a table, or a blob file. */

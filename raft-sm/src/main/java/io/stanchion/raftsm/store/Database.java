@@ -2,6 +2,7 @@ package io.stanchion.raftsm.store;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.row.ChangeSet;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
@@ -98,12 +98,10 @@ final class Database implements AutoCloseable {
 
     /** Without a manifest, RocksDB would create an empty database beside the table files. */
     private static void refuseTablesWithoutList(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            if (!Files.exists(directory.resolve(LIST_NAME))
-                    && files.anyMatch(
-                            file -> Checkpoint.isImmutable(file.getFileName().toString()))) {
-                throw new CorruptStoreException(directory.resolve(LIST_NAME) + " is missing, and there are tables");
-            }
+        if (!Files.exists(directory.resolve(LIST_NAME))
+                && FileOperations.list(directory).stream().anyMatch(
+                        file -> Checkpoint.isImmutable(file.getFileName().toString()))) {
+            throw new CorruptStoreException(directory.resolve(LIST_NAME) + " is missing, and there are tables");
         }
     }
 

@@ -18,15 +18,20 @@ public final class AtomicFileWriter {
     /** Writes the new content to a temporary file, syncs it, and renames it to the old name. */
     public static void replace(Path file, String text) throws IOException {
         Path next = file.resolveSibling(file.getFileName() + NEXT);
+        writeAndSync(next, text);
+        FileOperations.rename(next, file);
+        FileOperations.syncName(file);
+    }
+
+    /** Not atomic: a crash can leave a part of the text. */
+    static void writeAndSync(Path file, String text) throws IOException {
         try (FileChannel out = FileChannel.open(
-                next, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+                file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
             ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
             while (bytes.hasRemaining()) {
                 out.write(bytes);
             }
             out.force(true);
         }
-        FileOperations.rename(next, file);
-        FileOperations.syncName(file);
     }
 }

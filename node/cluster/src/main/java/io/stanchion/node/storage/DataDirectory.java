@@ -1,6 +1,7 @@
 package io.stanchion.node.storage;
 
 import io.stanchion.node.config.io.OldFileStoreDetector;
+import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.ratis.GroupMember;
 import io.stanchion.raftsm.ratis.RaftPeerIds;
@@ -179,19 +180,17 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
     }
 
     private static void refuseForeignFiles(Path root) throws IOException {
-        try (Stream<Path> files = Files.list(root)) {
-            List<String> foreign = files.map(file -> String.valueOf(file.getFileName()))
-                    .filter(name -> !isOwn(name))
-                    .sorted()
-                    .toList();
-            if (foreign.contains(UNFINISHED_RESTORE) && !Files.exists(root.resolve(Identity.FILE))) {
-                throw new DataDirectoryException(
-                        "data directory " + root + " is incomplete, because a restore into it has not"
-                                + " ended; if it was interrupted, run \"stanchion restore\" again");
-            } else if (!foreign.isEmpty() && !Files.exists(root.resolve(Identity.FILE))) {
-                throw new DataDirectoryException("data directory " + root + " holds files of another program ("
-                        + foreign.get(0) + "); choose an empty one with dir");
-            }
+        List<String> foreign = FileOperations.listNames(root).stream()
+                .filter(name -> !isOwn(name))
+                .sorted()
+                .toList();
+        if (foreign.contains(UNFINISHED_RESTORE) && !Files.exists(root.resolve(Identity.FILE))) {
+            throw new DataDirectoryException(
+                    "data directory " + root + " is incomplete, because a restore into it has not"
+                            + " ended; if it was interrupted, run \"stanchion restore\" again");
+        } else if (!foreign.isEmpty() && !Files.exists(root.resolve(Identity.FILE))) {
+            throw new DataDirectoryException("data directory " + root + " holds files of another program ("
+                    + foreign.get(0) + "); choose an empty one with dir");
         }
     }
 
@@ -203,12 +202,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
     }
 
     static boolean isFilled(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return false;
-        }
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.findAny().isPresent();
-        }
+        return Files.isDirectory(directory) && !FileOperations.list(directory).isEmpty();
     }
 
     public Path root() {

@@ -3,13 +3,9 @@ package io.stanchion.node.storage;
 import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.cipher.Encryption;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
 
 /**
@@ -30,17 +26,7 @@ final class EncryptionKeyCheckFile {
             return;
         }
         String text = "# the data here is encrypted; do not edit\n" + LINE + checkOf(encryption) + "\n";
-        try (FileChannel out = FileChannel.open(
-                root.resolve(NAME),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.TRUNCATE_EXISTING)) {
-            ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-            while (bytes.hasRemaining()) {
-                out.write(bytes);
-            }
-            out.force(true);
-        }
+        AtomicFileWriter.writeAndSync(root.resolve(NAME), text);
         FileOperations.syncDirectory(root);
     }
 

@@ -1,6 +1,7 @@
 package io.stanchion.node.storage;
 
 import io.stanchion.node.config.io.IoErrors;
+import io.stanchion.platform.FileOperations;
 import io.stanchion.platform.Platform;
 import io.stanchion.platform.PrivateFiles;
 import io.stanchion.raftsm.store.Directories;
@@ -129,12 +130,9 @@ public final class MemoryStore implements AutoCloseable {
     }
 
     private static void deleteThoseOfTheDead(Path base) throws IOException {
-        List<Path> locks;
-        try (Stream<Path> files = Files.list(base)) {
-            locks = files.filter(file -> isForeignLock(String.valueOf(file.getFileName())))
-                    .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && Files.isWritable(file))
-                    .toList();
-        }
+        List<Path> locks = FileOperations.list(base).stream().filter(file -> isForeignLock(String.valueOf(file.getFileName())))
+                .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && Files.isWritable(file))
+                .toList();
         for (Path lock : locks) {
             deleteIfDead(lock);
         }

@@ -1,6 +1,7 @@
 package io.stanchion.node.storage;
 
 import io.stanchion.node.config.io.IoErrors;
+import io.stanchion.platform.FileOperations;
 import io.stanchion.platform.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,9 +58,7 @@ public final class PrivateDirectory {
     }
 
     private static boolean holdsOnly(Path directory, Predicate<String> isOwn) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.map(file -> String.valueOf(file.getFileName())).allMatch(isOwn.or("lost+found"::equals));
-        }
+        return FileOperations.listNames(directory).stream().allMatch(isOwn.or("lost+found"::equals));
     }
 
     /** Creates a subdirectory that the group can read, unless it exists. So the mode of the parent decides whether the group has access. */

@@ -13,7 +13,6 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -187,10 +186,8 @@ public final class QuarantineDirectory {
 
     /** Oldest first. */
     private List<Path> directories() throws IOException {
-        try (Stream<Path> files = Files.list(root)) {
-            return files.filter(file -> file.getFileName().toString().startsWith(DIRECTORY_PREFIX))
-                    .sorted()
-                    .toList();
-        }
+        return FileOperations.list(root).stream().filter(file -> file.getFileName().toString().startsWith(DIRECTORY_PREFIX))
+                .sorted()
+                .toList();
     }
 }

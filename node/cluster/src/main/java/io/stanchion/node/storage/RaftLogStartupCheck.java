@@ -1,5 +1,6 @@
 package io.stanchion.node.storage;
 
+import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.ratis.DryRunReplay;
 import io.stanchion.raftsm.ratis.GroupMember;
 import io.stanchion.raftsm.store.LogPosition;
@@ -15,7 +16,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
@@ -153,11 +153,9 @@ public final class RaftLogStartupCheck {
         if (!Files.isDirectory(raft)) {
             return Optional.empty();
         }
-        try (Stream<Path> groups = Files.list(raft)) {
-            return groups.map(group -> group.resolve("current"))
-                    .filter(Files::isDirectory)
-                    .findFirst();
-        }
+        return FileOperations.list(raft).stream().map(group -> group.resolve("current"))
+                .filter(Files::isDirectory)
+                .findFirst();
     }
 
     /** The segments that Ratis no longer writes to. */
@@ -191,12 +189,10 @@ public final class RaftLogStartupCheck {
     }
 
     static List<LogSegmentFile> segments(Path current) throws IOException {
-        try (Stream<Path> files = Files.list(current)) {
-            return files.map(LogSegmentFile::of)
-                    .flatMap(Optional::stream)
-                    .sorted(Comparator.comparingLong(LogSegmentFile::start))
-                    .toList();
-        }
+        return FileOperations.list(current).stream().map(LogSegmentFile::of)
+                .flatMap(Optional::stream)
+                .sorted(Comparator.comparingLong(LogSegmentFile::start))
+                .toList();
     }
 
     static long term(Path directory, boolean isNew) throws IOException {

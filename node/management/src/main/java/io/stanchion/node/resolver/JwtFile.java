@@ -4,13 +4,13 @@ import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.Jwt;
 import io.stanchion.node.config.io.IoErrors;
+import io.stanchion.platform.FileOperations;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Reads stored JWTs. A corrupt file is a fault of its JWT, and not of the directory, so it cannot keep a node from starting. */
 final class JwtFile {
@@ -28,9 +28,7 @@ final class JwtFile {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> file.toString().endsWith(SUFFIX)).toList();
-        }
+        return FileOperations.list(directory).stream().filter(file -> file.toString().endsWith(SUFFIX)).toList();
     }
 
     static void checkName(Path file, AccountJwt account) throws JwtException {

@@ -1,5 +1,6 @@
 package io.stanchion.node.sql;
 
+import io.stanchion.platform.FileOperations;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -10,7 +11,6 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,10 +93,8 @@ final class Drivers {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> file.toString().endsWith(".jar"))
-                    .sorted()
-                    .toList();
-        }
+        return FileOperations.list(directory).stream().filter(file -> file.toString().endsWith(".jar"))
+                .sorted()
+                .toList();
     }
 }

@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,9 +101,7 @@ public final class BackupDirectory implements AutoCloseable {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.map(file -> String.valueOf(file.getFileName())).toList();
-        }
+        return FileOperations.listNames(directory);
     }
 
     private static FileChannel locked(Path root, FileChannel lockFile, boolean isShared) throws IOException {
@@ -150,10 +147,8 @@ public final class BackupDirectory implements AutoCloseable {
     }
 
     private List<Path> manifests() throws IOException {
-        try (Stream<Path> files = Files.list(root.resolve(BACKUPS))) {
-            return files.filter(file -> !file.toString().endsWith(AtomicFileWriter.NEXT))
-                    .toList();
-        }
+        return FileOperations.list(root.resolve(BACKUPS)).stream().filter(file -> !file.toString().endsWith(AtomicFileWriter.NEXT))
+                .toList();
     }
 
     /**

@@ -3,6 +3,7 @@ package io.stanchion.node.cli.importer;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.node.oldstore.StoredDurable;
+import io.stanchion.platform.FileOperations;
 import io.stanchion.proto.filestore.ClientDelete;
 import io.stanchion.proto.filestore.ClientInfo;
 import io.stanchion.proto.filestore.ServerInfo;
@@ -117,10 +118,8 @@ final class OldFileStore implements OldNodeStore {
     @Override
     public List<String> channels() throws IOException {
         List<String> names = new ArrayList<>();
-        try (Stream<Path> directories = Files.list(root)) {
-            for (Path directory : directories.filter(OldFileStore::isChannel).toList()) {
-                names.add(channelIn(directory));
-            }
+        for (Path directory : FileOperations.list(root).stream().filter(OldFileStore::isChannel).toList()) {
+            names.add(channelIn(directory));
         }
         return names.stream().sorted().toList();
     }
@@ -172,12 +171,10 @@ final class OldFileStore implements OldNodeStore {
     private List<Path> slices(String channel) throws IOException {
         record Slice(long number, Path file) {}
         List<Slice> slices = new ArrayList<>();
-        try (Stream<Path> files = Files.list(root.resolve(channel))) {
-            for (Path file : files.toList()) {
-                Matcher name = SLICE.matcher(String.valueOf(file.getFileName()));
-                if (name.matches()) {
-                    slices.add(new Slice(Long.parseLong(name.group(1)), file));
-                }
+        for (Path file : FileOperations.list(root.resolve(channel))) {
+            Matcher name = SLICE.matcher(String.valueOf(file.getFileName()));
+            if (name.matches()) {
+                slices.add(new Slice(Long.parseLong(name.group(1)), file));
             }
         }
         return slices.stream()

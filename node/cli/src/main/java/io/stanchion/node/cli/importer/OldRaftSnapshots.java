@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.importer;
 
+import io.stanchion.platform.FileOperations;
 import io.stanchion.proto.filestore.RaftSnapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -50,12 +51,10 @@ final class OldRaftSnapshots {
             all = List.of();
             return;
         }
-        try (Stream<Path> directories = Files.list(dir)) {
-            all = directories
-                    .flatMap(OldRaftSnapshots::named)
-                    .sorted(Comparator.comparingLong(Named::index).reversed())
-                    .toList();
-        }
+        all = FileOperations.list(dir).stream()
+                .flatMap(OldRaftSnapshots::named)
+                .sorted(Comparator.comparingLong(Named::index).reversed())
+                .toList();
     }
 
     private static Stream<Named> named(Path dir) {

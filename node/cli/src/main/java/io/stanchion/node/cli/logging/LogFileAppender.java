@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Stream;
 import org.apache.logging.log4j.core.LogEvent;
 import org.apache.logging.log4j.core.appender.AbstractAppender;
 import org.apache.logging.log4j.core.config.Property;
@@ -132,14 +131,12 @@ final class LogFileAppender extends AbstractAppender {
             return;
         }
         String prefix = path.getFileName() + ".";
-        try (Stream<Path> files = Files.list(path.toAbsolutePath().getParent())) {
-            List<Path> backups = files.filter(
-                            file -> String.valueOf(file.getFileName()).startsWith(prefix) && isBackup(file, prefix))
-                    .sorted()
-                    .toList();
-            for (Path old : backups.subList(0, Math.max(0, backups.size() - (wanted.filesMax() - 1)))) {
-                Files.delete(old);
-            }
+        List<Path> backups = FileOperations.list(path.toAbsolutePath().getParent()).stream().filter(
+                        file -> String.valueOf(file.getFileName()).startsWith(prefix) && isBackup(file, prefix))
+                .sorted()
+                .toList();
+        for (Path old : backups.subList(0, Math.max(0, backups.size() - (wanted.filesMax() - 1)))) {
+            Files.delete(old);
         }
     }
 

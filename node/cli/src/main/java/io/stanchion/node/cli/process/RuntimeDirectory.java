@@ -1,18 +1,17 @@
 package io.stanchion.node.cli.process;
 
+import io.stanchion.platform.FileOperations;
 import io.stanchion.platform.Platform;
 import io.stanchion.platform.PrivateFiles;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -79,11 +78,9 @@ public record RuntimeDirectory(Path path, long pid) {
     }
 
     private static Stream<Path> list(Path directory) {
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
-            List<Path> paths = new ArrayList<>();
-            entries.forEach(paths::add);
-            return paths.stream();
-        } catch (IOException | DirectoryIteratorException e) {
+        try {
+            return FileOperations.list(directory).stream();
+        } catch (IOException | UncheckedIOException e) {
             return Stream.empty(); // it does not exist, or belongs to another user
         }
     }
