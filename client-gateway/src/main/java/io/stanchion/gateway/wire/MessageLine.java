@@ -1,5 +1,8 @@
 package io.stanchion.gateway.wire;
 
+import static io.stanchion.gateway.wire.DecimalCodec.digits;
+import static io.stanchion.gateway.wire.DecimalCodec.writeNumber;
+
 import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.JetStreamPageFormat;
 import io.stanchion.gateway.core.Message;
@@ -194,24 +197,6 @@ public final class MessageLine {
         reply.writeTo(target, 1);
         target[1 + reply.length()] = ' ';
         return 2 + reply.length();
-    }
-
-    private static int digits(int number) {
-        int digits = 1;
-        for (int rest = number / 10; rest > 0; rest /= 10) {
-            digits++;
-        }
-        return digits;
-    }
-
-    private static int writeNumber(byte[] target, int from, int number) {
-        int digits = digits(number);
-        int rest = number;
-        for (int i = from + digits - 1; i >= from; i--) {
-            target[i] = (byte) ('0' + rest % 10);
-            rest /= 10;
-        }
-        return from + digits;
     }
 
     private static int writeEnd(byte[] target, int from) {

@@ -20,10 +20,6 @@ public final class NatsParser extends IncrementalParser<NatsSink> {
     private static final byte LF = '\n';
     private static final byte CR = '\r';
     private static final int ARGUMENTS_MAX = 5;
-    /** A size has at most 9 digits, so it cannot overflow. */
-    private static final int SIZE_DIGITS_MAX = 9;
-
-    private static final int NO_SIZE = -1;
     /** A line with more blanks than this before its arguments is too long. */
     private static final int BLANKS_MAX = 1024;
     /** How much of an unknown operation is logged. */
@@ -219,7 +215,7 @@ public final class NatsParser extends IncrementalParser<NatsSink> {
         }
         int total = readSize(argumentCount - 1);
         int headers = sizes == 1 ? 0 : readSize(argumentCount - 2);
-        if (total == NO_SIZE || headers == NO_SIZE || headers > total) {
+        if (total == DecimalCodec.NO_NUMBER || headers == DecimalCodec.NO_NUMBER || headers > total) {
             return badArguments(verb + " Bad or Missing Size", from, to, sink);
         }
         if (total > payloadMax) {
@@ -346,20 +342,7 @@ public final class NatsParser extends IncrementalParser<NatsSink> {
     }
 
     private int readSize(int index) {
-        int from = arguments[2 * index];
-        int to = arguments[2 * index + 1];
-        if (to - from > SIZE_DIGITS_MAX) {
-            return NO_SIZE;
-        }
-        int size = 0;
-        for (int i = from; i < to; i++) {
-            int digit = line[i] - '0';
-            if (digit < 0 || digit > 9) {
-                return NO_SIZE;
-            }
-            size = size * 10 + digit;
-        }
-        return size;
+        return DecimalCodec.parse(line, arguments[2 * index], arguments[2 * index + 1]);
     }
 
     private byte[] argument(int index) {

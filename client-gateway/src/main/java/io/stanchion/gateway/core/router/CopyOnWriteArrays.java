@@ -30,4 +30,10 @@ final class CopyOnWriteArrays {
         copy[index] = added;
         return copy;
     }
+
+    static <T> T[] replacedAt(T[] array, int index, T element) {
+        T[] copy = array.clone();
+        copy[index] = element;
+        return copy;
+    }
 }

@@ -92,7 +92,7 @@ final class LocalInterestList {
         if (last < 0 || chunks[last].length == CHUNK_LENGTH) {
             return changed(CopyOnWriteArrays.with(chunks, new LocalInterest[] {added}), added.scope(), 1);
         }
-        return changed(replaced(last, CopyOnWriteArrays.with(chunks[last], added)), added.scope(), 1);
+        return changed(CopyOnWriteArrays.replacedAt(chunks, last, CopyOnWriteArrays.with(chunks[last], added)), added.scope(), 1);
     }
 
     /** The list itself if it does not have this subscription. */
@@ -101,17 +101,11 @@ final class LocalInterestList {
             LocalInterest[] rest = CopyOnWriteArrays.without(chunks[i], removed);
             if (rest != chunks[i]) {
                 LocalInterest[][] others =
-                        rest.length == 0 ? CopyOnWriteArrays.without(chunks, chunks[i]) : replaced(i, rest);
+                        rest.length == 0 ? CopyOnWriteArrays.without(chunks, chunks[i]) : CopyOnWriteArrays.replacedAt(chunks, i, rest);
                 return changed(others, removed.scope(), -1);
             }
         }
         return this;
-    }
-
-    private LocalInterest[][] replaced(int index, LocalInterest[] changed) {
-        LocalInterest[][] copy = chunks.clone();
-        copy[index] = changed;
-        return copy;
     }
 
     private LocalInterestList changed(LocalInterest[][] changed, SubscriptionScope scope, int by) {

@@ -1,6 +1,9 @@
 package io.stanchion.gateway.core.router;
 
-import java.util.Arrays;
+import static io.stanchion.gateway.core.router.CopyOnWriteArrays.replacedAt;
+import static io.stanchion.gateway.core.router.CopyOnWriteArrays.withAt;
+import static io.stanchion.gateway.core.router.CopyOnWriteArrays.withoutAt;
+
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -68,15 +71,7 @@ final class TokenMap {
 
     /** Applies the function to each child; children that become empty are removed. */
     TokenMap mapped(UnaryOperator<TrieNode> change) {
-        TokenMap result = this;
-        for (Object slot : slots) {
-            if (slot instanceof TokenMap map) {
-                result = map.mappedInto(result, change);
-            } else {
-                result = result.replaced((TrieNode) slot, change);
-            }
-        }
-        return result;
+        return mappedInto(this, change);
     }
 
     private TokenMap mappedInto(TokenMap root, UnaryOperator<TrieNode> change) {
@@ -100,28 +95,28 @@ final class TokenMap {
     private TokenMap with(TrieNode child, int shift) {
         if (shift > LAST_SHIFT) {
             int found = findInBucket(child.hash(), child.token(), 0, child.token().length);
-            return new TokenMap(0, found < 0 ? inserted(slots.length, child) : set(found, child));
+            return new TokenMap(0, found < 0 ? withAt(slots, slots.length, child) : replacedAt(slots, found, child));
         }
         int bit = bit(child.hash(), shift);
         int index = index(bit);
         if ((bitmap & bit) == 0) {
-            return new TokenMap(bitmap | bit, inserted(index, child));
+            return new TokenMap(bitmap | bit, withAt(slots, index, child));
         }
         if (slots[index] instanceof TokenMap map) {
-            return new TokenMap(bitmap, set(index, map.with(child, shift + BITS)));
+            return new TokenMap(bitmap, replacedAt(slots, index, map.with(child, shift + BITS)));
         }
         TrieNode present = (TrieNode) slots[index];
         if (present.hasTokenOf(child)) {
-            return new TokenMap(bitmap, set(index, child));
+            return new TokenMap(bitmap, replacedAt(slots, index, child));
         }
         TokenMap both = EMPTY.with(present, shift + BITS).with(child, shift + BITS);
-        return new TokenMap(bitmap, set(index, both));
+        return new TokenMap(bitmap, replacedAt(slots, index, both));
     }
 
     private TokenMap without(TrieNode child, int shift) {
         if (shift > LAST_SHIFT) {
             int found = findInBucket(child.hash(), child.token(), 0, child.token().length);
-            return found < 0 ? this : new TokenMap(0, removed(found));
+            return found < 0 ? this : new TokenMap(0, withoutAt(slots, found));
         }
         int bit = bit(child.hash(), shift);
         int index = index(bit);
@@ -131,9 +126,9 @@ final class TokenMap {
         if (slots[index] instanceof TokenMap map) {
             TokenMap rest = map.without(child, shift + BITS);
             Object slot = rest.slots.length == 1 && rest.slots[0] instanceof TrieNode last ? last : rest;
-            return new TokenMap(bitmap, set(index, slot));
+            return new TokenMap(bitmap, replacedAt(slots, index, slot));
         }
-        return ((TrieNode) slots[index]).hasTokenOf(child) ? new TokenMap(bitmap & ~bit, removed(index)) : this;
+        return ((TrieNode) slots[index]).hasTokenOf(child) ? new TokenMap(bitmap & ~bit, withoutAt(slots, index)) : this;
     }
 
     private int findInBucket(int hash, byte[] source, int from, int to) {
@@ -151,24 +146,5 @@ final class TokenMap {
 
     private int index(int bit) {
         return Integer.bitCount(bitmap & (bit - 1));
-    }
-
-    private Object[] set(int index, Object slot) {
-        Object[] copy = slots.clone();
-        copy[index] = slot;
-        return copy;
-    }
-
-    private Object[] inserted(int index, Object slot) {
-        Object[] copy = Arrays.copyOf(slots, slots.length + 1);
-        System.arraycopy(slots, index, copy, index + 1, slots.length - index);
-        copy[index] = slot;
-        return copy;
-    }
-
-    private Object[] removed(int index) {
-        Object[] copy = Arrays.copyOf(slots, slots.length - 1);
-        System.arraycopy(slots, index + 1, copy, index, slots.length - index - 1);
-        return copy;
     }
 }

@@ -2,17 +2,13 @@ package io.stanchion.gateway.link.wire;
 
 import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.wire.DecimalCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** The control line that a {@link LinkParser} is reading, copied to an array and split into arguments. Reused for each line. */
 final class LinkLine {
-    static final int NO_NUMBER = -1;
-
-    /** A number has at most 9 digits, so it cannot overflow. */
-    private static final int DIGITS_MAX = 9;
-
     /** A longer line gets temporary arrays. */
     private static final int KEPT_BYTES = 256;
 
@@ -131,20 +127,9 @@ final class LinkLine {
         return previous != null && is(index, previous) ? previous : subject(index);
     }
 
-    /** The argument as a number of 0 or more; otherwise {@link #NO_NUMBER}. */
+    /** The argument as a number of 0 or more; otherwise {@link DecimalCodec#NO_NUMBER}. */
     int number(int index) {
-        if (length(index) > DIGITS_MAX) {
-            return NO_NUMBER;
-        }
-        int number = 0;
-        for (int i = bounds[2 * index]; i < bounds[2 * index + 1]; i++) {
-            int digit = bytes[i] - '0';
-            if (digit < 0 || digit > 9) {
-                return NO_NUMBER;
-            }
-            number = number * 10 + digit;
-        }
-        return number;
+        return DecimalCodec.parse(bytes, bounds[2 * index], bounds[2 * index + 1]);
     }
 
     private int length(int index) {

@@ -6,6 +6,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.link.wire.LinkSink.Violation;
+import io.stanchion.gateway.wire.DecimalCodec;
 import io.stanchion.gateway.wire.IncrementalParser;
 import io.stanchion.gateway.wire.LargePayloadCollector;
 import io.stanchion.gateway.wire.NatsLineEncoder;
@@ -170,7 +171,7 @@ public final class LinkParser extends IncrementalParser<LinkSink> {
         int patternAt = (namesCluster ? 1 : 0) + (protocol.namesAccount() ? 1 : 0);
         boolean hasQueue = line.count() == patternAt + (isPlus ? 3 : 2);
         int weight = !isPlus ? 0 : hasQueue ? line.number(patternAt + 2) : 1;
-        if ((!hasQueue && line.count() != patternAt + 1) || weight == LinkLine.NO_NUMBER) {
+        if ((!hasQueue && line.count() != patternAt + 1) || weight == DecimalCodec.NO_NUMBER) {
             failArguments(verb, sink);
             return;
         }

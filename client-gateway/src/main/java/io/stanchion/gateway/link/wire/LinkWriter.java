@@ -3,6 +3,7 @@ package io.stanchion.gateway.link.wire;
 import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.wire.DecimalCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -138,16 +139,8 @@ public final class LinkWriter {
     }
 
     private void addNumber(int number) {
-        int digits = 1;
-        for (int rest = number / 10; rest > 0; rest /= 10) {
-            digits++;
-        }
-        int at = addArgument(digits);
-        int rest = number;
-        for (int i = at + digits - 1; i >= at; i--) {
-            bytes[i] = (byte) ('0' + rest % 10);
-            rest /= 10;
-        }
+        int at = addArgument(DecimalCodec.digits(number));
+        DecimalCodec.writeNumber(bytes, at, number);
     }
 
     /** Writes a blank, makes space for an argument and a line end, and returns the position of the argument. May replace the array. */

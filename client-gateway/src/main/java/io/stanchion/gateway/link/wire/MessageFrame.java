@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
+import io.stanchion.gateway.wire.DecimalCodec;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -81,7 +82,7 @@ public final class MessageFrame {
         }
         contentLength = line.number(line.count() - 1);
         headerBytes = sizeCount == 1 ? 0 : line.number(sizesAt);
-        if (headerBytes == LinkLine.NO_NUMBER || contentLength < headerBytes) {
+        if (headerBytes == DecimalCodec.NO_NUMBER || contentLength < headerBytes) {
             return false;
         }
         account = prefixCount > 0 ? line.subject(prefixCount - 1, account) : null;
