@@ -25,9 +25,7 @@ final class ClientInfoJson {
                 Json.writeIfSet(json, "lang", client.lang());
                 Json.writeIfSet(json, "ver", client.version());
             }
-            if (client.roundTripNanos() > 0) {
-                json.writeNumberField("rtt", client.roundTripNanos());
-            }
+            Json.writeIfSet(json, "rtt", client.roundTripNanos());
             if (server != null) {
                 json.writeStringField("server", server.serverName());
                 Json.writeIfSet(json, "cluster", server.cluster());

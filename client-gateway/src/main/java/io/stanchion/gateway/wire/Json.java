@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.PrettyPrinter;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
@@ -17,7 +18,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of Jackson, and the limits for all JSON that the program reads. Callers limit the length of the text. Thread-safe.
@@ -132,8 +135,13 @@ public final class Json {
 
     /** An object as one line. */
     public static String compact(Fields fields) {
-        StringWriter text = new StringWriter();
+        return print(new StringWriter(), null, fields);
+    }
+
+    /** @param text collects the object in memory, and returns it from {@code toString} */
+    public static String print(Writer text, @Nullable PrettyPrinter layout, Fields fields) {
         try (JsonGenerator json = FACTORY.createGenerator(text)) {
+            json.setPrettyPrinter(layout);
             json.writeStartObject();
             fields.write(json);
             json.writeEndObject();
@@ -147,6 +155,13 @@ public final class Json {
     public static void writeIfSet(JsonGenerator json, String name, String value) throws IOException {
         if (!value.isEmpty()) {
             json.writeStringField(name, value);
+        }
+    }
+
+    /** Omits the field if the number is 0. */
+    public static void writeIfSet(JsonGenerator json, String name, long value) throws IOException {
+        if (value != 0) {
+            json.writeNumberField(name, value);
         }
     }
 

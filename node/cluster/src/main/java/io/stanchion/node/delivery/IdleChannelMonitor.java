@@ -1,5 +1,6 @@
 package io.stanchion.node.delivery;
 
+import io.stanchion.node.config.syntax.Sizes;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ExpireChannelProto;
 import io.stanchion.raftsm.effect.Effect;
@@ -8,7 +9,6 @@ import io.stanchion.raftsm.effect.Effect.ChannelCreated;
 import io.stanchion.raftsm.effect.Effect.ChannelDeleted;
 import io.stanchion.raftsm.effect.Effect.LimitsReached;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,7 +20,6 @@ import org.slf4j.LoggerFactory;
  */
 final class IdleChannelMonitor {
     private static final Logger logger = LoggerFactory.getLogger(IdleChannelMonitor.class);
-    private static final String UNITS = "KMGTPE";
 
     private final Proposer proposer;
     private final Clocks clocks;
@@ -61,18 +60,8 @@ final class IdleChannelMonitor {
                 full.channel(),
                 full.messages(),
                 full.maxMessages(),
-                size(full.bytes()),
-                size(full.maxBytes()));
-    }
-
-    /** A size as nats-streaming-server writes it: {@code 512 B}, {@code 1.50 KB}. */
-    static String size(long bytes) {
-        if (bytes < 1024) {
-            return bytes + " B";
-        }
-        int unit = (63 - Long.numberOfLeadingZeros(bytes)) / 10;
-        double inUnits = bytes / (double) (1L << (unit * 10));
-        return String.format(Locale.ROOT, "%.2f %sB", inUnits, UNITS.charAt(unit - 1));
+                Sizes.printRounded(full.bytes()),
+                Sizes.printRounded(full.maxBytes()));
     }
 
     void fire() {

@@ -122,10 +122,13 @@ public final class PeerServer implements AutoCloseable {
         slow.shutdownNow();
     }
 
-    private String objection(String callersCluster) {
-        return callersCluster.equals(clusterId)
-                ? ""
-                : "this is a node of cluster " + clusterId + ", not of " + callersCluster;
+    /** Returns whether the call was refused. */
+    private boolean refuseOtherCluster(String callersCluster, StreamObserver<?> caller) {
+        if (callersCluster.equals(clusterId)) {
+            return false;
+        }
+        caller.onError(refusal("this is a node of cluster " + clusterId + ", not of " + callersCluster));
+        return true;
     }
 
     private static Throwable refusal(String objection) {
@@ -154,9 +157,7 @@ public final class PeerServer implements AutoCloseable {
 
         @Override
         public void pullCheckpoint(PullRequest request, StreamObserver<CheckpointChunk> receiver) {
-            String objection = objection(request.getClusterId());
-            if (!objection.isEmpty()) {
-                receiver.onError(refusal(objection));
+            if (refuseOtherCluster(request.getClusterId(), receiver)) {
                 return;
             }
             slow.execute(new CheckpointSender(
@@ -166,9 +167,7 @@ public final class PeerServer implements AutoCloseable {
 
         @Override
         public void backup(BackupRequest request, StreamObserver<CheckpointChunk> receiver) {
-            String objection = objection(request.getClusterId());
-            if (!objection.isEmpty()) {
-                receiver.onError(refusal(objection));
+            if (refuseOtherCluster(request.getClusterId(), receiver)) {
                 return;
             }
             slow.execute(new BackupSender(
@@ -179,9 +178,7 @@ public final class PeerServer implements AutoCloseable {
 
         @Override
         public void reportBackup(BackupReport report, StreamObserver<BackupReportReply> caller) {
-            String objection = objection(report.getClusterId());
-            if (!objection.isEmpty()) {
-                caller.onError(refusal(objection));
+            if (refuseOtherCluster(report.getClusterId(), caller)) {
                 return;
             }
             lastBackup = Instant.now();
@@ -191,9 +188,7 @@ public final class PeerServer implements AutoCloseable {
 
         @Override
         public void peerState(PeerStateRequest request, StreamObserver<PeerStateReply> caller) {
-            String objection = objection(request.getClusterId());
-            if (!objection.isEmpty()) {
-                caller.onError(refusal(objection));
+            if (refuseOtherCluster(request.getClusterId(), caller)) {
                 return;
             }
             try {
@@ -215,9 +210,7 @@ public final class PeerServer implements AutoCloseable {
 
         @Override
         public void discover(NodeReport report, StreamObserver<NodeReport> caller) {
-            String objection = objection(report.getClusterId());
-            if (!objection.isEmpty()) {
-                caller.onError(refusal(objection));
+            if (refuseOtherCluster(report.getClusterId(), caller)) {
                 return;
             }
             try {
@@ -250,9 +243,7 @@ public final class PeerServer implements AutoCloseable {
 
         @Override
         public void change(ChangeRequest request, StreamObserver<ChangeReply> caller) {
-            String objection = objection(request.getClusterId());
-            if (!objection.isEmpty()) {
-                caller.onError(refusal(objection));
+            if (refuseOtherCluster(request.getClusterId(), caller)) {
                 return;
             }
             String who = request.getCaller() + " (" + CallerAddressInterceptor.present() + ")";
@@ -279,9 +270,7 @@ public final class PeerServer implements AutoCloseable {
 
         @Override
         public void admin(AdminRequest request, StreamObserver<AdminReply> caller) {
-            String objection = request.getClusterId().isEmpty() ? "" : objection(request.getClusterId());
-            if (!objection.isEmpty()) {
-                caller.onError(refusal(objection));
+            if (!request.getClusterId().isEmpty() && refuseOtherCluster(request.getClusterId(), caller)) {
                 return;
             }
             AdminRequest located = request.getPassedOn()
@@ -312,9 +301,7 @@ public final class PeerServer implements AutoCloseable {
         /** @param done for the audit line. A refusal leaves none, because the node asks again until it succeeds. */
         private void change(
                 MemberRequest request, StreamObserver<MemberReply> caller, String done, MemberChange change) {
-            String objection = objection(request.getClusterId());
-            if (!objection.isEmpty()) {
-                caller.onError(refusal(objection));
+            if (refuseOtherCluster(request.getClusterId(), caller)) {
                 return;
             }
             String who = "node " + request.getNodeId() + " (" + CallerAddressInterceptor.present() + ")";

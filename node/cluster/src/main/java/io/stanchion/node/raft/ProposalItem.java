@@ -62,10 +62,31 @@ sealed interface ProposalItem {
     /** The work was refused and will never be done. */
     void refuse(Refusal reason);
 
-    private static Refusal.Code refusalOf(AppendableMessage publication, StoreAdmissionPolicy constraints) {
-        ByteBuf data = publication.largeData();
+    /** A published message, or a part of it. */
+    sealed interface MessagePart extends ProposalItem {
+        AppendableMessage publication();
+
+        @Override
+        default boolean isClientRequest() {
+            return true;
+        }
+
+        @Override
+        default String account() {
+            return QualifiedName.accountOf(publication().channel());
+        }
+
+        @Override
+        default String publisher() {
+            return publication().publisher();
+        }
+
+        @Override
+        default Refusal.Code refusalBy(StoreAdmissionPolicy constraints) {
+            ByteBuf data = publication().largeData();
         return constraints.refusalOf(
-                publication.channel(), publication.recordBytes() + (data == null ? 0 : data.readableBytes()));
+                publication().channel(), publication().recordBytes() + (data == null ? 0 : data.readableBytes()));
+        }
     }
 
     /** @param upload null unless the data of the message precedes it in {@link Chunk}s */
@@ -73,7 +94,7 @@ sealed interface ProposalItem {
             AppendableMessage publication,
             int bytes,
             long queuedNanos,
-            @Nullable LargeMessageUpload upload) implements ProposalItem {
+            @Nullable LargeMessageUpload upload) implements MessagePart {
         /** Names and answer of usual length. */
         private static final int OVERHEAD_BYTES = 64;
 
@@ -96,26 +117,6 @@ sealed interface ProposalItem {
         }
 
         @Override
-        public boolean isClientRequest() {
-            return true;
-        }
-
-        @Override
-        public String account() {
-            return QualifiedName.accountOf(publication.channel());
-        }
-
-        @Override
-        public String publisher() {
-            return publication.publisher();
-        }
-
-        @Override
-        public Refusal.Code refusalBy(StoreAdmissionPolicy constraints) {
-            return refusalOf(publication, constraints);
-        }
-
-        @Override
         public void refuse(Refusal reason) {
             publication.onRefused(reason);
         }
@@ -123,7 +124,7 @@ sealed interface ProposalItem {
 
     /** A part of the data of a large message. If a chunk is refused, the log refuses the message, so a chunk needs no answer. */
     record Chunk(AppendableMessage publication, LargeMessageUpload upload, int offset, long queuedNanos)
-            implements ProposalItem {
+            implements MessagePart {
         private static final int OVERHEAD_BYTES = 64;
 
         @Override
@@ -140,26 +141,6 @@ sealed interface ProposalItem {
         @Override
         public boolean isLarge() {
             return true;
-        }
-
-        @Override
-        public boolean isClientRequest() {
-            return true;
-        }
-
-        @Override
-        public String account() {
-            return QualifiedName.accountOf(publication.channel());
-        }
-
-        @Override
-        public String publisher() {
-            return publication.publisher();
-        }
-
-        @Override
-        public Refusal.Code refusalBy(StoreAdmissionPolicy constraints) {
-            return refusalOf(publication, constraints);
         }
 
         @Override

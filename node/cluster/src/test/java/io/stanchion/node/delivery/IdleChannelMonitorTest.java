@@ -3,6 +3,7 @@ package io.stanchion.node.delivery;
 import static io.stanchion.node.delivery.LeaderFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.node.config.syntax.Sizes;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ExpireChannelProto;
 import io.stanchion.raftsm.effect.Effect.ArmIdleTimer;
@@ -92,7 +93,7 @@ class IdleChannelMonitorTest {
     @CsvSource({"0, 0 B", "1023, 1023 B", "1024, 1.00 KB", "1536, 1.50 KB", "1048576, 1.00 MB", "1024000000, 976.56 MB"
     })
     void shouldWriteSizesAsTheReferenceDoes(long bytes, String expected) {
-        assertThat(IdleChannelMonitor.size(bytes)).isEqualTo(expected);
+        assertThat(Sizes.printRounded(bytes)).isEqualTo(expected);
     }
 
     private static ExpireChannelProto delete(String channel, long id) {

@@ -9,8 +9,6 @@ import com.fasterxml.jackson.core.util.Separators;
 import io.stanchion.gateway.wire.Json;
 import io.stanchion.memory.MemoryPlan;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.io.Writer;
 
 /** Prints JSON like a Go server: two blanks of indentation per level, and {@code {}} or {@code []} for empty values. */
 public final class GoStyleJsonPrinter {
@@ -28,32 +26,13 @@ public final class GoStyleJsonPrinter {
     static Page page(MemoryPlan memory, Json.Fields fields) {
         BoundedPageWriter text = new BoundedPageWriter(memory);
         try {
-            return Page.json(Page.OK, indented(text, fields));
+            return Page.json(Page.OK, Json.print(text, PRINTER.createInstance(), fields));
         } catch (BoundedPageWriter.TooLargeException e) {
             return Page.text(
                     Page.BAD_REQUEST,
                     "text/plain",
                     "this page would be larger than " + (text.bytesMax() >> 20)
                             + " MB; ask for a part with limit and offset, leave out subs, or raise STANCHION_HEAP\n");
-        }
-    }
-
-    private static String indented(Writer text, Json.Fields fields) {
-        try (JsonGenerator json = Json.FACTORY.createGenerator(text)) {
-            json.setPrettyPrinter(PRINTER.createInstance());
-            json.writeStartObject();
-            fields.write(json);
-            json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException("writing to memory cannot fail", e);
-        }
-        return text.toString();
-    }
-
-    /** Omits the field if the number is 0. */
-    public static void number(JsonGenerator json, String name, long value) throws IOException {
-        if (value != 0) {
-            json.writeNumberField(name, value);
         }
     }
 

@@ -2,6 +2,7 @@ package io.stanchion.node.monitor;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.stanchion.gateway.stan.StanCounters;
+import io.stanchion.gateway.wire.Json;
 import io.stanchion.node.digest.ComparisonStatus;
 import io.stanchion.node.monitor.StreamingJson.Channel;
 import io.stanchion.node.monitor.StreamingJson.ChannelNames;
@@ -88,8 +89,8 @@ final class StreamingPages {
             json.writeStringField("start_time", nodeInfo.start().toString());
             json.writeStringField("uptime", Uptime.print(Duration.between(nodeInfo.start(), now)));
             writeHoldings(json);
-            GoStyleJsonPrinter.number(json, "open_fds", ProcessStats.openFiles());
-            GoStyleJsonPrinter.number(json, "max_fds", ProcessStats.openFilesMax());
+            Json.writeIfSet(json, "open_fds", ProcessStats.openFiles());
+            Json.writeIfSet(json, "max_fds", ProcessStats.openFilesMax());
         });
     }
 
@@ -99,9 +100,7 @@ final class StreamingPages {
         json.writeNumberField("equal_index", comparison.equalIndex());
         json.writeStringField("digest", comparison.digest());
         json.writeNumberField("mismatches", comparison.mismatches());
-        if (!comparison.disagreement().isEmpty()) {
-            json.writeStringField("disagreement", comparison.disagreement());
-        }
+        Json.writeIfSet(json, "disagreement", comparison.disagreement());
         json.writeEndObject();
     }
 

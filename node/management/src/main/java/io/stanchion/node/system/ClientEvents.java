@@ -63,7 +63,7 @@ final class ClientEvents implements ConnectionListener {
         Json.writeIfSet(json, "name", client.name());
         Json.writeIfSet(json, "lang", client.lang());
         Json.writeIfSet(json, "ver", client.version());
-        GoStyleJsonPrinter.number(json, "rtt", client.roundTripNanos());
+        Json.writeIfSet(json, "rtt", client.roundTripNanos());
         Instant stop = client.stop();
         if (stop != null) {
             json.writeStringField("stop", stop.toString());

@@ -2,13 +2,13 @@ package io.stanchion.node.server;
 
 import io.stanchion.node.config.StreamingConfig.ChannelLimits;
 import io.stanchion.node.config.StreamingConfig.Limits;
+import io.stanchion.node.config.syntax.Sizes;
 import io.stanchion.proto.GoDuration;
 import io.stanchion.raftsm.model.limits.ChannelPattern;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.LongFunction;
 
 /** The table of limits that nats-streaming-server prints at its start, in exactly the same format. */
@@ -16,8 +16,6 @@ final class LimitsBanner {
     private static final Limits PRESET = new Limits(100, 1_000, 1_000_000, 1_024_000_000, 0, 0, List.of());
     private static final String HEAD = "---------- Store Limits ----------";
     private static final String LIST = " List of Channels ";
-    private static final String[] UNITS = {"B", "KB", "MB", "GB", "TB", "PB", "EB"};
-    private static final int STEP = 1_024;
     private static final Comparator<ChannelLimits> AS_LISTED =
             Comparator.comparing(limits -> sortKey(limits.pattern()));
 
@@ -134,16 +132,7 @@ final class LimitsBanner {
     }
 
     private static String size(long bytes) {
-        if (bytes == 0) {
-            return "unlimited";
-        }
-        double value = bytes;
-        int unit = 0;
-        while (value >= STEP && unit < UNITS.length - 1) {
-            value /= STEP;
-            unit++;
-        }
-        return unit == 0 ? bytes + " B" : String.format(Locale.ROOT, "%.2f %s", value, UNITS[unit]);
+        return bytes == 0 ? "unlimited" : Sizes.printRounded(bytes);
     }
 
     private static String age(long nanos) {

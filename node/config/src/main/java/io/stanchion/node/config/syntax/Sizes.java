@@ -52,4 +52,14 @@ public final class Sizes {
         }
         return Long.toString(bytes);
     }
+
+    /** A size as nats-streaming-server writes it: {@code 512 B}, {@code 1.50 KB}. */
+    public static String printRounded(long bytes) {
+        if (bytes < 1024) {
+            return bytes + " B";
+        }
+        int unit = (63 - Long.numberOfLeadingZeros(bytes)) / 10;
+        double inUnits = bytes / (double) (1L << (unit * 10));
+        return String.format(Locale.ROOT, "%.2f %sB", inUnits, "KMGTPE".charAt(unit - 1));
+    }
 }
