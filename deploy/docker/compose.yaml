@@ -8,6 +8,7 @@
 x-node: &node
   image: stanchion:0.1.0
   environment:
+    STANCHION_HEAP: 2g
     CLUSTER_SECRET: ${CLUSTER_SECRET:?write it into the file .env, as compose.yaml says}
   restart: unless-stopped
   stop_grace_period: 70s # a node that stops hands over its clients first

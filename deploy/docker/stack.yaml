@@ -11,6 +11,7 @@ version: "3.8"
 x-node: &node
   image: ${IMAGE:-stanchion:0.1.0}
   environment:
+    STANCHION_HEAP: 2g
     CLIENT_ADVERTISE: "{{.Node.Hostname}}:4222" # Swarm fills in the name of the machine, which clients must be able to resolve
   configs:
     - { source: stanchion, target: /etc/stanchion/stanchion.conf }

@@ -14,7 +14,7 @@
     <user>stanchion</user>
   </serviceaccount>
 
-  <env name="STANCHION_HEAP" value="1g"/>
+  <env name="STANCHION_HEAP" value="2g"/>
   <workingdirectory>%ProgramData%\Stanchion</workingdirectory>
   <executable>%BASE%\..\bin\stanchion.cmd</executable>
   <startarguments>-c stanchion.conf -P stanchion.pid</startarguments>

@@ -11,7 +11,7 @@ stan:
   upgradeAnyway: false # true for a single upgrade that is to repair nodes. Otherwise Helm refuses to upgrade while a node is not ready
   clusterID: "" # which clients have to know; the name of the release if empty
   waitForImport: false # true: serve no client until "stanchion import" has ended. It can stay true afterwards
-  heap: 1g # or for example 2g, which nats.limits.maxPayload above 32MB needs
+  heap: 2g # for three nodes; five need 3g, and a single node without JetStream 1g
   env: [] # more environment variables of the node, as in a pod
   securityContext: {} # of the containers, on top of a read-only root file system and no capabilities
 

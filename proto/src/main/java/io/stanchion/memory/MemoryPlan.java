@@ -14,12 +14,21 @@ public record MemoryPlan(long totalBytes) {
     /** A message that is larger than its pool is admitted alone, up to this part of the memory. */
     private static final int SPARE_PART = 8;
 
+    private static final long SLOW_GROWTH_FROM_BYTES = 1L << 30;
+
     /** The plan of a node or a tool that has the JVM to itself. */
     public static MemoryPlan ofWholeHeap() {
         return new MemoryPlan(HEAP_BYTES);
     }
 
+    /**
+     * A pool that grows slowly has the same size in heaps of 1 to 2 GB, and twice that size in 4 GB. If all pools grew with the heap, a larger heap
+     * would leave hardly more room for the fixed pools of a cluster.
+     */
     public long bytes(MemoryPool pool) {
+        if (pool.growsSlowly() && totalBytes > SLOW_GROWTH_FROM_BYTES) {
+            return Math.max(SLOW_GROWTH_FROM_BYTES, totalBytes / 2) / pool.divisor();
+        }
         return pool.divisor() == 0 ? pool.fixedBytes() : totalBytes / pool.divisor();
     }
 

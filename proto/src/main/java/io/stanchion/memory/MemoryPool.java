@@ -8,13 +8,13 @@ public enum MemoryPool {
     /** The default of {@code max_memory}. */
     REPLICATED_STATE(part(4), Scope.NODE, Level.BASE),
     SUBSCRIPTIONS(part(8), Scope.NODE, Level.BASE),
-    CONNECTIONS(part(16), Scope.NODE, Level.BASE),
-    CLIENT_LOGINS(part(32), Scope.NODE, Level.BASE),
-    EVICTABLE_ENTRIES(part(64), Scope.NODE, Level.BASE),
-    QUEUED_DELIVERIES(part(32), Scope.NODE, Level.BASE),
+    CONNECTIONS(slowPart(16), Scope.NODE, Level.BASE),
+    CLIENT_LOGINS(slowPart(32), Scope.NODE, Level.BASE),
+    EVICTABLE_ENTRIES(slowPart(64), Scope.NODE, Level.BASE),
+    QUEUED_DELIVERIES(slowPart(32), Scope.NODE, Level.BASE),
     /** The default of {@code parked_bytes}. */
     PARKED_REQUESTS(megabytes(32), Scope.NODE, Level.BASE),
-    PARKED_OVERRUN(part(32), Scope.NODE, Level.BASE),
+    PARKED_OVERRUN(slowPart(32), Scope.NODE, Level.BASE),
     PENDING_REPLIES(megabytes(8), Scope.NODE, Level.BASE),
     UNWRITTEN_RUNS(megabytes(32), Scope.NODE, Level.BASE),
     RECENT_RUNS(megabytes(32), Scope.NODE, Level.BASE),
@@ -22,11 +22,11 @@ public enum MemoryPool {
     RAFT_LOG_CACHE(megabytes(16), Scope.NODE, Level.BASE),
     PREFETCH(megabytes(32), Scope.NODE, Level.BASE),
     HTTP_REQUESTS(megabytes(16), Scope.NODE, Level.BASE),
-    MONITORING_PAGES(part(16), Scope.NODE, Level.BASE),
-    LINK_LOGINS(part(64), Scope.LINKS, Level.BASE),
-    JETSTREAM_REQUESTS(part(32), Scope.JETSTREAM, Level.BASE),
-    LEADER_CALLS(part(32), Scope.JETSTREAM, Level.BASE),
-    REPUBLISHING(part(64), Scope.JETSTREAM, Level.BASE),
+    MONITORING_PAGES(slowPart(16), Scope.NODE, Level.BASE),
+    LINK_LOGINS(slowPart(64), Scope.LINKS, Level.BASE),
+    JETSTREAM_REQUESTS(slowPart(32), Scope.JETSTREAM, Level.BASE),
+    LEADER_CALLS(slowPart(32), Scope.JETSTREAM, Level.BASE),
+    REPUBLISHING(slowPart(64), Scope.JETSTREAM, Level.BASE),
     LARGE_FROM_CLIENTS(part(32), Scope.LARGE_MESSAGES, Level.BASE),
     LARGE_FROM_DISK(part(32), Scope.LARGE_MESSAGES, Level.BASE),
     LARGE_FROM_PEERS(part(32), Scope.LARGE_MESSAGES, Level.BASE),
@@ -74,9 +74,9 @@ public enum MemoryPool {
         PEAK
     }
 
-    private record Size(int divisor, int fixedBytes) {}
+    private record Size(int divisor, int fixedBytes, boolean growsSlowly) {}
 
-    @SuppressWarnings("ImmutableEnumChecker") // a record of two numbers
+    @SuppressWarnings("ImmutableEnumChecker") // a record of primitives
     private final Size size;
 
     private final Scope scope;
@@ -89,14 +89,23 @@ public enum MemoryPool {
     }
 
     private static Size part(int divisor) {
-        return new Size(divisor, 0);
+        return new Size(divisor, 0, false);
+    }
+
+    private static Size slowPart(int divisor) {
+        return new Size(divisor, 0, true);
     }
 
     private static Size megabytes(int count) {
-        return new Size(0, count << 20);
+        return new Size(0, count << 20, false);
     }
 
-    /** The node's memory divided by this is the size of the pool; 0 if the size is fixed. */
+    /** Whether the pool is a part of only half of a large heap, see {@link MemoryPlan#bytes}. */
+    public boolean growsSlowly() {
+        return size.growsSlowly;
+    }
+
+    /** The pool has one part in this many of the node's memory; 0 if the size is fixed. */
     public int divisor() {
         return size.divisor;
     }

@@ -18,6 +18,7 @@ import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.websocket.UpgradeClientInfo;
 import io.stanchion.gateway.wire.ServerInfo;
 import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.testkit.Timeouts;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -86,7 +87,7 @@ class ReadThrottleTest {
 
     @Test
     void shouldServeAUserWhileAnotherOneHasUsedUpItsShareWithManyConnections() {
-        int connections = (int) (MemoryPlan.ofWholeHeap().totalBytes() / 64 / MEGABYTE) + 1;
+        int connections = (int) (MemoryPlan.ofWholeHeap().bytes(MemoryPool.PARKED_OVERRUN) / 2 / MEGABYTE) + 1;
         for (int i = 0; i < connections; i++) {
             write(connect("eve"), request("eve", MEGABYTE));
         }

@@ -94,10 +94,10 @@ class HelmChartIT {
 
     @Test
     void shouldPassMaxPayloadToANodeBehindANatsServer() throws Exception {
-        RenderedChart chart = render("nats.limits.maxPayload=64MB,stan.heap=2g," + EXTERNAL);
+        RenderedChart chart = render("nats.limits.maxPayload=64MB,stan.heap=3g," + EXTERNAL);
 
         assertThat(chart.file("stanchion.conf")).contains("max_payload: 64MB");
-        assertThat(chart.only("StatefulSet")).contains("memory: 3584Mi");
+        assertThat(chart.only("StatefulSet")).contains("memory: 4608Mi");
     }
 
     @Test
@@ -291,7 +291,7 @@ class HelmChartIT {
             store.type=sql,store.cluster.enabled=true           | use store.sqlMirror
             store.partitioning.enabled=true                     | list them in store.limits.channels
             loadBalancer.enabled=true                           | loadBalancer.advertise is missing
-            nats.limits.maxPayload=64MB                         | set stan.heap to at least 2048m
+            nats.limits.maxPayload=64MB,stan.heap=1g            | set stan.heap to at least 2048m
             nats.limits.maxPayload=2000000,stan.heap=512m       | set stan.heap to at least 1024m
             leafnodes.enabled=true,stan.nats.url=nats           | no NATS server to link
             gateway.enabled=true                                | gateway.name is missing

@@ -1,12 +1,12 @@
 package io.stanchion.node.cluster;
 
-import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.peer.PeerVersion;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
 /**
@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 public final class ClusterMemoryBudget {
     private final Supplier<? extends Collection<String>> members;
     private final Function<String, PeerVersion> programs;
+    private final LongUnaryOperator budgetOfHeap;
     private final LongConsumer onChange;
     private final Map<String, Long> heaps = new HashMap<>();
     private long maxBytes = Long.MAX_VALUE;
@@ -23,14 +24,17 @@ public final class ClusterMemoryBudget {
     /**
      * @param members node IDs of the group, this node's included
      * @param programs returns the version and heap size of a connected member
+     * @param budgetOfHeap returns the largest budget for a member with this heap
      * @param onChange receives the largest budget that all members can hold
      */
     public ClusterMemoryBudget(
             Supplier<? extends Collection<String>> members,
             Function<String, PeerVersion> programs,
+            LongUnaryOperator budgetOfHeap,
             LongConsumer onChange) {
         this.members = members;
         this.programs = programs;
+        this.budgetOfHeap = budgetOfHeap;
         this.onChange = onChange;
     }
 
@@ -45,7 +49,7 @@ public final class ClusterMemoryBudget {
             }
         }
         long common = heaps.values().stream()
-                .mapToLong(heapBytes -> new MemoryPlan(heapBytes).budgetBytesMax())
+                .mapToLong(budgetOfHeap::applyAsLong)
                 .min()
                 .orElse(Long.MAX_VALUE);
         if (common != maxBytes) {

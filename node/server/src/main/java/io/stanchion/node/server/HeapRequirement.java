@@ -69,7 +69,7 @@ public final class HeapRequirement {
 
     /**
      * The value of {@code max_memory} that this node sets when it leads. If the limits do not fit otherwise, those of JetStream come out of the
-     * default. So turning JetStream on needs no larger heap.
+     * default. So the base pools of JetStream need no larger heap.
      */
     static long budgetBytes(NodeConfig config, long heapBytes) {
         long configured = config.streaming().memoryBytesMax();
@@ -80,6 +80,11 @@ public final class HeapRequirement {
         long usual = plan.bytes(MemoryPool.REPLICATED_STATE);
         long least = usual - sum(config, plan, pool -> pool.isBase() && pool.scope() == MemoryPool.Scope.JETSTREAM);
         return Math.max(least, Math.min(usual, bytesLeftForBudget(config, heapBytes)));
+    }
+
+    /** A member with a smaller heap than this node limits {@code max_memory} to the value that it would set as the leader. */
+    static long budgetCapBytes(NodeConfig config, long memberHeapBytes) {
+        return memberHeapBytes < config.memory().totalBytes() ? budgetBytes(config, memberHeapBytes) : Long.MAX_VALUE;
     }
 
     private static boolean isEnough(NodeConfig config, long heapBytes) {

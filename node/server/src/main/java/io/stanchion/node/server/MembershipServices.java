@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -254,10 +255,10 @@ final class MembershipServices {
     }
 
     /** @param onChange receives the largest memory budget that all members can hold */
-    void monitorHeaps(LongConsumer onChange) {
+    void monitorHeaps(LongUnaryOperator budgetOfHeap, LongConsumer onChange) {
         everySecond(
                 "watching the heaps of the members",
-                new ClusterMemoryBudget(this::members, links::peerVersion, onChange)::poll);
+                new ClusterMemoryBudget(this::members, links::peerVersion, budgetOfHeap, onChange)::poll);
     }
 
     /** A member that cannot open its data must be able to go back to its version. */

@@ -45,6 +45,7 @@ public final class StanchionNode implements AutoCloseable {
     private static final String LEADERSHIP_TRANSFER = "leadership hand-over";
 
     private final NodeConfig config;
+    private volatile NodeConfig reloadedConfig;
     private final CloseStack closeStack;
     private final StartupBanner lines;
     private final FaultToleranceMember group;
@@ -93,6 +94,7 @@ public final class StanchionNode implements AutoCloseable {
         String streamingId = Nuid.next(); // of this run of the streaming server
         log.info("STREAM: ServerID: {}", streamingId);
         this.config = config;
+        this.reloadedConfig = config;
         this.events = events;
         this.closeStack = closeStack;
         NodeSqlDatabase database = NodeSqlDatabase.open(config, events, closeStack);
@@ -212,7 +214,7 @@ public final class StanchionNode implements AutoCloseable {
         member.startReplica(); // waits until enough other nodes have reported their watermarks for this node
         member.startMonitors(healthCheck);
         linkAssigner.start(timers);
-        member.monitorHeaps(clients.leadership()::capMemory);
+        member.monitorHeaps(heapBytes -> HeapRequirement.budgetCapBytes(reloadedConfig, heapBytes), clients.leadership()::capMemory);
         member.join(); // waits until this node is a member
 
         if (!isReadySoon) {
@@ -287,6 +289,7 @@ public final class StanchionNode implements AutoCloseable {
 
     /** Applies the settings that a leader can change during its term. Any thread. */
     public void reconfigure(NodeConfig changed) {
+        reloadedConfig = changed;
         clients.reconfigureLeader(changed);
     }
 

@@ -3,6 +3,7 @@ package io.stanchion.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
@@ -97,5 +98,13 @@ class HeapRequirementTest {
                 .isPresent();
         assertThat(HeapRequirement.warning(config("max_memory: 32MB"), 512 * MIB))
                 .isEmpty();
+    }
+
+    @Test
+    void shouldLimitTheBudgetToThatOfASmallerMember() throws Exception {
+        MemoryPlan large = new MemoryPlan(5120 * MIB);
+
+        assertThat(HeapRequirement.budgetCapBytes(config("").with(large), 1200 * MIB)).isEqualTo(300 * MIB);
+        assertThat(HeapRequirement.budgetCapBytes(config("max_memory: 1GB").with(large), 1200 * MIB)).isEqualTo(400 * MIB);
     }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The numbers of {@code memory.md} follow from the plan. {@code -Dstanchion.memory.write=true} rewrites those in the table of pools. */
@@ -43,15 +44,11 @@ class MemoryPageTest {
     @Test
     void shouldQuoteTheSums() throws Exception {
         NodeConfig single = load();
-        NodeConfig member = load(
-                "-js",
-                "-m=8222",
-                "-clustered",
-                "-cluster_node_id=a",
-                "-cluster_peers=a=127.0.0.1:7000,b=127.0.0.1:7010,c=127.0.0.1:7020");
+        NodeConfig member = memberOf(3);
 
-        assertThat(HeapRequirement.warning(member, 4096L << 20)).isPresent();
-        assertThat(HeapRequirement.warning(member, 4300L << 20)).isEmpty();
+        assertThat(HeapRequirement.warning(member, 1024L << 20)).isPresent();
+        assertThat(HeapRequirement.warning(member, 2048L << 20)).isEmpty();
+        assertThat(HeapRequirement.warning(memberOf(5), 3072L << 20)).isEmpty();
         assertThat(Documents.text(PAGE).replace('\n', ' '))
                 .contains(
                         (HeapRequirement.sum(single, PLAN, MemoryPool::isBase) >> 20) + " MB of a heap of 1 GB",
@@ -59,7 +56,13 @@ class MemoryPageTest {
                                 + " MB of a heap of 512 MB",
                         (HeapRequirement.sum(single, PLAN, pool -> true) >> 20) + " MB for a single node",
                         (HeapRequirement.sum(member, PLAN, pool -> true) >> 20)
-                                + " MB for one of three nodes with JetStream and monitoring");
+                                + " MB for one of three nodes with JetStream and monitoring",
+                        (HeapRequirement.sum(member, new MemoryPlan(2048L << 20), pool -> true) >> 20) + " MB of a heap of 2 GB");
+    }
+
+    private static NodeConfig memberOf(int nodes) throws Exception {
+        List<String> peers = IntStream.range(0, nodes).mapToObj(i -> "n" + i + "=127.0.0.1:" + (7000 + 10 * i)).toList();
+        return load("-js", "-m=8222", "-clustered", "-cluster_node_id=n0", "-cluster_peers=" + String.join(",", peers));
     }
 
     private static NodeConfig load(String... flags) throws Exception {
@@ -75,7 +78,7 @@ class MemoryPageTest {
                         present.substring(0, present.indexOf(" | ")),
                         pool.isBase() ? "base" : "peak",
                         describe(pool.scope()),
-                        pool.divisor() == 0 ? "fixed" : "1/" + pool.divisor(),
+                        pool.divisor() == 0 ? "fixed" : "1/" + pool.divisor() + (pool.growsSlowly() ? ", slow" : ""),
                         Long.toString(HeapRequirement.bytes(config, PLAN, pool) >> 20))
                 + present.substring(present.lastIndexOf(" | "));
     }
