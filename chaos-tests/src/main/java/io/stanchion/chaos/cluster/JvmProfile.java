@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum JvmProfile {
     /** C1 only, and a heap that grows. */
     SMALL,
-    /** C2, and a heap of fixed size. */
+    /** C2, and a large initial heap. */
     LARGE;
 
     /** As in {@code STANCHION_JVM_PROFILE}. */

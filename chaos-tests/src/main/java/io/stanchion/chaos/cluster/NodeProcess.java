@@ -79,7 +79,6 @@ public final class NodeProcess implements AutoCloseable {
         List<String> command = new ArrayList<>(processEnvironment.prefix());
         command.addAll(List.of(launcher.toString(), "-c", plan.configFile().toString(), "-cluster_node_id", plan.id()));
         ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().putIfAbsent("STANCHION_HEAP", "1g"); // equally strict on each machine
         builder.environment().putAll(processEnvironment.environment());
         builder.environment().putAll(environment);
         builder.redirectErrorStream(true);

@@ -67,6 +67,15 @@ class LauncherTest {
                 .contains("-XX:+UseG1GC", options, "-Xmx" + heap, "-XX:MaxDirectMemorySize=" + direct);
     }
 
+    @ParameterizedTest
+    @CsvSource({"chaos, max, 1024m", "chaos, 1073741824, 256m", "demo, 1073741824, default"})
+    void shouldLimitTheHeapOfTheNodesOfAChaosRunOnly(String command, String bytes, String heap) throws Exception {
+        limit("max", bytes);
+        program("java", "echo \"heap=${STANCHION_HEAP:-default}\"");
+
+        assertThat(launch(0, Map.of(), command)).contains("heap=" + heap);
+    }
+
     @Test
     void shouldPreferExplicitSettings() throws Exception {
         limit("100000", "1073741824");

@@ -66,7 +66,7 @@ public final class JvmOptions {
         if (!isNode && firstArgument.equals("prepare")) {
             throw new IllegalArgumentException("nodes on Windows use no startup cache, so there is nothing to prepare");
         }
-        String heap = variable("STANCHION_HEAP", (isNode ? defaultHeapMegabytes() : HEAP_MB_MIN) + "m");
+        String heap = variable("STANCHION_HEAP", defaultHeapMegabytes() + "m");
         String initialHeap = Math.min(megabytesOf(heap), INITIAL_HEAP_MB) + "m";
         String profile = profile();
         List<String> options = new ArrayList<>(List.of("-Xmx" + heap));
