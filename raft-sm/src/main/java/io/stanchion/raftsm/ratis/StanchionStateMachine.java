@@ -1,5 +1,7 @@
 package io.stanchion.raftsm.ratis;
 
+import java.util.Objects;
+import java.nio.file.Path;
 import com.google.protobuf.ByteString;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.model.ReplicaEvent;
@@ -71,6 +73,8 @@ public final class StanchionStateMachine extends BaseStateMachine {
 
     private volatile @Nullable SnapshotInfo latestSnapshot;
     private volatile @Nullable RaftGroupMemberId memberId;
+    private volatile @Nullable Path logDirectory;
+    private final Object configurationFileLock = new Object();
 
     private final DurationMeter applyDurations = new DurationMeter();
     private volatile long leadingTerm = NOT_LEADING;
@@ -102,7 +106,9 @@ public final class StanchionStateMachine extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
         super.initialize(server, groupId, storage);
         memberId = RaftGroupMemberId.valueOf(server.getId(), groupId);
-        purged.start(storage.getStorageDir().getCurrentDir().toPath());
+        Path current = storage.getStorageDir().getCurrentDir().toPath();
+ logDirectory = current;
+ purged.start(current);
         getLifeCycle().startAndTransition(this::open, IOException.class);
     }
 
@@ -376,8 +382,17 @@ public final class StanchionStateMachine extends BaseStateMachine {
         setup.role().onLeaderChanged(leader == null ? "" : RaftPeerIds.nodeId(leader));
     }
 
+    /** Ratis has just written its configuration file: on the apply thread, or on the thread that has received a snapshot. */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
+        LogEntryProto entry = LogEntryProto.newBuilder().setTerm(term).setIndex(index).setConfigurationEntry(configuration).build();
+        synchronized (configurationFileLock) {
+            try {
+                RaftConfigurationFile.write(Objects.requireNonNull(logDirectory), entry);
+            } catch (IOException e) {
+                log.warn("could not add a checksum to {}: {}", RaftConfigurationFile.NAME, e.toString());
+            }
+        }
         setup.role().onMembersChanged();
     }
 

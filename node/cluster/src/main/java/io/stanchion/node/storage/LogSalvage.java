@@ -1,5 +1,6 @@
 package io.stanchion.node.storage;
 
+import io.stanchion.raftsm.ratis.RaftConfigurationFile;
 import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.ratis.LogMessageExtractor;
@@ -121,7 +122,7 @@ public final class LogSalvage {
                         .setConfigurationEntry(RaftLogStartupCheck.readConfiguration(old))
                         .build();
         if (members.getConfigurationEntry().getPeersCount() > 0) {
-            Files.write(target.resolve(RaftLogStartupCheck.CONFIGURATION), members.toByteArray());
+            RaftConfigurationFile.write(target, members);
         }
         Directories.sync(target);
     }

@@ -1,5 +1,6 @@
 package io.stanchion.node.storage;
 
+import io.stanchion.raftsm.ratis.RaftConfigurationFile;
 import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.ratis.DryRunReplay;
 import io.stanchion.raftsm.ratis.GroupMember;
@@ -27,7 +28,6 @@ import org.apache.ratis.util.ProtoUtils;
  */
 public final class RaftLogStartupCheck {
     private static final String METADATA = "raft-meta";
-    static final String CONFIGURATION = "raft-meta.conf";
     private static final long NONE = -1;
 
     /** The text of EIO in libc, which is all that Java passes on. The launcher sets the locale, so it is in English. */
@@ -265,19 +265,11 @@ public final class RaftLogStartupCheck {
     }
 
     static RaftConfigurationProto readConfiguration(Path directory) throws IOException {
-        Path file = directory.resolve(CONFIGURATION);
+        Path file = directory.resolve(RaftConfigurationFile.NAME);
         if (!Files.exists(file)) {
             return RaftConfigurationProto.getDefaultInstance();
         }
-        try {
-            LogEntryProto entry = LogEntryProto.parseFrom(readAll(file));
-            if (!entry.hasConfigurationEntry()) {
-                throw new CorruptDataException(file + " does not hold the members of the group");
-            }
-            return entry.getConfigurationEntry();
-        } catch (InvalidProtocolBufferException e) {
-            throw new CorruptDataException(file + " does not hold the members of the group", e);
-        }
+        return RaftConfigurationFile.parse(readAll(file)).orElseThrow(() -> new CorruptDataException(file + " does not hold the members of the group")).getConfigurationEntry();
     }
 
     /**
