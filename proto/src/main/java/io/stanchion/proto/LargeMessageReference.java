@@ -46,14 +46,14 @@ public record LargeMessageReference(long dataId, int dataBytes, ByteString reply
 
     /** As {@link #tryParse}, for the first record of a run. */
     public static @Nullable LargeMessageReference tryParseRun(ByteString records) {
-        return tryParse(Records.first(records));
+        return tryParse(RunRecordCursor.first(records));
     }
 
     /** This record as a run of one message. */
     public ByteString toRun() {
         ByteBuffer head =
                 ByteBuffer.allocate(HEAD_BYTES).put(MARK).putLong(dataId).putInt(dataBytes);
-        return Records.of(ByteString.copyFrom(head.flip()).concat(reply));
+        return RunRecordCursor.of(ByteString.copyFrom(head.flip()).concat(reply));
     }
 
     /** The bytes that precede the data in an ordinary record of this message. */

@@ -27,7 +27,7 @@ public final class StreamRecordCursor {
     private static final ByteString END_OF_HEADERS = ByteString.copyFromUtf8("\r\n\r\n");
 
     private final ByteString bytes;
-    private final Records records;
+    private final RunRecordCursor records;
     private int position;
     private int replyStart;
     private int replyBytes;
@@ -43,7 +43,7 @@ public final class StreamRecordCursor {
 
     public StreamRecordCursor(ByteString run) {
         bytes = run;
-        records = new Records(run);
+        records = new RunRecordCursor(run);
     }
 
     /** The size of the record that {@link #of} returns. */
@@ -55,14 +55,14 @@ public final class StreamRecordCursor {
         return bytes == 0 ? 0 : 1 + Varints.size(bytes) + bytes;
     }
 
-    /** A record without its length, see {@link Records#of}. */
+    /** A record without its length, see {@link RunRecordCursor#of}. */
     public static ByteString of(ByteString subject, ByteString headers, ByteString data) {
         return ByteString.copyFrom(
                 List.of(field(DATA_TAG, data), field(SUBJECT_TAG, subject), field(HEADERS_TAG, headers)));
     }
 
     private static ByteString field(byte tag, ByteString value) {
-        return value.isEmpty() ? value : ByteString.copyFrom(new byte[] {tag}).concat(Records.of(value));
+        return value.isEmpty() ? value : ByteString.copyFrom(new byte[] {tag}).concat(RunRecordCursor.of(value));
     }
 
     /**
@@ -97,8 +97,8 @@ public final class StreamRecordCursor {
     public static ByteString withSubject(ByteString run, ByteString subject) {
         ByteString field = field(SUBJECT_TAG, subject);
         List<ByteString> parts = new ArrayList<>();
-        for (Records walk = new Records(run); walk.next(); ) {
-            parts.add(Records.of(run.substring(walk.start(), walk.end()).concat(field)));
+        for (RunRecordCursor walk = new RunRecordCursor(run); walk.next(); ) {
+            parts.add(RunRecordCursor.of(run.substring(walk.start(), walk.end()).concat(field)));
         }
         return UnsafeByteOperations.unsafeWrap(ByteString.copyFrom(parts).toByteArray());
     }

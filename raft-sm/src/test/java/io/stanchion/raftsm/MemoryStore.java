@@ -5,7 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.proto.record.ChannelRecord;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.row.ChangeSet;
-import io.stanchion.raftsm.model.row.Index;
+import io.stanchion.raftsm.model.row.StreamRowCache;
 import io.stanchion.raftsm.model.row.IndexKey;
 import io.stanchion.raftsm.model.row.IndexStore;
 import io.stanchion.raftsm.model.row.RowKeys;
@@ -43,7 +43,7 @@ public final class MemoryStore implements RunIndex, IndexStore {
         checkGapsAreTrimmed();
     }
 
-    private void write(Index.Writes writes) {
+    private void write(StreamRowCache.Writes writes) {
         writes.rows().forEach(row -> index.compute(row.key(), (key, former) -> row.value()));
         writes.droppedSpaces()
                 .forEach(space -> index.subMap(IndexKey.startOf(space), IndexKey.startOf(space + 1))

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
@@ -70,7 +70,7 @@ public final class StreamCommands {
             if (!message.conditions.equals(PublishConditions.getDefaultInstance())) {
                 run.addConditions(message.conditions.toBuilder().setIndex(records.size()));
             }
-            records.add(Records.of(
+            records.add(RunRecordCursor.of(
                     StreamRecordCursor.of(utf8(message.subject), utf8(message.headers), utf8(message.data))));
         }
         return of(action().setPublish(run.setRecords(

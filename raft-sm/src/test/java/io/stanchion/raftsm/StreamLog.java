@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
@@ -133,7 +133,7 @@ public final class StreamLog {
                                 ByteString.copyFromUtf8(subject), ByteString.EMPTY, ByteString.copyFromUtf8("data"))))
                 .toList();
         ByteString records = ByteString.copyFrom(
-                run.stream().map(message -> Records.of(message.record)).toList());
+                run.stream().map(message -> RunRecordCursor.of(message.record)).toList());
         Applied applied = apply(command(
                 StreamCommand.newBuilder().setPublish(PublishProto.newBuilder().setRecords(records))));
         StreamReply reply = applied.reply.getStream();

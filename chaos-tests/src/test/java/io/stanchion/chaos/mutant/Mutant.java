@@ -81,7 +81,7 @@ enum Mutant {
             600,
             "duplicate-messages|node"),
     LINK_FENCE_IGNORED(
-            "io.stanchion.raftsm.model.LinkAssignments",
+            "io.stanchion.raftsm.model.ServingNodeAssignments",
             "admits",
             LogMutations.AdmitAnyEpoch.class,
             "link-spoke-node",
@@ -105,7 +105,7 @@ enum Mutant {
             300,
             "lost-messages|replicas-agree|node"),
     BLANK_VOTER(
-            "io.stanchion.node.cluster.Membership",
+            "io.stanchion.node.cluster.VoterAdmission",
             "mayVote",
             LogMutations.VoteAnyway.class,
             "emptied-voter",

@@ -3,7 +3,7 @@ package io.stanchion.gateway.connection;
 import io.netty.util.concurrent.Future;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
@@ -141,7 +141,7 @@ final class ClientLogin {
         return user;
     }
 
-    /** See {@link Sender#source}. */
+    /** See {@link PublishingClient#source}. */
     long source() {
         User present = user;
         return network ^ (present == null ? 0 : present.name().hashCode());

@@ -6,7 +6,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.NoResponders;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishOrderBarrier;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.SubjectMatch;
 import io.stanchion.gateway.security.User;
@@ -43,7 +43,7 @@ final class ClientProtocolHandler implements NatsSink {
     private final ReconnectOrderGuard order;
 
     /** The client as the services of this node see it. */
-    private final Sender self = new Self();
+    private final PublishingClient self = new Self();
 
     private boolean connected;
     private boolean firstPongSent;
@@ -335,7 +335,7 @@ final class ClientProtocolHandler implements NatsSink {
         }
     }
 
-    private final class Self implements Sender {
+    private final class Self implements PublishingClient {
         @Override
         public String user() {
             User user = login.user();

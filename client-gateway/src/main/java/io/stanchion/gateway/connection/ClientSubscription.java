@@ -1,18 +1,18 @@
 package io.stanchion.gateway.connection;
 
 import io.stanchion.gateway.connection.status.ClientSubscriptionStatus;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.NoResponders;
-import io.stanchion.gateway.core.Receiver;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.SubscriptionOwner;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -49,10 +49,10 @@ final class ClientSubscription implements Subscriber {
     /** Whether a streaming library may read this subscription. Other users may then send only replies to the client's plain requests. */
     private volatile boolean mayBeStreaming;
 
-    private @Nullable Interest interest;
+    private @Nullable SubscriptionHandle interest;
 
     /** The subscriptions in the accounts from which this account imports streams. */
-    private @Nullable Interest imported;
+    private @Nullable SubscriptionHandle imported;
 
     /** Bytes charged to {@link ClientMemoryQuota} for this subscription. */
     private long memoryBytes;
@@ -134,7 +134,7 @@ final class ClientSubscription implements Subscriber {
     }
 
     /** Called when the router knows the subscription. Messages may have arrived before. */
-    void open(Interest opened) {
+    void open(SubscriptionHandle opened) {
         interest = opened;
     }
 
@@ -198,7 +198,7 @@ final class ClientSubscription implements Subscriber {
     }
 
     private boolean isForged(Message message) {
-        Recipient recipient = message.recipient();
+        AuthorizedRecipient recipient = message.recipient();
         if (recipient == null ? message.term() != null : recipient.isOfStreaming()) {
             return false;
         }
@@ -218,13 +218,13 @@ final class ClientSubscription implements Subscriber {
         return true;
     }
 
-    /** See {@link Sender#reserve}. A subscription with wildcards also receives the replies to plain requests. */
+    /** See {@link PublishingClient#reserve}. A subscription with wildcards also receives the replies to plain requests. */
     void reserve() {
         isReserved = pattern.isLiteral();
     }
 
     /** A reconnected client does not register its inboxes again, so the first message of the streaming service reserves them. */
-    private void reserveFor(@Nullable Recipient recipient) {
+    private void reserveFor(@Nullable AuthorizedRecipient recipient) {
         if (recipient != null
                 && recipient.isOfStreaming()
                 && !isReserved
@@ -239,7 +239,7 @@ final class ClientSubscription implements Subscriber {
     }
 
     @Override
-    public Receiver receiver() {
+    public SubscriptionOwner receiver() {
         return table;
     }
 

@@ -6,7 +6,7 @@ import io.stanchion.gateway.connection.status.ClientSubscriptionStatus;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.connection.status.SingleWriterCounter;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.flow.AccountTimeShares;
@@ -169,7 +169,7 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
         return stats.status(pings, pendingBytes(), login.user(), null, "");
     }
 
-    /** See {@link Sender#describe}. */
+    /** See {@link PublishingClient#describe}. */
     String describe(boolean detailed) {
         return ClientInfoJson.of(status(), detailed ? port.info() : null);
     }

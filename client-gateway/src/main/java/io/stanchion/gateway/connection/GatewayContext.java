@@ -8,7 +8,7 @@ import io.stanchion.gateway.connection.status.ConnectionListener;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.account.AccountRules;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
@@ -139,9 +139,9 @@ public final class GatewayContext {
     }
 
     /** Applies new rules to an account. */
-    public void change(String account, AccountRules rules) {
+    public void change(String account, AccountLimitsAndImports rules) {
         Account changed = accounts.named(account);
-        AccountRules.Limits before = changed.limits();
+        AccountLimitsAndImports.Limits before = changed.limits();
         if (accounts.change(account, rules)) {
             connections.values().forEach(connection -> connection.onImportsChanged(changed));
         }

@@ -3,11 +3,11 @@ package io.stanchion.gateway.connection;
 import io.stanchion.gateway.core.InboxPrefix;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.util.List;
 
 /**
@@ -22,7 +22,7 @@ public record StreamingTrafficFilter(Login login, Permissions permissions, Route
 
     /** Whether a subscription to this pattern may receive the message. Messages other than streaming traffic are always allowed. */
     public boolean allows(Message message, Subject pattern) {
-        Recipient recipient = message.recipient();
+        AuthorizedRecipient recipient = message.recipient();
         if (recipient == null) {
             return !login.isRestricted() || !isTrafficOfOthers(message);
         }
@@ -35,11 +35,11 @@ public record StreamingTrafficFilter(Login login, Permissions permissions, Route
 
     /** Whether this user accepts any plain message of that sender in its inboxes. JetStream sends on behalf of its recipient. */
     boolean trustsSenderOf(Message message) {
-        Sender sender = message.sender();
+        PublishingClient sender = message.sender();
         if (sender != null) {
             return login.sharesInboxesWith(sender.login());
         }
-        Recipient requester = message.recipient();
+        AuthorizedRecipient requester = message.recipient();
         return login.sharesInboxesWith(requester == null ? Login.ANONYMOUS : requester.login());
     }
 

@@ -3,10 +3,10 @@ package io.stanchion.gateway.connection;
 import io.stanchion.gateway.connection.status.ClientSubscriptionStatus;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.ImporterResubscribeLimit;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Receiver;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.SubscriptionOwner;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionScope;
@@ -24,8 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The subscriptions of one client, by subscription ID. Owned by the connection's event loop; any thread may use it as a {@link Receiver}. */
-final class SubscriptionTable implements Receiver {
+/** The subscriptions of one client, by subscription ID. Owned by the connection's event loop; any thread may use it as a {@link SubscriptionOwner}. */
+final class SubscriptionTable implements SubscriptionOwner {
     private static final Subject SYSTEM_GROUP = Subject.of("_sys_");
 
     static final String TOO_MANY = "maximum subscriptions exceeded";
@@ -169,7 +169,7 @@ final class SubscriptionTable implements Receiver {
         lastReserved = null;
         writer.loopContext().traffic().subscriptionsTotal.add(1);
         count(1);
-        Interest interest = authorizer.router().subscribe(pattern, group, SubscriptionScope.CLUSTER, subscription);
+        SubscriptionHandle interest = authorizer.router().subscribe(pattern, group, SubscriptionScope.CLUSTER, subscription);
         subscription.open(interest);
         subscription.subscribeToImports();
         return true;
@@ -259,7 +259,7 @@ final class SubscriptionTable implements Receiver {
         return own[0];
     }
 
-    /** See {@link Sender#reserve}. Without a login there are no other users, and the service names no recipient. */
+    /** See {@link PublishingClient#reserve}. Without a login there are no other users, and the service names no recipient. */
     void reserve(Subject inbox) {
         if (!authorizer.login().isAuthenticated() || Objects.equals(inbox, lastReserved)) {
             return;

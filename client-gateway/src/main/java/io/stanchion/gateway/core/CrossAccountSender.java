@@ -1,7 +1,7 @@
 package io.stanchion.gateway.core;
 
 /** A client of another account, whose message has passed a service import. */
-public interface CrossAccountSender extends Sender {
+public interface CrossAccountSender extends PublishingClient {
     /** The account that has sent the request, and waits for the queues that the request fills. Empty for a reply. */
     String importer();
 }

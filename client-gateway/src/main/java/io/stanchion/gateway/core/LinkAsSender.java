@@ -4,7 +4,7 @@ package io.stanchion.gateway.core;
  * A link to another NATS server, as the sender of all messages that come through it. No link tells which client has published a message, so the
  * rights of the link apply to all clients behind it. Thread-safe.
  */
-public interface LinkAsSender extends Sender {
+public interface LinkAsSender extends PublishingClient {
     /**
      * The fencing token of this node as the serving node of the link; 0 if no other node receives the link's requests. The log refuses a request
      * with an outdated epoch. To be called while a message of the link is being delivered, on the same thread.

@@ -2,7 +2,7 @@ package io.stanchion.gateway.core;
 
 import io.netty.buffer.ByteBuf;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +22,8 @@ public record Message(
         int headerBytes,
         ByteBuf content,
         @Nullable Term term,
-        @Nullable Sender sender,
-        @Nullable Recipient recipient) {
+        @Nullable PublishingClient sender,
+        @Nullable AuthorizedRecipient recipient) {
     /** A message for all subscribers of its subject. */
     public Message(
             Subject subject,
@@ -31,7 +31,7 @@ public record Message(
             int headerBytes,
             ByteBuf content,
             @Nullable Term term,
-            @Nullable Sender sender) {
+            @Nullable PublishingClient sender) {
         this(subject, reply, headerBytes, content, term, sender, null);
     }
 
@@ -71,7 +71,7 @@ public record Message(
     }
 
     /** The recipient of responses and heartbeats; null for a client that did not have to log in. */
-    public static @Nullable Recipient recipientOf(Login login) {
-        return login.isAuthenticated() ? new Recipient(login) : null;
+    public static @Nullable AuthorizedRecipient recipientOf(Login login) {
+        return login.isAuthenticated() ? new AuthorizedRecipient(login) : null;
     }
 }

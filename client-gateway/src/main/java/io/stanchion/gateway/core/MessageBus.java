@@ -1,6 +1,6 @@
 package io.stanchion.gateway.core;
 
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +13,7 @@ public interface MessageBus {
      *
      * @throws IllegalArgumentException if {@code pattern} is not a {@link Subject#isPattern() valid pattern}
      */
-    Interest subscribe(Subject pattern, @Nullable Subject queueGroup, SubscriptionScope scope, Subscriber subscriber);
+    SubscriptionHandle subscribe(Subject pattern, @Nullable Subject queueGroup, SubscriptionScope scope, Subscriber subscriber);
 
     /**
      * Sends a message to the subscribers of its subject.
@@ -33,7 +33,7 @@ public interface MessageBus {
      * @return null if a message would be lost
      */
     @Nullable
-    Object destination(Subject subject, @Nullable Recipient recipient);
+    Object destination(Subject subject, @Nullable AuthorizedRecipient recipient);
 
     /** Enforces the access rules of the streaming service for clients. An external NATS server applies only its own permissions. */
     void guardWith(StreamingAccessRules guard);

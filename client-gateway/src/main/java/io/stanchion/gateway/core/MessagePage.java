@@ -1,7 +1,7 @@
 package io.stanchion.gateway.core;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,7 @@ public final class MessagePage {
     private final byte[] bytes;
     private final int[] ends;
     private final Term term;
-    private final @Nullable Recipient recipient;
+    private final @Nullable AuthorizedRecipient recipient;
 
     /**
      * Takes ownership of the arrays: the caller must not change them afterwards.
@@ -24,7 +24,7 @@ public final class MessagePage {
      * @param term the term of the leader
      * @param recipient as in {@link Message}
      */
-    public MessagePage(Subject subject, byte[] bytes, int[] ends, Term term, @Nullable Recipient recipient) {
+    public MessagePage(Subject subject, byte[] bytes, int[] ends, Term term, @Nullable AuthorizedRecipient recipient) {
         this.subject = subject;
         this.bytes = bytes;
         this.ends = ends;
@@ -45,7 +45,7 @@ public final class MessagePage {
         return term;
     }
 
-    public @Nullable Recipient recipient() {
+    public @Nullable AuthorizedRecipient recipient() {
         return recipient;
     }
 

@@ -19,7 +19,7 @@ public final class RequestClient implements AutoCloseable {
     private final Timers timers;
     private final int pendingMax;
     private final String inboxPrefix;
-    private final Interest interest;
+    private final SubscriptionHandle interest;
     private final Map<Subject, Pending> pending = new ConcurrentHashMap<>();
     private final AtomicLong number = new AtomicLong();
 
@@ -112,7 +112,7 @@ public final class RequestClient implements AutoCloseable {
     private record Pending(Login owner, ReplyHandler handler, Timers.Timer timer) {
         /** A client can name the reply subject as its inbox, so a message of the streaming service does not count as a reply. */
         boolean isAnsweredBy(Message reply) {
-            Sender sender = reply.sender();
+            PublishingClient sender = reply.sender();
             return sender == null ? reply.recipient() == null : sender.login().mayActFor(owner);
         }
     }

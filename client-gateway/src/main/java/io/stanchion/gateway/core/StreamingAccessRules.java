@@ -1,7 +1,7 @@
 package io.stanchion.gateway.core;
 
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +30,7 @@ public interface StreamingAccessRules {
         }
 
         @Override
-        public boolean allowsDelivery(Permissions permissions, Recipient recipient) {
+        public boolean allowsDelivery(Permissions permissions, AuthorizedRecipient recipient) {
             return false;
         }
 
@@ -68,7 +68,7 @@ public interface StreamingAccessRules {
     boolean hasSession(Login login, String inboxPrefix);
 
     /** Whether a user with these permissions may still read the channel of a delivery. If not, this call closes the subscription. */
-    boolean allowsDelivery(Permissions permissions, Recipient recipient);
+    boolean allowsDelivery(Permissions permissions, AuthorizedRecipient recipient);
 
     /** Whether a user may publish to this channel. JetStream asks before it lets a user write to the stream of a channel. */
     boolean mayPublish(Permissions user, String channel);

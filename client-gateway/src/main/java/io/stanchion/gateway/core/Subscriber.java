@@ -29,7 +29,7 @@ public interface Subscriber {
     }
 
     /** The connection that has subscribed; null for a service or a pending request. */
-    default @Nullable Receiver receiver() {
+    default @Nullable SubscriptionOwner receiver() {
         return null;
     }
 }

@@ -8,7 +8,7 @@ import io.nats.client.Subscription;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.MessagePage;
@@ -22,7 +22,7 @@ import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
@@ -160,7 +160,7 @@ public final class ExternalNatsConnection implements MessageBus, AutoCloseable {
     }
 
     @Override
-    public Interest subscribe(
+    public SubscriptionHandle subscribe(
             Subject pattern, @Nullable Subject queueGroup, SubscriptionScope scope, Subscriber subscriber) {
         if (!pattern.isPattern()) {
             throw new IllegalArgumentException("not a pattern: " + pattern);
@@ -225,7 +225,7 @@ public final class ExternalNatsConnection implements MessageBus, AutoCloseable {
 
     /** One destination for all subjects, because the interest of clients is unknown. */
     @Override
-    public @Nullable Object destination(Subject subject, @Nullable Recipient recipient) {
+    public @Nullable Object destination(Subject subject, @Nullable AuthorizedRecipient recipient) {
         return isConnected() && events.nanosSinceReconnect() >= REJOIN_NANOS && receivesAcks.getAsBoolean()
                 ? this
                 : null;
@@ -286,7 +286,7 @@ public final class ExternalNatsConnection implements MessageBus, AutoCloseable {
         connection.close();
     }
 
-    private static final class Subscribed implements Interest {
+    private static final class Subscribed implements SubscriptionHandle {
         private final Dispatcher dispatcher;
         private final Subscriber subscriber;
         private @Nullable Subscription subscription;

@@ -3,7 +3,7 @@ package io.stanchion.gateway.jetstream;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.gateway.core.EventLoopIteration;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.proto.Login;
@@ -36,7 +36,7 @@ final class AckBatch {
     private static final Runnable SEND_ALL = AckBatch::sendAll;
 
     private final JetStreamContext context;
-    private final Responses responses;
+    private final ApiResponseSender responses;
     private final String stream;
     private final String consumer;
     private final Login login;
@@ -53,7 +53,7 @@ final class AckBatch {
 
     private record Answer(ReplyAddress replyTo, Subject ackSubject, long sequence) {}
 
-    private AckBatch(JetStreamContext context, Responses responses, String stream, String consumer, Sender sender) {
+    private AckBatch(JetStreamContext context, ApiResponseSender responses, String stream, String consumer, PublishingClient sender) {
         this.context = context;
         this.responses = responses;
         this.stream = stream;
@@ -67,7 +67,7 @@ final class AckBatch {
 
     /** The open batch of this thread. The caller adds one ack, and then calls {@link #sendAllSoon}. */
     @SuppressWarnings("ReferenceEquality") // each account has one context, and each user one set of permissions
-    static AckBatch of(JetStreamContext context, Responses responses, String stream, String consumer, Sender sender) {
+    static AckBatch of(JetStreamContext context, ApiResponseSender responses, String stream, String consumer, PublishingClient sender) {
         List<AckBatch> open = OPEN.get();
         Login login = sender.login();
         for (int i = open.size() - 1; i >= 0; i--) {

@@ -3,7 +3,7 @@ package io.stanchion.gateway.jetstream;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Nuid;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.proto.jetstream.Advisory;
@@ -18,7 +18,7 @@ final class AdvisoryPublisher {
     private static final int OVERHEAD_BYTES = 512;
 
     /** Streams store only messages that have a sender. No client chooses the subject of an advisory, so that is safe here. */
-    private static final Sender SERVER = Sender.remote("");
+    private static final PublishingClient SERVER = PublishingClient.remote("");
 
     private final JetStreamContext context;
     private final String domain;

@@ -3,7 +3,7 @@ package io.stanchion.gateway.jetstream;
 import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import io.stanchion.gateway.core.memory.MemoryCharge;
@@ -67,7 +67,7 @@ final class ApiCall {
     }
 
     ApiCall(ApiContext context, ApiEndpoint.Match match, Message request) {
-        Sender sender = Objects.requireNonNull(request.sender());
+        PublishingClient sender = Objects.requireNonNull(request.sender());
         this.context = context;
         this.service = context.service();
         this.match = match;
@@ -89,12 +89,12 @@ final class ApiCall {
                 + (replyTo == null ? 0 : replyTo.subject().length());
         if (bytes > ChunkedBuffer.SMALL_BYTES_MAX) {
             fail(JetStreamError.MESSAGE_TOO_LARGE.toProto());
-        } else if (Headers.requireLaterApi(request)) {
+        } else if (NatsHeaderCursor.requireLaterApi(request)) {
             fail(JetStreamError.API_LEVEL_REQUIRED.toProto());
         } else if (!charge.tryResize(OVERHEAD_BYTES + (long) BODY_COPIES * (subjectBytes + bytes))) {
             fail(JetStreamError.UNAVAILABLE.toProto());
         } else {
-            body = Headers.bodyOf(request);
+            body = NatsHeaderCursor.bodyOf(request);
             AckBatch.sendAll();
             service.publishers().afterSilentPublishes(request, () -> execute(handler, this));
         }

@@ -6,7 +6,7 @@ import io.stanchion.gateway.service.FencedRefusalSender;
 record ApiContext(
         JetStreamContext service,
         String domain,
-        Responses responses,
+        ApiResponseSender responses,
         FencedRefusalSender refusals,
         AdvisoryPublisher advisories,
         ApiCounters counters,

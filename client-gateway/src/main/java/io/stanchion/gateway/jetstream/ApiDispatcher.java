@@ -1,11 +1,11 @@
 package io.stanchion.gateway.jetstream;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionScope;
@@ -45,8 +45,8 @@ final class ApiDispatcher {
         return context.counters();
     }
 
-    List<Interest> subscribe() {
-        Interest plain = router.subscribe(
+    List<SubscriptionHandle> subscribe() {
+        SubscriptionHandle plain = router.subscribe(
                 patternOf(PREFIX),
                 null,
                 SubscriptionScope.NODE,
@@ -86,7 +86,7 @@ final class ApiDispatcher {
     }
 
     private static boolean isPermitted(Message request, Subject subject) {
-        Sender sender = Objects.requireNonNull(request.sender());
+        PublishingClient sender = Objects.requireNonNull(request.sender());
         return !SubjectAuthorizer.permissionsOf(sender).publish().denies(subject, null);
     }
 

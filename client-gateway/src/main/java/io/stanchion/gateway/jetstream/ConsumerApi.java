@@ -7,7 +7,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.JetStreamError;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.ConsumerCommandReply;
 import io.stanchion.proto.jetstream.ConsumerConfig;
@@ -42,8 +42,8 @@ final class ConsumerApi {
         refuseIf(
                 !service.channelAccess().mayConsume(call.channelPermissions(), call.stream(), config.getName()),
                 JetStreamError.CHANNEL_NOT_PERMITTED);
-        Recipient recipient = config.getDeliverSubject().isEmpty()
-                ? Recipient.ofJetStream(call.login(), false)
+        AuthorizedRecipient recipient = config.getDeliverSubject().isEmpty()
+                ? AuthorizedRecipient.ofJetStream(call.login(), false)
                 : SubjectAuthorizer.recipient(call.login(), call.permissions(), Subject.of(config.getDeliverSubject()));
         put(
                 call,

@@ -2,7 +2,7 @@ package io.stanchion.gateway.jetstream;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.MemoryCharge;
@@ -21,13 +21,13 @@ final class DirectGetHandler {
     private static final String OVERLOADED = "429 Too Many Requests";
 
     private final JetStreamContext context;
-    private final Responses responses;
+    private final ApiResponseSender responses;
     private final QueryPacer pacer;
 
     private record Get(
             String stream, MessageSelection selection, Subject subject, ReplyAddress replyTo, MemoryCharge charge) {}
 
-    DirectGetHandler(JetStreamContext context, Responses responses, QueryPacer pacer) {
+    DirectGetHandler(JetStreamContext context, ApiResponseSender responses, QueryPacer pacer) {
         this.context = context;
         this.responses = responses;
         this.pacer = pacer;
@@ -39,19 +39,19 @@ final class DirectGetHandler {
         if (replyTo == null) {
             return;
         }
-        if (Headers.requireLaterApi(request)) {
-            responses.sendStatus(replyTo, Responses.API_LEVEL_REQUIRED);
+        if (NatsHeaderCursor.requireLaterApi(request)) {
+            responses.sendStatus(replyTo, ApiResponseSender.API_LEVEL_REQUIRED);
             return;
         }
         int dot = path.indexOf('.');
         String stream = dot < 0 ? path : path.substring(0, dot);
-        Sender sender = Objects.requireNonNull(request.sender());
+        PublishingClient sender = Objects.requireNonNull(request.sender());
         if (!context.channelAccess().mayRead(sender.permissions(), stream)) {
-            responses.sendStatus(replyTo, Responses.CHANNEL_NOT_PERMITTED);
+            responses.sendStatus(replyTo, ApiResponseSender.CHANNEL_NOT_PERMITTED);
             return;
         }
         try {
-            MessageSelection selection = select(Headers.smallBodyOf(request), dot < 0 ? "" : path.substring(dot + 1));
+            MessageSelection selection = select(NatsHeaderCursor.smallBodyOf(request), dot < 0 ? "" : path.substring(dot + 1));
             if (selection.isEmpty()) {
                 responses.sendStatus(replyTo, "408 Empty Request");
                 return;

@@ -1,8 +1,8 @@
 package io.stanchion.gateway.jetstream;
 
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
@@ -30,7 +30,7 @@ final class DomainAckHandler {
     }
 
     /** @param acksOfStream returns null if there is no such stream */
-    static Interest subscribe(
+    static SubscriptionHandle subscribe(
             Router router, String domain, Function<String, @Nullable JetStreamAckHandler> acksOfStream) {
         String pattern = JetStreamAckHandler.ACKS + (domain.isEmpty() ? NO_DOMAIN : domain) + ".*.*.*.*.*.*.*.>";
         return router.subscribe(
@@ -43,7 +43,7 @@ final class DomainAckHandler {
         Subject plain =
                 Subject.of(JetStreamAckHandler.ACKS + String.join(".", tokens.subList(STREAM_TOKEN, TOKENS_MIN)));
         JetStreamAckHandler acks = acksOfStream.apply(tokens.get(STREAM_TOKEN));
-        Sender sender = Objects.requireNonNull(ack.sender());
+        PublishingClient sender = Objects.requireNonNull(ack.sender());
         return acks != null
                 && SubjectAuthorizer.permissionsOf(sender).publish().permits(plain)
                 && acks.onAck(ack.withSubjects(plain, ack.reply()));

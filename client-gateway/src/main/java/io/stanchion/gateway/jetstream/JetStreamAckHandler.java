@@ -29,14 +29,14 @@ final class JetStreamAckHandler {
     private static final int CACHED_NAMES = 8;
 
     private final JetStreamContext context;
-    private final Responses responses;
+    private final ApiResponseSender responses;
     private final PullRequestHandler pulls;
     private final String stream;
     private final int consumerStart;
     private final DecodedNameCache<String> names =
             new DecodedNameCache<>(CACHED_NAMES, bytes -> new String(bytes, StandardCharsets.UTF_8));
 
-    JetStreamAckHandler(JetStreamContext context, Responses responses, PullRequestHandler pulls, String stream) {
+    JetStreamAckHandler(JetStreamContext context, ApiResponseSender responses, PullRequestHandler pulls, String stream) {
         this.context = context;
         this.responses = responses;
         this.pulls = pulls;
@@ -54,7 +54,7 @@ final class JetStreamAckHandler {
         }
         String consumer = names.find(subject.array(), consumerStart, consumerEnd - consumerStart);
         AckBatch batch = AckBatch.of(context, responses, stream, consumer, Objects.requireNonNull(ack.sender()));
-        String body = isPlain(ack) ? PLAIN : new String(Headers.smallBodyOf(ack), StandardCharsets.UTF_8);
+        String body = isPlain(ack) ? PLAIN : new String(NatsHeaderCursor.smallBodyOf(ack), StandardCharsets.UTF_8);
         boolean isNext = body.startsWith(NEXT);
         if (isNext || body.equals(PLAIN) || body.equals("+OK")) {
             batch.addPlain(numbers[1]);

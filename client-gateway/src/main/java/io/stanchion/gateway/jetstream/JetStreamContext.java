@@ -1,6 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
@@ -42,7 +42,7 @@ public record JetStreamContext(
         return LeaderRequest.newBuilder().setAccount(account).setUser(login.user());
     }
 
-    MemoryCharge newCharge(Sender sender) {
+    MemoryCharge newCharge(PublishingClient sender) {
         return resources.newCharge(ClientMemoryQuota.Owner.of(account, sender.user(), sender.source()));
     }
 }

@@ -1,6 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.FencedRefusalSender;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class JetStreamService implements AutoCloseable {
     private final JetStreamContext context;
     private final String domain;
-    private final Responses responses;
+    private final ApiResponseSender responses;
     private final AdvisoryPublisher advisories;
     private final ApiDispatcher api;
     private final PullRequestHandler pulls;
@@ -32,7 +32,7 @@ public final class JetStreamService implements AutoCloseable {
     private final Map<String, StreamInterests> streams = new ConcurrentHashMap<>();
 
     // Guarded by this object
-    private final List<Interest> apiInterests = new ArrayList<>();
+    private final List<SubscriptionHandle> apiInterests = new ArrayList<>();
     private boolean isClosed;
 
     /** The domain is read once, from the settings. */
@@ -40,7 +40,7 @@ public final class JetStreamService implements AutoCloseable {
         FencedRefusalSender refusals = new FencedRefusalSender(context.log());
         this.context = context;
         this.domain = context.settings().get().getDomain();
-        this.responses = new Responses(context.router(), context.timers());
+        this.responses = new ApiResponseSender(context.router(), context.timers());
         this.advisories = new AdvisoryPublisher(context, domain);
         this.pulls = new PullRequestHandler(context, responses);
         this.api = new ApiDispatcher(
@@ -61,7 +61,7 @@ public final class JetStreamService implements AutoCloseable {
     }
 
     /** Answers the requests in an account without JetStream with an error, until the result is closed. */
-    public static Interest refuse(Router router) {
+    public static SubscriptionHandle refuse(Router router) {
         return router.subscribe(
                 ApiDispatcher.patternOf(ApiDispatcher.PREFIX),
                 null,
@@ -111,8 +111,8 @@ public final class JetStreamService implements AutoCloseable {
     }
 
     /** @param config of a stream with {@code republish} */
-    public Republication newRepublication(StreamConfig config) {
-        return new Republication(context, config);
+    public RepublishSender newRepublication(StreamConfig config) {
+        return new RepublishSender(context, config);
     }
 
     /** The API requests that this node has received. Pulls and direct gets do not count. */
@@ -134,7 +134,7 @@ public final class JetStreamService implements AutoCloseable {
     @Override
     public synchronized void close() {
         isClosed = true;
-        apiInterests.forEach(Interest::close);
+        apiInterests.forEach(SubscriptionHandle::close);
         apiInterests.clear();
         streams.values().forEach(StreamInterests::close);
         streams.clear();

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.PublishOrderBarrier;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.gateway.service.LinkRequestAdmission;
@@ -54,7 +54,7 @@ final class PendingStreamPublication implements StreamPublication, Runnable {
             Message message,
             @Nullable ReplyAddress ackTo,
             PublishConditions.@Nullable Builder conditions) {
-        Sender sender = Objects.requireNonNull(message.sender());
+        PublishingClient sender = Objects.requireNonNull(message.sender());
         ByteBuf content = message.content();
         int dataBytes = content.readableBytes() - message.headerBytes();
         boolean isLarge = dataBytes > LargeMessageReference.INLINE_BYTES_MAX;
@@ -228,7 +228,7 @@ final class PendingStreamPublication implements StreamPublication, Runnable {
         if (ackTo == null) {
             return;
         }
-        Responses responses = stream.context().responses();
+        ApiResponseSender responses = stream.context().responses();
         if (JetStreamError.of(error) == JetStreamError.STREAM_NOT_FOUND) {
             responses.sendNoResponders(ackTo, subject);
         } else {

@@ -17,7 +17,7 @@ record PublishContext(
         Router router,
         StreamLog log,
         FencedRefusalSender refusals,
-        Responses responses,
+        ApiResponseSender responses,
         PublisherIds publishers,
         MessageCounters traffic,
         ChannelAuthorizer channelAccess,

@@ -17,9 +17,9 @@ final class PublishHeaders {
      * @throws ApiException if they ask for what no stream allows
      */
     static PublishConditions.@Nullable Builder read(Message message, String stream) throws ApiException {
-        ApiException.refuseIf(message.headerBytes() > Headers.BYTES_MAX, JetStreamError.HEADERS_TOO_LARGE);
+        ApiException.refuseIf(message.headerBytes() > NatsHeaderCursor.BYTES_MAX, JetStreamError.HEADERS_TOO_LARGE);
         PublishConditions.Builder conditions = PublishConditions.newBuilder();
-        Headers headers = new Headers(message);
+        NatsHeaderCursor headers = new NatsHeaderCursor(message);
         boolean isAnySet = false;
         while (headers.next()) {
             isAnySet |= !headers.value().isEmpty() && read(headers, stream, conditions);
@@ -31,16 +31,16 @@ final class PublishHeaders {
     }
 
     /** Returns false if the header is no condition. */
-    private static boolean read(Headers header, String stream, PublishConditions.Builder conditions)
+    private static boolean read(NatsHeaderCursor header, String stream, PublishConditions.Builder conditions)
             throws ApiException {
         switch (header.name()) {
             case "Msg-Id" -> conditions.setMessageId(header.value());
             case "Expected-Stream" -> {
                 return conditions.setWrongStream(!header.text().equals(stream)).getWrongStream();
             }
-            case "Expected-Last-Sequence" -> conditions.setExpectedLastSequence(Headers.parseNumber(header.text()));
+            case "Expected-Last-Sequence" -> conditions.setExpectedLastSequence(NatsHeaderCursor.parseNumber(header.text()));
             case "Expected-Last-Subject-Sequence" ->
-                conditions.setExpectedLastSubjectSequence(Headers.parseNumber(header.text()));
+                conditions.setExpectedLastSubjectSequence(NatsHeaderCursor.parseNumber(header.text()));
             case "Expected-Last-Subject-Sequence-Subject" -> {
                 ApiException.refuseIf(!JetStreamNames.isPattern(header.text()), JetStreamError.BAD_REQUEST);
                 conditions.setExpectedSubject(header.text());

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.jetstream;
 
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
@@ -71,7 +71,7 @@ final class PublisherIds {
         }
     }
 
-    Publisher of(Sender sender) {
+    Publisher of(PublishingClient sender) {
         int index = indexOf(sender);
         Publisher known = publishers.get(index);
         if (known == null) {
@@ -82,7 +82,7 @@ final class PublisherIds {
     }
 
     /** The sender itself is no key, because an import creates one for each message. */
-    private static int indexOf(Sender sender) {
+    private static int indexOf(PublishingClient sender) {
         long hash = (sender.source() + sender.publishOrder().connectedNanos()) * HASH_FACTOR;
         return (int) (hash >>> (Long.SIZE - HASH_BITS));
     }

@@ -2,7 +2,7 @@ package io.stanchion.gateway.jetstream;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.ConsumerRequest;
@@ -26,9 +26,9 @@ final class PullRequestHandler {
     private static final String OVERLOADED = "409 Exceeded MaxWaiting - too many open requests of this user";
 
     private final JetStreamContext context;
-    private final Responses responses;
+    private final ApiResponseSender responses;
 
-    PullRequestHandler(JetStreamContext context, Responses responses) {
+    PullRequestHandler(JetStreamContext context, ApiResponseSender responses) {
         this.context = context;
         this.responses = responses;
     }
@@ -42,17 +42,17 @@ final class PullRequestHandler {
         }
         if (dot < 0 || dot != path.lastIndexOf('.')) {
             responses.sendNoResponders(inbox, request.subject());
-        } else if (Headers.requireLaterApi(request)) {
-            responses.sendStatus(inbox, Responses.API_LEVEL_REQUIRED);
+        } else if (NatsHeaderCursor.requireLaterApi(request)) {
+            responses.sendStatus(inbox, ApiResponseSender.API_LEVEL_REQUIRED);
         } else {
-            pull(request, inbox, path.substring(0, dot), path.substring(dot + 1), Headers.smallBodyOf(request));
+            pull(request, inbox, path.substring(0, dot), path.substring(dot + 1), NatsHeaderCursor.smallBodyOf(request));
         }
     }
 
     void pull(Message request, ReplyAddress inbox, String stream, String consumer, byte[] body) {
-        Sender sender = Objects.requireNonNull(request.sender());
+        PublishingClient sender = Objects.requireNonNull(request.sender());
         if (!context.channelAccess().mayConsume(sender.permissions(), stream, consumer)) {
-            responses.sendStatus(inbox, Responses.CHANNEL_NOT_PERMITTED);
+            responses.sendStatus(inbox, ApiResponseSender.CHANNEL_NOT_PERMITTED);
             return;
         }
         PullRequest.Builder pull;
@@ -93,7 +93,7 @@ final class PullRequestHandler {
         PullRequest.Builder pull = PullRequest.newBuilder();
         if (!JsonFieldTypeValidator.isJson(body)) {
             return pull.setBatch(
-                    Math.max(1, Headers.parseNumber(new String(body, StandardCharsets.ISO_8859_1).strip())));
+                    Math.max(1, NatsHeaderCursor.parseNumber(new String(body, StandardCharsets.ISO_8859_1).strip())));
         }
         JsonFieldTypeValidator options = JsonFieldTypeValidator.read(body);
         options.refuseUnsupported(OF_PRIORITY_GROUPS);

@@ -2,7 +2,7 @@ package io.stanchion.gateway.jetstream;
 
 import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairQueue;
-import io.stanchion.gateway.core.flow.Backlog;
+import io.stanchion.gateway.core.flow.OutputBacklog;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.router.NextHop;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * for the send window. So the query waits instead, and many waiting queries pause their clients. The callers charge the memory of their queries.
  * Thread-safe.
  */
-final class QueryPacer implements Backlog {
+final class QueryPacer implements OutputBacklog {
     /** Each may add 1 MB to a queue, in which the messages of other accounts wait behind it. */
     static final int RUNNING_MAX = 8;
 

@@ -2,17 +2,17 @@ package io.stanchion.gateway.jetstream;
 
 import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import org.jspecify.annotations.Nullable;
 
 /** The reply subject of a request, and the user who has named it. */
-public record ReplyAddress(Subject subject, Recipient recipient) {
+public record ReplyAddress(Subject subject, AuthorizedRecipient recipient) {
     /** Returns null if the client wants no reply. */
     public static @Nullable ReplyAddress of(Message request) {
         Subject reply = request.reply();
-        Sender sender = request.sender();
+        PublishingClient sender = request.sender();
         return reply == null || sender == null
                 ? null
                 : new ReplyAddress(

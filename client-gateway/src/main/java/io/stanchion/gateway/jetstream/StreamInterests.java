@@ -1,6 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
@@ -20,8 +20,8 @@ final class StreamInterests {
     private final Router router;
     private final StreamPublishHandler capture;
     private final JetStreamAckHandler acks;
-    private final List<Interest> consumers;
-    private final Map<String, Interest> bySubject = new HashMap<>();
+    private final List<SubscriptionHandle> consumers;
+    private final Map<String, SubscriptionHandle> bySubject = new HashMap<>();
 
     StreamInterests(Router router, String name, StreamPublishHandler capture, JetStreamAckHandler acks) {
         this.router = router;
@@ -55,7 +55,7 @@ final class StreamInterests {
     }
 
     void close() {
-        consumers.forEach(Interest::close);
-        bySubject.values().forEach(Interest::close);
+        consumers.forEach(SubscriptionHandle::close);
+        bySubject.values().forEach(SubscriptionHandle::close);
     }
 }

@@ -2,7 +2,7 @@ package io.stanchion.gateway.jetstream;
 
 import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.account.RequestInfoHeader;
@@ -100,7 +100,7 @@ final class StreamPublishHandler implements Subscriber {
         context.traffic().onPublish(message.content().readableBytes());
         ReplyAddress ackTo = noAck ? null : ReplyAddress.of(message);
         try {
-            Sender sender = message.sender();
+            PublishingClient sender = message.sender();
             ApiException.refuseIf(
                     sender != null && !context.channelAccess().mayPublish(sender.permissions(), command.getName()),
                     JetStreamError.CHANNEL_NOT_PERMITTED);

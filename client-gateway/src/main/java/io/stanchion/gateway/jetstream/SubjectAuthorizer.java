@@ -1,11 +1,11 @@
 package io.stanchion.gateway.jetstream;
 
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -48,7 +48,7 @@ final class SubjectAuthorizer {
     }
 
     /** A client of another account may do whatever the exported API allows. */
-    static Permissions permissionsOf(Sender sender) {
+    static Permissions permissionsOf(PublishingClient sender) {
         return sender.login().equals(Login.FOREIGN) ? Permissions.ALL : sender.permissions();
     }
 
@@ -72,10 +72,10 @@ final class SubjectAuthorizer {
      * The recipient of the messages that JetStream sends to a subject that this user has named. A link to a hub has deny lists, but no user of
      * its own. So nobody receives what it has sent to a denied subject.
      */
-    static Recipient recipient(Login login, Permissions user, Subject subject) {
+    static AuthorizedRecipient recipient(Login login, Permissions user, Subject subject) {
         if (user.areAll() || user.publish().permits(subject)) {
-            return Recipient.ofJetStream(login, false);
+            return AuthorizedRecipient.ofJetStream(login, false);
         }
-        return Recipient.ofJetStream(login.isRestricted() ? login : Login.FOREIGN, true);
+        return AuthorizedRecipient.ofJetStream(login.isRestricted() ? login : Login.FOREIGN, true);
     }
 }

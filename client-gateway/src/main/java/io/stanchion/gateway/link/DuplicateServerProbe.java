@@ -1,14 +1,14 @@
 package io.stanchion.gateway.link;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.NoResponders;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.core.router.HopKind;
 import java.util.List;
 import java.util.UUID;
 
@@ -26,7 +26,7 @@ final class DuplicateServerProbe implements AutoCloseable {
     /** Other links see only the wildcard, so they cannot answer in the name of this link. */
     private final Subject inbox;
 
-    private final Interest replies;
+    private final SubscriptionHandle replies;
     private volatile boolean isAnswered;
     private int pausePolls = 1;
     private int pollsLeft;
@@ -53,7 +53,7 @@ final class DuplicateServerProbe implements AutoCloseable {
         if (!isAnswered && --pollsLeft <= 0) {
             pollsLeft = pausePolls;
             pausePolls = Math.min(2 * pausePolls, PAUSE_POLLS_MAX);
-            boolean namesAccount = link.kind() == Hop.ROUTE || link.kind() == Hop.SUPER_CLUSTER;
+            boolean namesAccount = link.kind() == HopKind.ROUTE || link.kind() == HopKind.SUPER_CLUSTER;
             Message request = new Message(connects, inbox, 0, Unpooled.EMPTY_BUFFER);
             link.link().sendMessage(null, namesAccount ? Subject.of(account.name()) : null, request, List.of());
         }

@@ -12,7 +12,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.flow.AccountTimeShares;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
-import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.LinkJson;
@@ -283,7 +283,7 @@ public final class Link {
      * @param accepts whether the other server may get a message; called on any thread
      */
     public LinkAccountBinding bind(
-            Account account, Hop hop, String spokeCluster, Login user, Predicate<Message> accepts) {
+            Account account, HopKind hop, String spokeCluster, Login user, Predicate<Message> accepts) {
         LinkAccountBinding binding = new LinkAccountBinding(this, account, hop, spokeCluster, user, accepts);
         LinkAccountBinding replaced = bindings.put(Subject.of(account.name()), binding);
         if (replaced != null) {

@@ -3,15 +3,15 @@ package io.stanchion.gateway.link;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.ImporterResubscribeLimit;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Receiver;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.SubscriptionOwner;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLink;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.ResumableTaskQueue;
 import io.stanchion.gateway.core.flow.TimeSliceScheduler;
-import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.core.router.InterestFilter;
 import io.stanchion.gateway.core.router.LinkPeer;
 import io.stanchion.gateway.core.router.SendWindows;
@@ -46,7 +46,7 @@ public final class LinkAccountBinding {
     /** Null on a leaf link. */
     private final @Nullable Subject nameOnWire;
 
-    private volatile Sender sender;
+    private volatile PublishingClient sender;
     private volatile Consumer<Message> beforeSend = message -> {};
     private volatile boolean namesSpokeClusters;
     private volatile boolean isClosed;
@@ -57,12 +57,12 @@ public final class LinkAccountBinding {
     private String lastClusterName = "";
 
     LinkAccountBinding(
-            Link link, Account account, Hop hop, String spokeCluster, Login login, Predicate<Message> accepts) {
+            Link link, Account account, HopKind hop, String spokeCluster, Login login, Predicate<Message> accepts) {
         this.link = link;
         this.accepts = accepts;
         this.windows = link.output().windowsOf(account);
         this.nameOnWire = link.protocol().namesAccount() ? Subject.of(account.name()) : null;
-        this.sender = new Sender.Remote(login);
+        this.sender = new PublishingClient.Remote(login);
         this.accountLink = account.attach(hop, spokeCluster, login, new Outlet());
         if (nameOnWire != null) {
             link.execute(() -> charge(BINDING_BYTES));
@@ -70,7 +70,7 @@ public final class LinkAccountBinding {
     }
 
     /** What the router sees of the link. */
-    private final class Outlet implements LinkPeer, Receiver {
+    private final class Outlet implements LinkPeer, SubscriptionOwner {
         @Override
         public boolean accepts(Message message) {
             return !link.isClosed()
@@ -101,7 +101,7 @@ public final class LinkAccountBinding {
         }
 
         @Override
-        public Receiver receiver() {
+        public SubscriptionOwner receiver() {
             return this;
         }
 
@@ -130,7 +130,7 @@ public final class LinkAccountBinding {
     }
 
     /** Sets the sender of the messages that come from the link. */
-    public void setSender(Sender changed) {
+    public void setSender(PublishingClient changed) {
         sender = changed;
     }
 

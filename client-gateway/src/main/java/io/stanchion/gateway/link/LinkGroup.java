@@ -1,6 +1,6 @@
 package io.stanchion.gateway.link;
 
-import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.core.router.HopKind;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
@@ -18,7 +18,7 @@ public record LinkGroup(String name, boolean hasServingNode) {
      *
      * @param peer see {@link LinkServingCoordinator#open}
      */
-    static LinkGroup of(Hop kind, String peer) {
+    static LinkGroup of(HopKind kind, String peer) {
         return switch (kind) {
             case HUB -> new LinkGroup(shortened("hubs of account " + peer), true);
             case ROUTE -> new LinkGroup("routes", true);

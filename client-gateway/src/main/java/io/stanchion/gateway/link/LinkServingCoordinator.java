@@ -1,7 +1,7 @@
 package io.stanchion.gateway.link;
 
 import io.stanchion.gateway.core.Timers;
-import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.core.router.HopKind;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -53,7 +53,7 @@ public final class LinkServingCoordinator {
      * @param peer the name of the spoke cluster or of the other cluster, or empty. For a link to a hub, the name of our account
      * @param serverName of the other server
      */
-    public LinkServingState open(Link link, Hop kind, String peer, String serverName) {
+    public LinkServingState open(Link link, HopKind kind, String peer, String serverName) {
         LinkGroup group = LinkGroup.of(kind, peer.isEmpty() ? serverName : peer);
         LinkServingState served = new LinkServingState(this, link, kind, group, serverName, clusterNanos.getAsLong());
         link.reportStreaming(() -> served.state().name().toLowerCase(Locale.ROOT));
@@ -119,7 +119,7 @@ public final class LinkServingCoordinator {
 
     /** The link that carries the responses to the requests of this one. A connection between gateways has only one direction. */
     LinkServingState responseLinkOf(LinkServingState link) {
-        if (link.kind() != Hop.SUPER_CLUSTER) {
+        if (link.kind() != HopKind.SUPER_CLUSTER) {
             return link;
         }
         return outbound.stream()

@@ -6,7 +6,7 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishOrderBarrier;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLink;
-import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.core.router.LinkServingMode;
 import io.stanchion.proto.Login;
 import java.util.Collection;
@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class LinkServingState {
     private final LinkServingCoordinator serving;
     private final Link link;
-    private final Hop kind;
+    private final HopKind kind;
     private final LinkGroup group;
     private final String serverName;
     /** Identifies this link among those of all nodes. */
@@ -72,7 +72,7 @@ public final class LinkServingState {
     LinkServingState(
             LinkServingCoordinator serving,
             Link link,
-            Hop kind,
+            HopKind kind,
             LinkGroup group,
             String serverName,
             long connectedNanos) {
@@ -93,7 +93,7 @@ public final class LinkServingState {
      * @param login anonymous unless the link is a leaf node that has logged in here
      */
     public LinkAsSender attach(AccountLink accountLink, Login login, Permissions permissions) {
-        String clients = kind == Hop.HUB ? serverName : accountLink.account().name() + "\n" + login.user();
+        String clients = kind == HopKind.HUB ? serverName : accountLink.account().name() + "\n" + login.user();
         String key = group.name() + "\n" + LinkGroup.shortened(clients);
         Attachment attachment = attachments.compute(
                 accountLink.account(),
@@ -154,7 +154,7 @@ public final class LinkServingState {
      * link as its acks.
      */
     Optional<String> servicePeriod() {
-        if (kind == Hop.LEAF || (kind == Hop.SUPER_CLUSTER && link.isDialled())) {
+        if (kind == HopKind.LEAF || (kind == HopKind.SUPER_CLUSTER && link.isDialled())) {
             return Optional.empty();
         }
         return attachments.values().stream()
@@ -165,7 +165,7 @@ public final class LinkServingState {
 
     /** The same for the links of all nodes that deliver to the clients behind this link. */
     String clients() {
-        return kind == Hop.ROUTE ? group.name() + "\n" + LinkGroup.shortened(serverName) : group.name();
+        return kind == HopKind.ROUTE ? group.name() + "\n" + LinkGroup.shortened(serverName) : group.name();
     }
 
     void renewPaths() {
@@ -209,7 +209,7 @@ public final class LinkServingState {
         return group;
     }
 
-    Hop kind() {
+    HopKind kind() {
         return kind;
     }
 

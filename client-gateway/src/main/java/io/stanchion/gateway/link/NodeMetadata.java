@@ -1,6 +1,6 @@
 package io.stanchion.gateway.link;
 
-import io.stanchion.gateway.core.Registration;
+import io.stanchion.gateway.core.ListenerRegistration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -90,7 +90,7 @@ public final class NodeMetadata {
      *
      * @param onChange runs on a thread of the mesh, and must not block
      */
-    public Registration listen(Topic topic, Runnable onChange) {
+    public ListenerRegistration listen(Topic topic, Runnable onChange) {
         Listener listener = new Listener(topic, onChange);
         listeners.add(listener);
         return () -> listeners.remove(listener);

@@ -52,7 +52,7 @@ public final class ClientPortWarmUp {
 
     /** Loads the native library behind all sockets of clients. */
     public static void loadSockets() {
-        var unused = Transport.best();
+        var unused = NettySocketTransport.best();
     }
 
     /**

@@ -31,7 +31,7 @@ public final class EventLoops {
     private static final int READ_MAX_BYTES = 64 << 10;
     private static final long FLUSH_ON_CLOSE_MILLIS = 2000;
 
-    private final Transport transport = Transport.best();
+    private final NettySocketTransport transport = NettySocketTransport.best();
     private final EventLoopGroup group;
     private final ChannelGroup sockets = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 

@@ -14,7 +14,7 @@ import io.stanchion.gateway.connection.ReconnectCoordinator;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.connection.status.ConnectionListener;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
-import io.stanchion.gateway.core.account.AccountRules;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.ReservedPort.Purpose;
 import io.stanchion.gateway.security.AddressLimitKey;
@@ -22,7 +22,7 @@ import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.NkeyCodec;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.tls.ServerTls;
-import io.stanchion.gateway.websocket.Handshake;
+import io.stanchion.gateway.websocket.WebSocketUpgradeHandler;
 import io.stanchion.gateway.websocket.UpgradeClientInfo;
 import io.stanchion.gateway.wire.ServerInfo;
 import java.io.IOException;
@@ -285,7 +285,7 @@ public final class NatsServer implements AutoCloseable {
     }
 
     /** Applies new limits and imports to an account. */
-    public void change(String account, AccountRules rules) {
+    public void change(String account, AccountLimitsAndImports rules) {
         state.change(account, rules);
     }
 
@@ -430,7 +430,7 @@ public final class NatsServer implements AutoCloseable {
 
     /** Closes WebSockets whose handshake is not complete. They are not in the list of connections yet. */
     private void closeHandshakes() {
-        loops.closeSockets(socket -> socket.pipeline().get(Handshake.class) != null);
+        loops.closeSockets(socket -> socket.pipeline().get(WebSocketUpgradeHandler.class) != null);
     }
 
     private void beginPlain(ChannelPipeline pipeline) {
@@ -460,7 +460,7 @@ public final class NatsServer implements AutoCloseable {
             TlsUpgrade.addFirst(pipeline, tls);
         }
         long tlsMillis = tls == null ? 0 : tls.settings().timeoutMillis();
-        Handshake.addTo(
+        WebSocketUpgradeHandler.addTo(
                 pipeline,
                 webSocket.handshake(),
                 tlsMillis,

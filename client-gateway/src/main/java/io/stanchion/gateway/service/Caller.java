@@ -2,7 +2,7 @@ package io.stanchion.gateway.service;
 
 import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.command.CommandProto;
@@ -27,7 +27,7 @@ public record Caller(
 
     /** Requests through an external NATS server have no sender. */
     public static Login loginOf(Message request) {
-        Sender sender = request.sender();
+        PublishingClient sender = request.sender();
         return sender == null ? Login.ANONYMOUS : sender.login();
     }
 

@@ -8,7 +8,7 @@ import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +37,7 @@ public final class ReplySender {
     }
 
     /** Returns false if the response has to wait for its receiver. */
-    public boolean send(Subject to, @Nullable Recipient recipient, byte[] payload) {
+    public boolean send(Subject to, @Nullable AuthorizedRecipient recipient, byte[] payload) {
         ByteBuf content = Unpooled.wrappedBuffer(payload);
         Message message = new Message(to, null, 0, content, null, null, recipient);
         // Another node accepts the message even if only other users subscribe there.

@@ -10,7 +10,7 @@ import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.EvictionPolicy;
 import io.stanchion.gateway.core.memory.EvictionPolicy.Held;
 import io.stanchion.memory.MemoryPool;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -62,7 +62,7 @@ final class UndeliveredReplyBuffer {
 
     private volatile boolean empty = true;
 
-    private record Address(Subject inbox, @Nullable Recipient recipient) {
+    private record Address(Subject inbox, @Nullable AuthorizedRecipient recipient) {
         String user() {
             return recipient == null ? "" : recipient.login().user();
         }
@@ -91,7 +91,7 @@ final class UndeliveredReplyBuffer {
         this.nanoTime = nanoTime;
     }
 
-    void hold(Subject subject, @Nullable Recipient recipient, byte[] payload) {
+    void hold(Subject subject, @Nullable AuthorizedRecipient recipient, byte[] payload) {
         Address to = new Address(subject, recipient);
         lock.lock();
         try {

@@ -1,6 +1,6 @@
 package io.stanchion.gateway.stan;
 
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
@@ -10,7 +10,7 @@ import java.util.List;
 /** The only streaming service with its cluster ID. It answers every request. */
 record AllChannelsFilter(StanSubjects subjects, MessageBus bus) implements ChannelOwnershipFilter {
     @Override
-    public List<Interest> subscribe(Subscriber publishes, Subscriber acks, Subscriber connects) {
+    public List<SubscriptionHandle> subscribe(Subscriber publishes, Subscriber acks, Subscriber connects) {
         // Behind an external NATS server, subscriptions may be left from a time as a partition. Their ack inboxes have
         // more tokens.
         // On the own router, more tokens would name another account.

@@ -1,6 +1,6 @@
 package io.stanchion.gateway.stan;
 
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Subscriber;
 import java.util.List;
 
@@ -11,7 +11,7 @@ public interface ChannelOwnershipFilter {
      *
      * @param connects opens the sessions that the owner learns of in another way than from their clients
      */
-    List<Interest> subscribe(Subscriber publishes, Subscriber acks, Subscriber connects);
+    List<SubscriptionHandle> subscribe(Subscriber publishes, Subscriber acks, Subscriber connects);
 
     /** Whether another partition may own the channel. Requests for it get no response, because the client takes the first response. */
     boolean isForeign(String channel);

@@ -5,7 +5,7 @@ import io.stanchion.gateway.core.StreamingAccessRules;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.QualifiedName;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -99,7 +99,7 @@ final class DeliveryAuthorizer implements StreamingAccessRules {
     }
 
     @Override
-    public boolean allowsDelivery(Permissions permissions, Recipient recipient) {
+    public boolean allowsDelivery(Permissions permissions, AuthorizedRecipient recipient) {
         String channel = QualifiedName.of(recipient.channel()).name();
         String ackInbox = recipient.ackInbox();
         if (authorizer.maySubscribe(permissions, channel, recipient.queueGroup())

@@ -9,7 +9,7 @@ import io.stanchion.gateway.service.LinkRequestAdmission;
 import io.stanchion.proto.command.Refusal;
 import org.jspecify.annotations.Nullable;
 
-/** A publish that came through a link, see {@link RequestAppender}. Owned by the log, one thread at a time. */
+/** A publish that came through a link, see {@link LinkFencingAppender}. Owned by the log, one thread at a time. */
 final class LinkPublication implements ChannelPublication {
     private final PendingChannelPublication publication;
     private final LinkAsSender link;

@@ -2,7 +2,7 @@ package io.stanchion.gateway.stan;
 
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.Receiver;
+import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.service.ProtobufFieldReader;
 import io.stanchion.proto.Login;
@@ -55,7 +55,7 @@ final class RequestTrace implements Subscriber {
     }
 
     @Override
-    public @Nullable Receiver receiver() {
+    public @Nullable SubscriptionOwner receiver() {
         return served.receiver();
     }
 

@@ -3,7 +3,7 @@ package io.stanchion.gateway.stan;
 import io.stanchion.gateway.core.ChannelPermissions;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.service.JetStreamChannelView;
@@ -32,13 +32,13 @@ final class StanAuthorizer {
 
     /** Requests through an external NATS server have no sender. That server has applied its permissions. */
     static Permissions of(Message request) {
-        Sender sender = request.sender();
+        PublishingClient sender = request.sender();
         return sender == null ? Permissions.ALL : sender.permissions();
     }
 
-    /** See {@link Sender#reserve}. */
+    /** See {@link PublishingClient#reserve}. */
     static void reserve(Message request, String inbox) {
-        Sender sender = request.sender();
+        PublishingClient sender = request.sender();
         if (sender != null && !inbox.isEmpty()) {
             sender.reserve(Subject.of(inbox));
         }

@@ -29,7 +29,7 @@ final class StanCloseHandler {
 
     private final ChannelOwnershipFilter owner;
     private final ReplicatedLog log;
-    private final RequestAppender requests;
+    private final LinkFencingAppender requests;
     private final SessionView sessions;
     private final ReplySender replies;
     private final AckSink acks;
@@ -39,7 +39,7 @@ final class StanCloseHandler {
             ChannelOwnershipFilter owner,
             ReplySender replies,
             ReplicatedLog log,
-            RequestAppender requests,
+            LinkFencingAppender requests,
             AckSink acks,
             SessionView sessions,
             RefusalLogger refusals) {

@@ -2,7 +2,7 @@ package io.stanchion.gateway.stan;
 
 import io.stanchion.gateway.core.InboxPrefix;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.service.Caller;
@@ -43,7 +43,7 @@ final class StanConnectHandler implements Subscriber {
     private final StanSubjects subjects;
     private final ChannelOwnershipFilter owner;
     private final ReplicatedLog raftLog;
-    private final RequestAppender requests;
+    private final LinkFencingAppender requests;
     private final ReplySender replies;
     private final LivenessProbe livenessProbe;
     private final NewSessionBarrier newSessions;
@@ -53,7 +53,7 @@ final class StanConnectHandler implements Subscriber {
     /** @param mayTakeOver whether the client may replace a dead session of another user although it is restricted */
     private record Client(long source, boolean mayTakeOver) {
         static Client of(Message request, String clientId) {
-            Sender sender = request.sender();
+            PublishingClient sender = request.sender();
             return new Client(
                     sender == null ? 0 : sender.source(),
                     StanAuthorizer.mayTakeOver(StanAuthorizer.of(request), clientId));
@@ -65,7 +65,7 @@ final class StanConnectHandler implements Subscriber {
             ChannelOwnershipFilter owner,
             ReplySender replies,
             ReplicatedLog raftLog,
-            RequestAppender requests,
+            LinkFencingAppender requests,
             LivenessProbe livenessProbe,
             NewSessionBarrier newSessions,
             RefusalLogger refusals) {

@@ -17,11 +17,11 @@ import io.stanchion.proto.stan.PingResponse;
  * leader must know about sessions with missed heartbeats.
  */
 final class StanPingHandler implements Subscriber {
-    private final RequestAppender log;
+    private final LinkFencingAppender log;
     private final SessionView sessions;
     private final ReplySender replies;
 
-    StanPingHandler(ReplySender replies, RequestAppender log, SessionView sessions) {
+    StanPingHandler(ReplySender replies, LinkFencingAppender log, SessionView sessions) {
         this.replies = replies;
         this.log = log;
         this.sessions = sessions;

@@ -6,7 +6,7 @@ import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.PublishOrderBarrier;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.service.Caller;
@@ -31,7 +31,7 @@ final class StanPublishHandler implements Subscriber {
     private final String subjectPrefix;
     private final MessageBus bus;
     private final MemoryPlan memory;
-    private final RequestAppender log;
+    private final LinkFencingAppender log;
     private final ReplySender replies;
     private final StanCounters counters;
     private final StanAuthorizer authorizer;
@@ -42,7 +42,7 @@ final class StanPublishHandler implements Subscriber {
 
     StanPublishHandler(
             StanContext context,
-            RequestAppender log,
+            LinkFencingAppender log,
             ReplySender replies,
             StanCounters counters,
             StanAuthorizer authorizer,
@@ -122,7 +122,7 @@ final class StanPublishHandler implements Subscriber {
 
     private void submit(
             Message message, byte[] payload, PubFields fields, Channel channel, @Nullable ByteBuf largeData) {
-        Sender sender = message.sender();
+        PublishingClient sender = message.sender();
         PublishOrderBarrier order = sender == null ? PublishOrderBarrier.UNKNOWN : sender.publishOrder();
         PendingChannelPublication publication = new PendingChannelPublication(
                 replies,

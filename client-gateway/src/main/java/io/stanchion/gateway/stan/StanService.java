@@ -1,6 +1,6 @@
 package io.stanchion.gateway.stan;
 
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Subject;
@@ -35,7 +35,7 @@ public final class StanService implements AutoCloseable {
     private final StanSubscribeHandler subscribes;
     private final StanCloseHandler closes;
     private final StanAckHandler acks;
-    private final List<Interest> interests = new ArrayList<>();
+    private final List<SubscriptionHandle> interests = new ArrayList<>();
 
     /** Creates a service, for all channels or for a partition. */
     @FunctionalInterface
@@ -58,7 +58,7 @@ public final class StanService implements AutoCloseable {
                 context.requests(), context.timers(), context.allNodesConnected(), DUPLICATE_CHECK_MILLIS);
         this.replies = new ReplySender(bus, context.timers(), System::nanoTime);
         this.refusals = new RefusalLogger(subjects.account());
-        RequestAppender requests = new RequestAppender(context.log());
+        LinkFencingAppender requests = new LinkFencingAppender(context.log());
         this.connects = new StanConnectHandler(
                 subjects,
                 owner,
@@ -103,7 +103,7 @@ public final class StanService implements AutoCloseable {
     @Override
     public void close() {
         livenessProbe.close();
-        interests.forEach(Interest::close);
+        interests.forEach(SubscriptionHandle::close);
         interests.clear();
     }
 

@@ -41,7 +41,7 @@ final class StanSubscribeHandler implements Subscriber {
     private final ChannelOwnershipFilter owner;
     private final MessageBus bus;
     private final ReplicatedLog raftLog;
-    private final RequestAppender requests;
+    private final LinkFencingAppender requests;
     private final RequestClient heartbeats;
     private final AckSink acks;
     private final SessionView sessions;
@@ -55,7 +55,7 @@ final class StanSubscribeHandler implements Subscriber {
             StanSubjects subjects,
             ChannelOwnershipFilter owner,
             ReplySender replies,
-            RequestAppender requests,
+            LinkFencingAppender requests,
             StanAuthorizer authorizer,
             RefusalLogger refusals,
             StanContext context) {

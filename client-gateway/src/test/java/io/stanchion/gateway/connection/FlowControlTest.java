@@ -11,7 +11,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
-import io.stanchion.gateway.core.account.AccountRules;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.flow.TimeSliceScheduler;
 import io.stanchion.gateway.core.router.Router;
@@ -262,7 +262,7 @@ class FlowControlTest {
     @ValueSource(strings = {"PING", "SUB a 1", "PUB far.a 0\r\n"})
     void shouldCountAClientWithoutConnectAgainstItsAccount(String operation) {
         accounts.change(
-                "eve", new AccountRules(new AccountRules.Limits(1, Integer.MAX_VALUE, Integer.MAX_VALUE), List.of()));
+                "eve", new AccountLimitsAndImports(new AccountLimitsAndImports.Limits(1, Integer.MAX_VALUE, Integer.MAX_VALUE), List.of()));
         EmbeddedChannel first = open();
         write(first, "PING\r\n");
         EmbeddedChannel second = open();

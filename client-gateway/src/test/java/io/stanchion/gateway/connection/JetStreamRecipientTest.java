@@ -13,7 +13,7 @@ import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,7 +40,7 @@ class JetStreamRecipientTest {
         client.close();
     }
 
-    private boolean receives(Recipient recipient) {
+    private boolean receives(AuthorizedRecipient recipient) {
         accounts.global()
                 .router()
                 .publish(
@@ -50,18 +50,18 @@ class JetStreamRecipientTest {
 
     @Test
     void shouldDropWhatAUserHasJetStreamSendToASubjectThatIsForbiddenToIt() {
-        assertThat(receives(Recipient.ofJetStream(ANN, true))).isFalse();
-        assertThat(receives(Recipient.ofJetStream(ANN, false))).isTrue();
+        assertThat(receives(AuthorizedRecipient.ofJetStream(ANN, true))).isFalse();
+        assertThat(receives(AuthorizedRecipient.ofJetStream(ANN, false))).isTrue();
     }
 
     @Test
     void shouldKeepJetStreamOutOfAStreamingInbox() {
-        assertThat(receives(Recipient.ofJetStream(ROOT, false))).isTrue();
-        assertThat(receives(Recipient.ofJetStream(ROOT, false))).isTrue();
+        assertThat(receives(AuthorizedRecipient.ofJetStream(ROOT, false))).isTrue();
+        assertThat(receives(AuthorizedRecipient.ofJetStream(ROOT, false))).isTrue();
 
-        assertThat(receives(new Recipient(ROOT))).isTrue();
+        assertThat(receives(new AuthorizedRecipient(ROOT))).isTrue();
 
-        assertThat(receives(Recipient.ofJetStream(ROOT, false))).isFalse();
+        assertThat(receives(AuthorizedRecipient.ofJetStream(ROOT, false))).isFalse();
     }
 
     @Test
@@ -73,7 +73,7 @@ class JetStreamRecipientTest {
 
             accounts.global()
                     .router()
-                    .publish(new ReplyAddress(Subject.of("orders"), Recipient.ofJetStream(ROOT, false))
+                    .publish(new ReplyAddress(Subject.of("orders"), AuthorizedRecipient.ofJetStream(ROOT, false))
                             .message(status.length, Unpooled.wrappedBuffer(status)));
 
             assertThat(asking.read()).contains("NATS/1.0 503");

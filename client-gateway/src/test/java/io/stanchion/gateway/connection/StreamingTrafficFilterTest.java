@@ -6,12 +6,12 @@ import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.FixedStreamingGuard;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,11 +37,11 @@ class StreamingTrafficFilterTest {
         return new StreamingTrafficFilter(login(user), Permissions.NONE, router).allows(message, Subject.of(pattern));
     }
 
-    private static Message delivery(String inbox, @Nullable Recipient recipient) {
+    private static Message delivery(String inbox, @Nullable AuthorizedRecipient recipient) {
         return new Message(Subject.of(inbox), null, 0, Unpooled.EMPTY_BUFFER, Term.of(1), null, recipient);
     }
 
-    private static Message published(String subject, @Nullable Sender sender) {
+    private static Message published(String subject, @Nullable PublishingClient sender) {
         return new Message(Subject.of(subject), null, 0, Unpooled.EMPTY_BUFFER, null, sender);
     }
 
@@ -61,7 +61,7 @@ class StreamingTrafficFilterTest {
     })
     void shouldPassMessagesOfTheServiceToTheirRecipient(
             String user, String pattern, String owner, String inbox, boolean isSeen) {
-        Message delivery = delivery(inbox, new Recipient(login(owner), "orders", "", "ack"));
+        Message delivery = delivery(inbox, new AuthorizedRecipient(login(owner), "orders", "", "ack"));
         Message response = Message.to(login(owner), Subject.of(inbox), null, Unpooled.EMPTY_BUFFER);
 
         assertThat(sees(user, pattern, delivery)).isEqualTo(isSeen);
@@ -70,13 +70,13 @@ class StreamingTrafficFilterTest {
 
     @Test
     void shouldDropADeliveryFromAChannelThatTheUserMayNoLongerRead() {
-        assertThat(sees("ann", "in", delivery("in", new Recipient(login("ann"), "revoked", "", "ack"))))
+        assertThat(sees("ann", "in", delivery("in", new AuthorizedRecipient(login("ann"), "revoked", "", "ack"))))
                 .isFalse();
     }
 
     @Test
     void shouldShowRequestsAndDeliveriesWithoutARecipientOnlyToUnrestrictedUsers() {
-        Message request = published("_STAN.pub.cid.secret", Sender.remote(""));
+        Message request = published("_STAN.pub.cid.secret", PublishingClient.remote(""));
 
         assertThat(sees("bob", ">", request)).isFalse();
         assertThat(sees("bob", ">", delivery("in", null))).isFalse();
@@ -86,7 +86,7 @@ class StreamingTrafficFilterTest {
 
     @Test
     void shouldPassPlainMessages() {
-        assertThat(sees("bob", "_INBOX.>", published("_INBOX.a", Sender.remote(""))))
+        assertThat(sees("bob", "_INBOX.>", published("_INBOX.a", PublishingClient.remote(""))))
                 .isTrue();
         assertThat(sees("bob", "_INBOX.>", published("_INBOX.a", null))).isTrue();
     }

@@ -6,13 +6,13 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.account.AccountRules;
-import io.stanchion.gateway.core.account.AccountRules.Limits;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports.Limits;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
@@ -146,7 +146,7 @@ class SubscriptionMemoryTest {
             client.write("CONNECT {}\r\nSUB from.> 1\r\n");
             exhaust(client.gateway().clientMemory());
 
-            client.gateway().change(Account.GLOBAL, new AccountRules(Limits.NONE, List.of(NEWS)));
+            client.gateway().change(Account.GLOBAL, new AccountLimitsAndImports(Limits.NONE, List.of(NEWS)));
 
             assertThat(client.read()).contains(SubscriptionTable.TOO_MANY);
         } finally {
@@ -186,7 +186,7 @@ class SubscriptionMemoryTest {
 
         say(socket, "SUB from.> 1\r\nSUB orders 2\r\n");
         long before = shared.takenBytes();
-        gateway.change(Account.GLOBAL, new AccountRules(Limits.NONE, List.of(NEWS)));
+        gateway.change(Account.GLOBAL, new AccountLimitsAndImports(Limits.NONE, List.of(NEWS)));
         socket.runPendingTasks();
         long one = shared.takenBytes() - before;
         assertThat(one).isPositive();
@@ -284,7 +284,7 @@ class SubscriptionMemoryTest {
                 accounts.global()
                         .router()
                         .publish(new Message(
-                                Subject.of("requests"), reply, 0, Unpooled.EMPTY_BUFFER, null, Sender.remote("bob")));
+                                Subject.of("requests"), reply, 0, Unpooled.EMPTY_BUFFER, null, PublishingClient.remote("bob")));
                 client.write("PUB " + i + "d".repeat(400) + " 0\r\n\r\n");
             }
 

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.core;
 
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.util.List;
 
 /** A streaming service with these requests, without sessions, that permits all deliveries but those of the channel "revoked". */
@@ -41,7 +41,7 @@ public record FixedStreamingGuard(List<Subject> requests, Subject exclusiveSubje
     }
 
     @Override
-    public boolean allowsDelivery(Permissions permissions, Recipient recipient) {
+    public boolean allowsDelivery(Permissions permissions, AuthorizedRecipient recipient) {
         return !recipient.channel().equals("revoked");
     }
 }

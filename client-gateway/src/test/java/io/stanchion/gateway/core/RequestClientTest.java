@@ -51,11 +51,11 @@ class RequestClientTest {
                 (outcome, reply) -> ends.add(outcome.name()));
         Subject reply = replies.get(0);
 
-        router.publish(new Message(reply, null, 0, Unpooled.EMPTY_BUFFER, null, Sender.remote("bob", true)));
+        router.publish(new Message(reply, null, 0, Unpooled.EMPTY_BUFFER, null, PublishingClient.remote("bob", true)));
         router.publish(Message.to(new Login("bob", true), reply, null, Unpooled.EMPTY_BUFFER));
         assertThat(ends).isEmpty();
 
-        router.publish(new Message(reply, null, 0, Unpooled.EMPTY_BUFFER, null, Sender.remote("ann", true)));
+        router.publish(new Message(reply, null, 0, Unpooled.EMPTY_BUFFER, null, PublishingClient.remote("ann", true)));
         assertThat(ends).containsExactly("REPLIED");
     }
 

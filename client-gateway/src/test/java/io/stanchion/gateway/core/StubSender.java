@@ -3,7 +3,7 @@ package io.stanchion.gateway.core;
 import io.stanchion.proto.Login;
 
 /** A client as a service sees it. */
-public record StubSender(String user, Permissions permissions, long source, Login login) implements Sender {
+public record StubSender(String user, Permissions permissions, long source, Login login) implements PublishingClient {
     public StubSender(String user, Permissions permissions, long source) {
         this(user, permissions, source, new Login(user, !permissions.areAll()));
     }

@@ -5,15 +5,15 @@ import static io.stanchion.gateway.jetstream.JetStreamFixture.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.StubSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.JetStreamError;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.ConsumerCommandReply;
@@ -132,7 +132,7 @@ class ApiRequestsTest {
     @ParameterizedTest
     @CsvSource({"own.>, true", "$KV.b.>, true", "$KV.other.>, false", "orders.>, false", "*.x, false"})
     void shouldLetAUserStoreOnlyWhatItMayRead(String subject, boolean isAllowed) {
-        Sender ann = JetStreamFixture.user("ann", "$JS.API.> orders.> $KV.b.>", "_INBOX.> own.>");
+        PublishingClient ann = JetStreamFixture.user("ann", "$JS.API.> orders.> $KV.b.>", "_INBOX.> own.>");
 
         js.send(ann, "$JS.API.STREAM.CREATE.S", INBOX, "", "{'name':'S','no_ack':true,'subjects':['" + subject + "']}");
 
@@ -142,7 +142,7 @@ class ApiRequestsTest {
     @ParameterizedTest
     @CsvSource({"orders.x, false", "invoices.x, true"})
     void shouldKeepDeliveriesWithTheirUserUnlessItMayPublishThere(String subject, boolean isExclusive) {
-        Sender ann = JetStreamFixture.user("ann", "$JS.API.> orders.>", ">");
+        PublishingClient ann = JetStreamFixture.user("ann", "$JS.API.> orders.>", ">");
 
         js.send(
                 ann,
@@ -151,14 +151,14 @@ class ApiRequestsTest {
                 "",
                 "{'stream_name':'S','config':{'deliver_subject':'" + subject + "'}}");
 
-        assertThat(Recipient.ofJetStream(js.commands.get(0).getPutConsumer().getRequester()))
-                .isEqualTo(Recipient.ofJetStream(ann.login(), isExclusive));
+        assertThat(AuthorizedRecipient.ofJetStream(js.commands.get(0).getPutConsumer().getRequester()))
+                .isEqualTo(AuthorizedRecipient.ofJetStream(ann.login(), isExclusive));
     }
 
     @Test
     void shouldApplyTheDenialsOfASubjectToItsAliasInTheDomain() {
         SubjectRules publish = new SubjectRules(null, List.of(SubjectRules.Entry.parse("$JS.API.STREAM.DELETE.S")));
-        Sender ann = new StubSender("ann", new Permissions(publish, SubjectRules.ALL, 0, 0), 2);
+        PublishingClient ann = new StubSender("ann", new Permissions(publish, SubjectRules.ALL, 0, 0), 2);
 
         js.send(ann, "$JS.hub.API.STREAM.DELETE.S", INBOX, "", "");
         js.send(ann, "$JS.hub.API.STREAM.DELETE.T", INBOX, "", "");
@@ -234,7 +234,7 @@ class ApiRequestsTest {
     void shouldTellAnAccountWithoutJetStreamSo() {
         js.service.close();
 
-        try (Interest unused = JetStreamService.refuse(js.router)) {
+        try (SubscriptionHandle unused = JetStreamService.refuse(js.router)) {
             js.ask("$JS.API.INFO", "");
         }
 

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.util.concurrent.DefaultEventExecutor;
 import io.netty.util.concurrent.EventExecutor;
 import io.stanchion.gateway.core.EventLoopIteration;
-import io.stanchion.gateway.core.Sender;
-import io.stanchion.proto.Recipient;
+import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.jetstream.ConsumerAck;
 import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
@@ -151,7 +151,7 @@ class ConsumerRequestsTest {
 
     @Test
     void shouldEndAPullWhoseLeaderHasChanged() {
-        Sender ann = JetStreamFixture.user("ann", "$JS.API.>", "_INBOX.>");
+        PublishingClient ann = JetStreamFixture.user("ann", "$JS.API.>", "_INBOX.>");
         js.send(ann, PULL, INBOX, "", "{'batch':2,'group':'','min_pending':0}");
 
         js.replied(LeaderReply.newBuilder().setFailure(LeaderReply.Failure.LEADER_CHANGED));
@@ -159,7 +159,7 @@ class ConsumerRequestsTest {
         assertThat(js.answers)
                 .containsExactly(
                         "NATS/1.0 409 Leadership Change\r\nNats-Pending-Messages: 2\r\nNats-Pending-Bytes: 0\r\n\r\n");
-        assertThat(js.recipients).containsExactly(Recipient.ofJetStream(ann.login(), true));
+        assertThat(js.recipients).containsExactly(AuthorizedRecipient.ofJetStream(ann.login(), true));
         assertThat(requests().get(0).getPull().getRequester().getExclusive()).isTrue();
     }
 
@@ -174,7 +174,7 @@ class ConsumerRequestsTest {
 
     @Test
     void shouldAcceptTheLongFormOfAnAckOnlyForItsDomainAndWithinThePermissions() throws Exception {
-        Sender ann = JetStreamFixture.user("ann", "$JS.ACK.*.D.>", "_INBOX.>");
+        PublishingClient ann = JetStreamFixture.user("ann", "$JS.ACK.*.D.>", "_INBOX.>");
         inOneIteration(() -> {
             js.send(ROOT, "$JS.ACK.hub.hash.S.C.1.1.1.1.0", null, "", "");
             js.send(ROOT, "$JS.ACK.hub.hash.S.C.1.2.2.1.0.random", null, "", "");

@@ -4,11 +4,11 @@ import static io.stanchion.gateway.jetstream.JetStreamFixture.INBOX;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.StubSender;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class HubPermissionsTest {
     private final JetStreamFixture js = new JetStreamFixture();
 
-    static Sender hubWithout(String denied) {
+    static PublishingClient hubWithout(String denied) {
         SubjectRules imports = new SubjectRules(null, List.of(SubjectRules.Entry.parse(denied)));
         return new StubSender("", new Permissions(imports, SubjectRules.ALL, 0, 0), 2, Login.ANONYMOUS);
     }
@@ -56,7 +56,7 @@ class HubPermissionsTest {
         }
 
         assertThat(js.calls)
-                .extracting(call -> Recipient.ofJetStream(
+                .extracting(call -> AuthorizedRecipient.ofJetStream(
                                 call.getConsumer().getPull().getRequester())
                         .includes(Login.ANONYMOUS))
                 .containsExactly(false, true);

@@ -6,7 +6,7 @@ import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.StubSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
@@ -18,7 +18,7 @@ import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.memory.MemoryPlan;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.command.Refusal;
@@ -41,7 +41,7 @@ import java.util.stream.Stream;
 final class JetStreamFixture implements StreamLog, LeaderRpcClient {
     static final String INBOX = "_INBOX.client";
     static final int MEMORY_BYTES = 8 << 20;
-    static final Sender ROOT = new StubSender("", Permissions.ALL, 1);
+    static final PublishingClient ROOT = new StubSender("", Permissions.ALL, 1);
 
     final Router router = new Router();
     final JetStreamResources resources = new JetStreamResources(
@@ -57,7 +57,7 @@ final class JetStreamFixture implements StreamLog, LeaderRpcClient {
     /** Headers and payload, with apostrophes for quotation marks. */
     final List<String> answers = new ArrayList<>();
 
-    final List<Recipient> recipients = new ArrayList<>();
+    final List<AuthorizedRecipient> recipients = new ArrayList<>();
 
     ClusterInfo cluster = ClusterInfo.newBuilder().setLeader("n1").build();
 
@@ -91,7 +91,7 @@ final class JetStreamFixture implements StreamLog, LeaderRpcClient {
     }
 
     /** A user who may publish and subscribe only to these patterns. */
-    static Sender user(String name, String publish, String subscribe) {
+    static PublishingClient user(String name, String publish, String subscribe) {
         return new StubSender(name, new Permissions(allow(publish), allow(subscribe), 0, 0), name.hashCode());
     }
 
@@ -113,7 +113,7 @@ final class JetStreamFixture implements StreamLog, LeaderRpcClient {
     }
 
     /** @param header one line, or empty */
-    boolean send(Sender sender, String subject, String reply, String header, String body) {
+    boolean send(PublishingClient sender, String subject, String reply, String header, String body) {
         String block = header.isEmpty() ? "" : "NATS/1.0\r\n" + header + "\r\n\r\n";
         ByteBuf content = Unpooled.wrappedBuffer((block + body.replace('\'', '"')).getBytes(StandardCharsets.UTF_8));
         return router.publish(new Message(

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.core.router.LinkPeer;
 import io.stanchion.gateway.core.router.RouterLink;
 import io.stanchion.gateway.core.router.SendWindows;
@@ -33,7 +33,7 @@ class QueryPacerTest {
         int received;
 
         Leaf(String inbox) {
-            new RouterLink(js.router, Hop.LEAF, inbox, JetStreamFixture.ROOT.login(), this)
+            new RouterLink(js.router, HopKind.LEAF, inbox, JetStreamFixture.ROOT.login(), this)
                     .onInterest(Subject.of(inbox), null, "", 1);
         }
 

@@ -3,7 +3,7 @@ package io.stanchion.gateway.jetstream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.StubSender;
 import io.stanchion.gateway.core.SubjectRules;
 import java.util.Arrays;
@@ -32,7 +32,7 @@ class StreamSourceValidatorTest {
         return Arrays.stream(patterns.split(" ")).map(SubjectRules.Entry::parse).toList();
     }
 
-    private void create(Sender sender, String fields) {
+    private void create(PublishingClient sender, String fields) {
         js.send(sender, "$JS.API.STREAM.CREATE.S", JetStreamFixture.INBOX, "", "{'name':'S'," + fields + "}");
     }
 

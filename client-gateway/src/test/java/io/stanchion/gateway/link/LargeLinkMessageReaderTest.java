@@ -14,7 +14,7 @@ import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
-import io.stanchion.gateway.core.router.Origin;
+import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.net.LeakDetectorExtension;
 import io.stanchion.memory.MemoryPlan;
@@ -56,7 +56,7 @@ class LargeLinkMessageReaderTest {
         }
 
         @Override
-        public void forward(Message message, List<Subject> queueGroups, Origin origin) {
+        public void forward(Message message, List<Subject> queueGroups, IngressOrigin origin) {
             ByteBuf content = message.content();
             held.add(ChunkedBuffer.isChunked(content) ? ChunkedBuffer.retainForTransfer(content) : content.retain());
         }

@@ -5,7 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.core.account.Accounts;
-import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.link.status.LinkTotals;
 import io.stanchion.gateway.link.wire.LinkProtocol;
@@ -32,7 +32,7 @@ final class LinkFixture implements AutoCloseable {
     Authenticator authenticator = Authenticator.OPEN;
 
     /** What the router takes new links for. */
-    volatile Hop hop = Hop.LEAF;
+    volatile HopKind hop = HopKind.LEAF;
 
     private final BlockingQueue<MinimalDialect> accepted = new LinkedBlockingQueue<>();
     private final BlockingQueue<MinimalDialect> dialled = new LinkedBlockingQueue<>();

@@ -12,7 +12,7 @@ import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
-import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.link.LinkServingState.State;
 import io.stanchion.gateway.link.NodeMetadata.Topic;
 import io.stanchion.proto.Login;
@@ -105,7 +105,7 @@ class LinkServingCoordinatorTest {
         node.close();
     }
 
-    private Peer connect(Hop kind, String name, Login login) throws Exception {
+    private Peer connect(HopKind kind, String name, Login login) throws Exception {
         node.hop = kind;
         RawPeer wire = node.logIn(listener, "{}");
         MinimalDialect dialect = node.nextAccepted();
@@ -117,7 +117,7 @@ class LinkServingCoordinatorTest {
     }
 
     private Peer connectHub() throws Exception {
-        return connect(Hop.HUB, "$G", Login.ANONYMOUS);
+        return connect(HopKind.HUB, "$G", Login.ANONYMOUS);
     }
 
     @Test
@@ -200,7 +200,7 @@ class LinkServingCoordinatorTest {
 
     @Test
     void shouldServeALeafWithoutAnAssignment() throws Exception {
-        Peer leaf = connect(Hop.LEAF, "edge", Login.ANONYMOUS);
+        Peer leaf = connect(HopKind.LEAF, "edge", Login.ANONYMOUS);
         serving.distrustAssignmentsIf(() -> true);
         leaf.request("first");
         leaf.sync();
@@ -212,8 +212,8 @@ class LinkServingCoordinatorTest {
 
     @Test
     void shouldCountAllRoutesAsOneGroup() throws Exception {
-        Peer first = connect(Hop.ROUTE, "", Login.ANONYMOUS);
-        connect(Hop.ROUTE, "", Login.ANONYMOUS);
+        Peer first = connect(HopKind.ROUTE, "", Login.ANONYMOUS);
+        connect(HopKind.ROUTE, "", Login.ANONYMOUS);
         assertThat(serving.reach()).containsExactly(Map.entry(new LinkGroup("routes", true), 2));
 
         first.link.close();
@@ -223,7 +223,7 @@ class LinkServingCoordinatorTest {
 
     @Test
     void shouldEndARoundTripWithItsLink() throws Exception {
-        Peer leaf = connect(Hop.LEAF, "edge", Login.ANONYMOUS);
+        Peer leaf = connect(HopKind.LEAF, "edge", Login.ANONYMOUS);
         CompletableFuture<Void> done = new CompletableFuture<>();
         leaf.sender.afterRoundTrip(() -> done.complete(null));
         leaf.sync();
@@ -236,9 +236,9 @@ class LinkServingCoordinatorTest {
 
     @Test
     void shouldWithdrawFromTheSpokeClusterOfARivalUntilItsLinkEnds() throws Exception {
-        Peer withRival = connect(Hop.LEAF, "edge", Login.ANONYMOUS);
-        Peer neighbour = connect(Hop.LEAF, "edge", Login.ANONYMOUS);
-        Peer ofAnotherUser = connect(Hop.LEAF, "edge", new Login("other", false));
+        Peer withRival = connect(HopKind.LEAF, "edge", Login.ANONYMOUS);
+        Peer neighbour = connect(HopKind.LEAF, "edge", Login.ANONYMOUS);
+        Peer ofAnotherUser = connect(HopKind.LEAF, "edge", new Login("other", false));
 
         withRival.wire.say("LS+ " + DISCOVER);
         String inbox = withRival.read("LMSG " + DISCOVER).split(" ", -1)[2];

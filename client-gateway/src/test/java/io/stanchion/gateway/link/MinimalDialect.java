@@ -1,7 +1,7 @@
 package io.stanchion.gateway.link;
 
 import io.stanchion.gateway.connection.status.CloseReason;
-import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.LinkJson;
@@ -20,10 +20,10 @@ final class MinimalDialect implements LinkDialect {
     private final LinkContext context;
     private final Authenticator authenticator;
     private final boolean hasTls;
-    private final Hop hop;
+    private final HopKind hop;
     private boolean hasSentConnect;
 
-    MinimalDialect(LinkContext context, Link link, Authenticator authenticator, boolean hasTls, Hop hop) {
+    MinimalDialect(LinkContext context, Link link, Authenticator authenticator, boolean hasTls, HopKind hop) {
         this.hop = hop;
         this.context = context;
         this.link = link;
@@ -77,7 +77,7 @@ final class MinimalDialect implements LinkDialect {
             LinkAccountBinding binding = link.bind(
                     context.accounts().global(),
                     hop,
-                    hop == Hop.LEAF ? "spoke-" + link.id() : "",
+                    hop == HopKind.LEAF ? "spoke-" + link.id() : "",
                     Login.ANONYMOUS,
                     message -> true);
             if (!link.isDialled()) { // both ends may be in one server, where interest would circle

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.stanchion.gateway.core.SubjectMapping;
-import io.stanchion.gateway.core.account.AccountRules;
-import io.stanchion.gateway.core.account.AccountRules.Limits;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports.Limits;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.core.account.Import.Kind;
@@ -71,7 +71,7 @@ class GatewayAccountsTest {
 
     private void shopImports(Kind kind, String subject, String local, Responses responses) {
         Import definition = new Import(kind, "NEWS", SubjectMapping.of(subject, local), responses);
-        server.change("SHOP", new AccountRules(Limits.NONE, List.of(definition)));
+        server.change("SHOP", new AccountLimitsAndImports(Limits.NONE, List.of(definition)));
     }
 
     private static List<String> read(RawClient client, int lines) throws IOException {
@@ -144,7 +144,7 @@ class GatewayAccountsTest {
         say(news, "PUB news 1\r\n1\r\n");
         assertThat(read(shop, 2)).containsExactly("MSG a 1 1", "1");
 
-        server.change("SHOP", AccountRules.NONE);
+        server.change("SHOP", AccountLimitsAndImports.NONE);
         say(shop, "");
         say(news, "PUB news 1\r\n2\r\n");
         say(shop, "");
@@ -207,7 +207,7 @@ class GatewayAccountsTest {
 
     @Test
     void shouldLimitTheClientsOfAnAccount() throws Exception {
-        server.change("SHOP", new AccountRules(new Limits(1, 2, 100), List.of()));
+        server.change("SHOP", new AccountLimitsAndImports(new Limits(1, 2, 100), List.of()));
         RawClient shop = login("SHOP");
         shop.say("SUB a 1\r\nSUB b 2\r\nSUB c 3\r\n");
         assertThat(shop.readLine()).isEqualTo("-ERR 'maximum subscriptions exceeded'");

@@ -7,7 +7,7 @@ import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Timers;
-import io.stanchion.gateway.core.router.Origin;
+import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.stan.ServiceFixture;
@@ -144,7 +144,7 @@ class UndeliveredReplyBufferTest {
             }
 
             @Override
-            public void forward(Message message, List<Subject> queueGroups, Origin origin) {
+            public void forward(Message message, List<Subject> queueGroups, IngressOrigin origin) {
                 forwarded.add(message.subject());
             }
 

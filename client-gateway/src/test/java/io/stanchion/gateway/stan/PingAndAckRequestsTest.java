@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.StubSender;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.proto.command.Refusal;
@@ -97,8 +97,8 @@ class PingAndAckRequestsTest {
     /** Otherwise one application could make the cluster skip the messages of another one. */
     @Test
     void shouldTakeAcksOnlyFromTheUserThatGotTheMessages() {
-        Sender ann = restricted("ann");
-        Sender bob = restricted("bob");
+        PublishingClient ann = restricted("ann");
+        PublishingClient bob = restricted("bob");
         String inbox = new StanSubjects("test-cluster", StanSubjects.DISCOVER_PREFIX).newAckInbox("ann-1", ann.login());
 
         ack(inbox, 1, bob);
@@ -117,11 +117,11 @@ class PingAndAckRequestsTest {
         assertThat(stan.log.acks).containsExactly(ACK_INBOX + " 2");
     }
 
-    private void ack(String inbox, long sequence, Sender client) {
+    private void ack(String inbox, long sequence, PublishingClient client) {
         stan.tell(inbox, Ack.newBuilder().setSequence(sequence).build().toByteArray(), client);
     }
 
-    private static Sender restricted(String user) {
+    private static PublishingClient restricted(String user) {
         SubjectRules publish = new SubjectRules(List.of(), List.of());
         return new StubSender(user, new Permissions(publish, SubjectRules.ALL, 0, 0), 0);
     }

@@ -5,13 +5,13 @@ import com.google.protobuf.MessageLite;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.RequestClient;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.StreamingAccessRules;
 import io.stanchion.gateway.core.StubSender;
 import io.stanchion.gateway.core.Subject;
@@ -23,7 +23,7 @@ import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.QualifiedName;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceFixture {
     static final String INBOX = "_INBOX.client.1";
     static final long SOURCE = 7;
-    private static final Sender CLIENT = new StubSender("", Permissions.ALL, SOURCE);
+    private static final PublishingClient CLIENT = new StubSender("", Permissions.ALL, SOURCE);
 
     static final byte[] GARBAGE = "dummy".getBytes(StandardCharsets.US_ASCII);
 
@@ -97,7 +97,7 @@ public final class ServiceFixture {
     /** The router, or an external NATS server, whose interest is unknown. */
     private final class Bus implements MessageBus {
         @Override
-        public Interest subscribe(
+        public SubscriptionHandle subscribe(
                 Subject pattern, @Nullable Subject queueGroup, SubscriptionScope scope, Subscriber subscriber) {
             return router.subscribe(pattern, queueGroup, scope, subscriber);
         }
@@ -113,7 +113,7 @@ public final class ServiceFixture {
         }
 
         @Override
-        public @Nullable Object destination(Subject subject, @Nullable Recipient recipient) {
+        public @Nullable Object destination(Subject subject, @Nullable AuthorizedRecipient recipient) {
             return router.destination(subject, recipient);
         }
 
@@ -185,11 +185,11 @@ public final class ServiceFixture {
     }
 
     /** As this client. */
-    void tell(String subject, byte[] payload, Sender client) {
+    void tell(String subject, byte[] payload, PublishingClient client) {
         router.publish(new Message(Subject.of(subject), null, 0, Unpooled.wrappedBuffer(payload), null, client));
     }
 
-    void ask(String subject, MessageLite request, Sender client) {
+    void ask(String subject, MessageLite request, PublishingClient client) {
         ByteBuf content = Unpooled.wrappedBuffer(request.toByteArray());
         router.publish(new Message(Subject.of(subject), Subject.of(INBOX), 0, content, null, client));
     }

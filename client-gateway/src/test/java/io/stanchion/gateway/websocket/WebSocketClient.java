@@ -47,7 +47,7 @@ final class WebSocketClient implements AutoCloseable {
     WebSocketClient(HandshakeSettings rules) throws Exception {
         socket.register();
         socket.freezeTime(); // before the handshake starts its timer
-        Handshake.addTo(socket.pipeline(), rules, 0, new ClientErrorLogger(mistake -> {}), known -> {
+        WebSocketUpgradeHandler.addTo(socket.pipeline(), rules, 0, new ClientErrorLogger(mistake -> {}), known -> {
             upgradeRequest = known;
             return new Receiver();
         });

@@ -2,7 +2,7 @@ package io.stanchion.raftsm.command;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.LargeMessageReference;
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.UploadProto;
@@ -34,7 +34,7 @@ record AppendLarge(UploadProto upload, Message message) implements Command {
             case STREAM -> proto.getStream().getPublish().getRecords();
             default -> proto.getImportMessages().getRecords();
         };
-        return Records.count(records) == 1 ? "" : "an upload for anything but one message";
+        return RunRecordCursor.count(records) == 1 ? "" : "an upload for anything but one message";
     }
 
     @Override
@@ -57,7 +57,7 @@ record AppendLarge(UploadProto upload, Message message) implements Command {
         }
         data.chargeTo(owner);
         LargeMessageReference record =
-                new LargeMessageReference(data.id(), data.bytes(), Records.first(message.records()));
+                new LargeMessageReference(data.id(), data.bytes(), RunRecordCursor.first(message.records()));
         return message.with(record.toRun()).apply(context, state);
     }
 }

@@ -1,6 +1,6 @@
 package io.stanchion.raftsm.command;
 
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.ChannelLimitsProto;
@@ -66,7 +66,7 @@ final class BatchValidator {
             return "a run without a channel";
         }
         int announced = 0;
-        int left = Records.count(append.getRecords());
+        int left = RunRecordCursor.count(append.getRecords());
         if (left <= 0) {
             return "a run with malformed records";
         }

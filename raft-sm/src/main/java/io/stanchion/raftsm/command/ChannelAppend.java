@@ -2,7 +2,7 @@ package io.stanchion.raftsm.command;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.command.AppendReply;
 import io.stanchion.proto.command.Refusal;
@@ -12,7 +12,7 @@ import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.ClientSession;
 import io.stanchion.raftsm.model.EffectCollector;
-import io.stanchion.raftsm.model.LinkAssignments;
+import io.stanchion.raftsm.model.ServingNodeAssignments;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.PublishFence;
 import java.util.ArrayDeque;
@@ -37,7 +37,7 @@ record ChannelAppend(String channel, List<Publisher> publishers, ByteString reco
      * @param isAdmin an administrator needs no session
      * @param connectedNanos when its TCP connection was accepted; 0 if that is not known
      * @param instance see {@link PublishFence}
-     * @param linkEpoch see {@link LinkAssignments#admits}
+     * @param linkEpoch see {@link ServingNodeAssignments#admits}
      */
     record Publisher(
             ByteString connId,
@@ -145,7 +145,7 @@ record ChannelAppend(String channel, List<Publisher> publishers, ByteString reco
 
     private ByteString without(AppendReply.Builder refused) {
         List<ByteString> accepted = new ArrayList<>();
-        Records walk = new Records(records);
+        RunRecordCursor walk = new RunRecordCursor(records);
         int index = 0;
         for (RefusedRecord refusal : refused.getRefusedList()) {
             accepted.add(next(walk, refusal.getIndex() - index));
@@ -156,7 +156,7 @@ record ChannelAppend(String channel, List<Publisher> publishers, ByteString reco
         return ByteString.copyFrom(accepted);
     }
 
-    private ByteString next(Records walk, int count) {
+    private ByteString next(RunRecordCursor walk, int count) {
         int begin = walk.end();
         if (!walk.skip(count)) {
             throw new IllegalStateException("fewer records than publishers announced, in a run for " + channel);

@@ -2,7 +2,7 @@ package io.stanchion.raftsm.command;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.LargeMessageReference;
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.command.DeadLetterProto;
 import io.stanchion.proto.command.DeadLetterReply;
 import io.stanchion.proto.command.DeadLettersProto;
@@ -44,7 +44,7 @@ record DeadLetter(long term, List<Letter> letters) implements Command {
 
     static String check(DeadLettersProto proto) {
         for (DeadLetterProto letter : proto.getLettersList()) {
-            if (Records.count(letter.getRecord()) != (letter.getChannel().isEmpty() ? 0 : 1)) {
+            if (RunRecordCursor.count(letter.getRecord()) != (letter.getChannel().isEmpty() ? 0 : 1)) {
                 return "a dead letter that is not one record";
             }
         }

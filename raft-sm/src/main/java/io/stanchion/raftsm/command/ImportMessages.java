@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.command;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.command.ImportMessagesProto;
 import io.stanchion.proto.command.ImportReply;
 import io.stanchion.proto.command.Refusal;
@@ -47,7 +47,7 @@ record ImportMessages(
         if (proto.getChannel().isEmpty()) {
             return "imported messages without a channel";
         }
-        boolean isCounted = Records.count(proto.getRecords()) == proto.getTimestampsCount();
+        boolean isCounted = RunRecordCursor.count(proto.getRecords()) == proto.getTimestampsCount();
         return isCounted && proto.getFirstSequence() >= 0 ? "" : "imported messages with malformed records";
     }
 

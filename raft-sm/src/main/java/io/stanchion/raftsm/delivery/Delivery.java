@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.delivery;
 
 import io.stanchion.proto.QualifiedName;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ public record Delivery(
         long gaps,
         int redeliveryCount,
         @Nullable Prefetch prefetch,
-        @Nullable Recipient recipient) {
+        @Nullable AuthorizedRecipient recipient) {
     /** A delivery without gaps, to a subscriber that did not have to log in. */
     public Delivery(
             long subscription,

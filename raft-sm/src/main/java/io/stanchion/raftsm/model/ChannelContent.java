@@ -5,7 +5,7 @@ import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.stream.ContentRow;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.row.ChannelMessageStats;
-import io.stanchion.raftsm.model.row.Index;
+import io.stanchion.raftsm.model.row.StreamRowCache;
 import io.stanchion.raftsm.model.row.IndexStore;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
@@ -19,7 +19,7 @@ final class ChannelContent extends StreamContent {
     private final ByteString subject;
     private final SequenceRanges deleted;
 
-    ChannelContent(Index index, ContentRow row, ChannelMessageStats stored, ByteString subject) {
+    ChannelContent(StreamRowCache index, ContentRow row, ChannelMessageStats stored, ByteString subject) {
         super(index, row);
         this.stored = stored;
         this.subject = subject;

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.command.ImportedProto;
 import io.stanchion.proto.record.SubscriptionRecord;
 import io.stanchion.raftsm.budget.BudgetOwner;
@@ -52,7 +52,7 @@ public final class ChannelImport {
         if (channel.restored().getUntil() == 0) {
             channel.beginAt(firstSequence);
         }
-        Records walk = new Records(records);
+        RunRecordCursor walk = new RunRecordCursor(records);
         long nanos = 0;
         int begin = 0;
         int count = 0;

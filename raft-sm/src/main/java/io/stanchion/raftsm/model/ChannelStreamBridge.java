@@ -5,7 +5,7 @@ import io.stanchion.proto.ChannelExposure;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.QualifiedName;
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.SubjectFilter;
@@ -284,7 +284,7 @@ public final class ChannelStreamBridge {
     /** The log does not look into the records of NATS Streaming, but a stream does. */
     private static boolean isWellFormed(ByteString run) {
         return LargeMessageReference.tryParseRun(run) != null
-                ? new StreamRecordCursor(run).next() && Records.count(run) == 1
+                ? new StreamRecordCursor(run).next() && RunRecordCursor.count(run) == 1
                 : StreamRecordCursor.count(run) > 0;
     }
 }

@@ -25,7 +25,7 @@ final class MachineHeader extends StoredRow {
     long deliveringTerm;
     ReplicatedSettings settings = ReplicatedSettings.NONE;
     PatternLimits patternLimits = PatternLimits.NONE;
-    final LinkAssignments linkAssignments = new LinkAssignments(this::changed);
+    final ServingNodeAssignments linkAssignments = new ServingNodeAssignments(this::changed);
 
     /** Term of the last entry. */
     long lastTerm;

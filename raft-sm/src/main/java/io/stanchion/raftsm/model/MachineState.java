@@ -188,7 +188,7 @@ public final class MachineState {
         return known;
     }
 
-    public LinkAssignments linkAssignments() {
+    public ServingNodeAssignments linkAssignments() {
         return header.linkAssignments;
     }
 

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.proto.stream.MessageIdGeneration;
 import io.stanchion.proto.stream.MessageIdsRow;
-import io.stanchion.raftsm.model.row.Index;
+import io.stanchion.raftsm.model.row.StreamRowCache;
 import io.stanchion.raftsm.model.row.IndexKey;
 import io.stanchion.raftsm.model.row.IndexRow;
 import io.stanchion.raftsm.model.row.IndexRowReader;
@@ -36,7 +36,7 @@ final class MessageDeduplicationIndex {
     /** What a row takes on disk besides the ID. */
     private static final int ROW_BYTES = 32;
 
-    private final Index index;
+    private final StreamRowCache index;
     private final LongSupplier spaceIds;
 
     /** The newest last. */
@@ -88,7 +88,7 @@ final class MessageDeduplicationIndex {
         }
     }
 
-    MessageDeduplicationIndex(Index index, LongSupplier spaceIds, MessageIdsRow stored) {
+    MessageDeduplicationIndex(StreamRowCache index, LongSupplier spaceIds, MessageIdsRow stored) {
         this.index = index;
         this.spaceIds = spaceIds;
         lastId = stored.getLastId();

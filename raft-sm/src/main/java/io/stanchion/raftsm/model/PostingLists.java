@@ -1,6 +1,6 @@
 package io.stanchion.raftsm.model;
 
-import io.stanchion.raftsm.model.row.Index;
+import io.stanchion.raftsm.model.row.StreamRowCache;
 import io.stanchion.raftsm.model.row.IndexKey;
 import io.stanchion.raftsm.model.row.IndexRow;
 import io.stanchion.raftsm.model.row.IndexRowReader;
@@ -19,7 +19,7 @@ final class PostingLists {
     private static final char KIND = 'p';
     private static final int PAGE_RUNS = 64;
 
-    private final Index index;
+    private final StreamRowCache index;
     private final IndexSpace space;
 
     /** Never empty. */
@@ -48,7 +48,7 @@ final class PostingLists {
         }
     }
 
-    PostingLists(Index index, IndexSpace space) {
+    PostingLists(StreamRowCache index, IndexSpace space) {
         this.index = index;
         this.space = space;
     }

@@ -6,7 +6,7 @@ import io.stanchion.proto.SubjectFilter.Pattern;
 import io.stanchion.proto.stream.ContentRow;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.StreamChange;
-import io.stanchion.raftsm.model.row.Index;
+import io.stanchion.raftsm.model.row.StreamRowCache;
 import io.stanchion.raftsm.model.row.IndexKey;
 import io.stanchion.raftsm.model.row.IndexSpace;
 import io.stanchion.raftsm.model.row.IndexStore;
@@ -21,7 +21,7 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which messages a stream has, and their subjects. The totals are on the heap, everything else is in the {@link Index}. {@link StreamContentEditor}
+ * Which messages a stream has, and their subjects. The totals are on the heap, everything else is in the {@link StreamRowCache}. {@link StreamContentEditor}
  * makes all changes. Owned by the owner of its index.
  *
  * <p>Invariant: {@code first} is a stored message; if there is none, first = last + 1.
@@ -35,7 +35,7 @@ public sealed class StreamContent permits ChannelContent {
 
     private static final int SCAN_ROWS = 256;
 
-    final Index index;
+    final StreamRowCache index;
     final IndexSpace space;
     final PostingLists postings;
 
@@ -51,7 +51,7 @@ public sealed class StreamContent permits ChannelContent {
     long firstTimeNanos;
     long version;
 
-    StreamContent(Index index, ContentRow stored) {
+    StreamContent(StreamRowCache index, ContentRow stored) {
         this.index = index;
         space = new IndexSpace(stored.getSpace());
         postings = new PostingLists(index, space);
@@ -89,7 +89,7 @@ public sealed class StreamContent permits ChannelContent {
                 .build();
     }
 
-    /** A copy that does not change, and that another thread may use. See {@link Index#readView}. */
+    /** A copy that does not change, and that another thread may use. See {@link StreamRowCache#readView}. */
     public StreamContent readView(IndexStore written) {
         return new StreamContent(index.readView(space, written), toRow());
     }

@@ -5,7 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.raftsm.delivery.state.MessageSet;
 import io.stanchion.raftsm.delivery.state.StreamChange;
 import io.stanchion.raftsm.delivery.state.StreamChange.Cause;
-import io.stanchion.raftsm.model.row.Index;
+import io.stanchion.raftsm.model.row.StreamRowCache;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -26,7 +26,7 @@ final class StreamContentEditor {
     private static final int DROPPED_MESSAGES_MIN = 256;
 
     private final Stream stream;
-    private final Index index;
+    private final StreamRowCache index;
     private final WorkBudget work;
     private final Cause cause;
     private final EffectCollector out;

@@ -17,7 +17,7 @@ import io.stanchion.raftsm.model.ReplicaEvent.CopiesDue;
 import io.stanchion.raftsm.model.ReplicaEvent.StreamChanged;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import io.stanchion.raftsm.model.row.DirtyRows;
-import io.stanchion.raftsm.model.row.Index;
+import io.stanchion.raftsm.model.row.StreamRowCache;
 import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.model.row.StoreTotals;
 import io.stanchion.raftsm.model.version.FeatureLevel;
@@ -397,7 +397,7 @@ public final class Streams {
         return drained;
     }
 
-    Index index() {
+    StreamRowCache index() {
         return changeLog.index();
     }
 

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.raftsm.model.row.Index;
+import io.stanchion.raftsm.model.row.StreamRowCache;
 import io.stanchion.raftsm.model.row.IndexKey;
 import io.stanchion.raftsm.model.row.IndexRow;
 import io.stanchion.raftsm.model.row.IndexRowReader;
@@ -49,7 +49,7 @@ final class SubjectRow extends IndexRow {
         runs = value.ascending();
     }
 
-    static IndexKey key(Index index, IndexSpace space, ByteString subject) {
+    static IndexKey key(StreamRowCache index, IndexSpace space, ByteString subject) {
         List<ByteString> parts = new ArrayList<>();
         int end = addTokens(index, subject, parts);
         parts.add(index.keyOf(subject, end, subject.size()));
@@ -57,14 +57,14 @@ final class SubjectRow extends IndexRow {
     }
 
     /** How the keys of all subjects with this prefix begin. The prefix consists of whole tokens, each with its dot. */
-    static IndexKey prefixKey(Index index, IndexSpace space, ByteString prefix) {
+    static IndexKey prefixKey(StreamRowCache index, IndexSpace space, ByteString prefix) {
         List<ByteString> parts = new ArrayList<>();
         addTokens(index, prefix, parts);
         return IndexKey.of(space, KIND, ByteString.copyFrom(parts));
     }
 
     /** Adds a part for each token that ends with a dot, and returns where the rest begins. */
-    private static int addTokens(Index index, ByteString name, List<ByteString> parts) {
+    private static int addTokens(StreamRowCache index, ByteString name, List<ByteString> parts) {
         int start = 0;
         for (int i = 0; i < name.size() && parts.size() < PREFIX_TOKENS_MAX; i++) {
             if (name.byteAt(i) == '.') {

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.record.PendingBlockRecord;
 import io.stanchion.proto.record.SubscriptionRecord;
 import io.stanchion.proto.record.SubscriptionRow;
@@ -122,10 +122,10 @@ public final class Subscription extends StoredRow {
                 recipient());
     }
 
-    private @Nullable Recipient recipient() {
+    private @Nullable AuthorizedRecipient recipient() {
         return session == null || !session.login().isAuthenticated()
                 ? null
-                : new Recipient(
+                : new AuthorizedRecipient(
                         session.login(), channel().name(), consumer.name().queueGroup(), options.ackInbox());
     }
 

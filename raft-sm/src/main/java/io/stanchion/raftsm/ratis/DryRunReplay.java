@@ -38,7 +38,7 @@ public final class DryRunReplay {
             return; // Ratis' own
         }
         try {
-            Batch batch = Proposal.parse(cipher.read(
+            Batch batch = ProposedBatchBuffer.parse(cipher.read(
                     RatisBytes.fromRatis(entry.getStateMachineLogEntry().getLogData())));
             String problem = BatchApplier.check(batch);
             if (!problem.isEmpty()) {

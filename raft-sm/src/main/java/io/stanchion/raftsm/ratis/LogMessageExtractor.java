@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.ratis;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.ChunkProto;
@@ -48,7 +48,7 @@ public final class LogMessageExtractor {
         if (!entry.hasStateMachineLogEntry()) {
             return List.of();
         }
-        Batch batch = Proposal.parse(
+        Batch batch = ProposedBatchBuffer.parse(
                 cipher.read(RatisBytes.fromRatis(entry.getStateMachineLogEntry().getLogData())));
         List<Published> found = new ArrayList<>();
         for (CommandProto command : batch.getCommandsList()) {
@@ -79,7 +79,7 @@ public final class LogMessageExtractor {
                 ? stream.getPublish().getRecords()
                 : command.getAppend().getRecords();
         List<Published> found = new ArrayList<>();
-        Records records = new Records(run);
+        RunRecordCursor records = new RunRecordCursor(run);
         while (records.next()) {
             StreamRecordCursor.Fields fields = StreamRecordCursor.parse(run.substring(records.start(), records.end()));
             boolean isComplete = true;

@@ -168,7 +168,7 @@ final class Replica {
 
     private static Batch parse(ByteString content) {
         try {
-            return Proposal.parse(content);
+            return ProposedBatchBuffer.parse(content);
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("the log holds something that is not a batch", e);
         }

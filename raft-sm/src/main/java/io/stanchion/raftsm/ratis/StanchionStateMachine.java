@@ -185,7 +185,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
 
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
-        Proposal proposal = new Proposal(request.getMessage().getContent(), cipher);
+        ProposedBatchBuffer proposal = new ProposedBatchBuffer(request.getMessage().getContent(), cipher);
         String problem = proposal.check();
         if (!problem.isEmpty()) {
             throw new StateMachineException(problem, false);
@@ -205,7 +205,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) {
         setup.role().beforeWrite();
-        if (transaction.getStateMachineContext() instanceof Proposal proposal) {
+        if (transaction.getStateMachineContext() instanceof ProposedBatchBuffer proposal) {
             clock.begin(appliedClockNanos());
             proposal.stamp(clock.now());
         }
@@ -248,7 +248,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
     }
 
     private ByteString content(TransactionContext transaction) {
-        return transaction.getStateMachineContext() instanceof Proposal proposal
+        return transaction.getStateMachineContext() instanceof ProposedBatchBuffer proposal
                 ? proposal.entry() // this node leads and has it in memory
                 : cipher.read(RatisBytes.fromRatis(
                         transaction.getLogEntry().getStateMachineLogEntry().getLogData()));

@@ -3,7 +3,7 @@ package io.stanchion.raftsm.store;
 import com.google.protobuf.ByteString;
 import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
-import io.stanchion.raftsm.model.row.Index;
+import io.stanchion.raftsm.model.row.StreamRowCache;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -18,7 +18,7 @@ record ApplyBatch(
         List<ChangeSet.Holes> holes,
         List<ChangeSet.Trim> trims,
         List<ChangeSet.Row> rows,
-        Index.Writes index,
+        StreamRowCache.Writes index,
         LogPosition position) {
     private record RunKey(long channelId, long first) {}
 

@@ -68,7 +68,7 @@ public final class CheckpointStaging {
      *     should be
      */
     public LogPosition accept(LogPosition announced, long atLeastIndex) throws IOException {
-        LogPosition found = Checkpoints.positionOf(incoming, encryption);
+        LogPosition found = CheckpointCreator.positionOf(incoming, encryption);
         if (!found.equals(announced) || found.index() < atLeastIndex) {
             throw new IOException("the checkpoint ends at " + found + "; announced was " + announced
                     + ", needed at least " + atLeastIndex);
@@ -119,8 +119,8 @@ public final class CheckpointStaging {
         if (!Files.exists(database)) {
             return false;
         }
-        LogPosition current = Checkpoints.positionOf(database, encryption);
-        LogPosition offered = Checkpoints.positionOf(ready, encryption);
+        LogPosition current = CheckpointCreator.positionOf(database, encryption);
+        LogPosition offered = CheckpointCreator.positionOf(ready, encryption);
         if (current.index() < offered.index()) {
             return false;
         }

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.store;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.raftsm.model.row.Index;
+import io.stanchion.raftsm.model.row.StreamRowCache;
 import io.stanchion.raftsm.model.row.IndexKey;
 import io.stanchion.raftsm.model.row.IndexStore;
 import java.util.ArrayList;
@@ -71,7 +71,7 @@ final class IndexTable implements IndexStore {
         return new ReadView();
     }
 
-    public void write(Index.Writes writes, WriteBatch batch) throws RocksDBException {
+    public void write(StreamRowCache.Writes writes, WriteBatch batch) throws RocksDBException {
         for (Entry row : writes.rows()) {
             byte[] key = row.key().bytes();
             ByteString value = row.value();

@@ -2,7 +2,7 @@ package io.stanchion.raftsm.store;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.nio.ByteBuffer;
@@ -20,7 +20,7 @@ final class RunValue {
     private static final int CHECKSUM_AT = Long.BYTES + Integer.BYTES;
 
     /** A run of the record that replaces a removed message of a stream. No record of a message begins with a zero. */
-    private static final ByteString REMOVED = Records.of(ByteString.copyFrom(new byte[1]));
+    private static final ByteString REMOVED = RunRecordCursor.of(ByteString.copyFrom(new byte[1]));
 
     private RunValue() {}
 
@@ -69,7 +69,7 @@ final class RunValue {
     static void forEach(PutRun run, long from, long to, MessageReader.Sink sink) {
         ByteString records = run.records();
         long end = Math.min(to, run.first() + run.count() - 1);
-        Records walk = new Records(records);
+        RunRecordCursor walk = new RunRecordCursor(records);
         for (long sequence = run.first(); sequence <= end; sequence++) {
             if (!walk.next()) {
                 throw endsEarly(run, sequence);
@@ -89,7 +89,7 @@ final class RunValue {
     static PutRun keepOnly(PutRun run, BitSet kept) {
         ByteString records = run.records();
         ByteBuffer rest = ByteBuffer.allocate(records.size() + run.count());
-        Records walk = new Records(records);
+        RunRecordCursor walk = new RunRecordCursor(records);
         for (int offset = 0; offset < run.count(); offset++) {
             int start = walk.end();
             if (!walk.next()) {

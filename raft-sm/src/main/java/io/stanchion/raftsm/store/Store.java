@@ -51,7 +51,7 @@ public final class Store implements AutoCloseable {
     private final MachineState machine;
     private final StreamReader streams;
     private final StoreWriter writer;
-    private final Checkpoints checkpoints;
+    private final CheckpointCreator checkpoints;
     private final SpaceReclaimer reclaimer;
     private final long unwrittenBytesMax;
 
@@ -77,7 +77,7 @@ public final class Store implements AutoCloseable {
         runs = new RunStore(database, settings);
         machine = restore(database, runs);
         streams = new StreamReader(machine, changing, database.index(), runs);
-        checkpoints = new Checkpoints(directory.resolve("serve"));
+        checkpoints = new CheckpointCreator(directory.resolve("serve"));
         unwrittenBytesMax = settings.unwrittenBytesMax();
         Trimmer trimmer = new Trimmer(database, runs, settings.trimMessages());
         channelsOf(machine).forEach(channel -> trimmer.restore(channel.id(), channel.first()));

@@ -39,7 +39,7 @@ final class NettyLogAppender extends CorrectedLogAppender {
 
     private final RaftLink link;
     private final LogReader reader;
-    private final Confirmations confirmations;
+    private final LeaseConfirmations confirmations;
 
     /** Any thread. */
     private final AtomicLong nextCallId = new AtomicLong();
@@ -65,7 +65,7 @@ final class NettyLogAppender extends CorrectedLogAppender {
             FollowerInfo follower,
             RaftLink link,
             LogReader reader,
-            Confirmations confirmations) {
+            LeaseConfirmations confirmations) {
         super(server, leader, follower);
         this.link = link;
         this.reader = reader;

@@ -51,7 +51,7 @@ public final class NettyRpcType implements RpcType {
 
     /** Whether a majority of the voters has accepted this leader in requests that were sent after the given {@link System#nanoTime}. */
     public static boolean isConfirmedAfter(RaftServer.Division leader, long nanos) {
-        Confirmations replies = ((RaftRpc) leader.getRaftServer().getServerRpc()).confirmations();
+        LeaseConfirmations replies = ((RaftRpc) leader.getRaftServer().getServerRpc()).confirmations();
         RaftConfiguration group = leader.getRaftConf();
         Timestamp after = Timestamp.valueOf(nanos);
         return replies.hasMajority(leader.getId(), group.getCurrentPeers(), after)

@@ -103,7 +103,7 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
     private final Bootstrap connections;
     private final RaftRequestHandler raftRequestHandler;
     private final Map<RaftPeerId, RaftLink> links = new ConcurrentHashMap<>();
-    private final Confirmations confirmations = new Confirmations();
+    private final LeaseConfirmations confirmations = new LeaseConfirmations();
 
     /** All open connections. After it was closed, it closes new ones at once. */
     private final ChannelGroup connected = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
@@ -184,7 +184,7 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
         return links.computeIfAbsent(peer.getId(), id -> open(peer));
     }
 
-    Confirmations confirmations() {
+    LeaseConfirmations confirmations() {
         return confirmations;
     }
 

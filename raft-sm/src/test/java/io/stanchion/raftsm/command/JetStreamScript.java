@@ -2,7 +2,7 @@ package io.stanchion.raftsm.command;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.JetStreamError;
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.command.CommandProto;
@@ -212,7 +212,7 @@ final class JetStreamScript implements JetStreamSink {
             conditions.setExpectedLastSubjectSequence(number(options, "expect", 0));
         }
         return PublishProto.newBuilder()
-                .setRecords(Records.of(StreamRecordCursor.of(ByteString.copyFromUtf8(subject), ByteString.EMPTY, DATA)))
+                .setRecords(RunRecordCursor.of(StreamRecordCursor.of(ByteString.copyFromUtf8(subject), ByteString.EMPTY, DATA)))
                 .addConditions(conditions);
     }
 

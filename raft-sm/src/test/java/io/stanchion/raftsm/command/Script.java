@@ -2,7 +2,7 @@ package io.stanchion.raftsm.command;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.command.ChannelLimitsProto;
 import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.record.SessionRecord;
@@ -232,7 +232,7 @@ final class Script {
                     .build()
                     .toByteString();
             return new ChannelAppend(
-                    channel, list, ByteString.copyFrom(Collections.nCopies(total, Records.of(record))));
+                    channel, list, ByteString.copyFrom(Collections.nCopies(total, RunRecordCursor.of(record))));
         }
         return new ChannelAppend(channel, list, records(total, (int) number(options, "size", 5)));
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.LargeMessageUpload;
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
@@ -146,7 +146,7 @@ class LargeMessagesTest {
         for (int offset = 0; offset < data.size(); offset += LargeMessageUpload.CHUNK_BYTES) {
             commands.add(upload.chunk(offset, data.substring(offset, offset + upload.chunkBytes(offset))));
         }
-        commands.add(append(channel, Records.of(ByteString.EMPTY))
+        commands.add(append(channel, RunRecordCursor.of(ByteString.EMPTY))
                 .setUpload(upload.toProto())
                 .build());
         return commands;

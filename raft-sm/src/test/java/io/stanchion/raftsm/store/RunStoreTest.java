@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
 import io.stanchion.raftsm.model.row.ChangeSet.Trim;
-import io.stanchion.raftsm.model.row.Index;
+import io.stanchion.raftsm.model.row.StreamRowCache;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
 import io.stanchion.testkit.SeededTest;
 import java.io.IOException;
@@ -75,7 +75,7 @@ class RunStoreTest {
     private void write(List<PutRun> written, List<Trim> trims) {
         trims.forEach(runs::trim);
         try (WriteBatch batch = new WriteBatch()) {
-            new ApplyBatch(written, List.of(), trims, List.of(), Index.Writes.NONE, new LogPosition(1, ++index))
+            new ApplyBatch(written, List.of(), trims, List.of(), StreamRowCache.Writes.NONE, new LogPosition(1, ++index))
                     .writeTo(batch, database, trimmer, new ApplyBatch.RunBuffer());
             database.write(batch);
         } catch (RocksDBException e) {

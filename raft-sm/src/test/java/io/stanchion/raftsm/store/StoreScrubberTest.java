@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
-import io.stanchion.raftsm.model.row.Index;
+import io.stanchion.raftsm.model.row.StreamRowCache;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -39,7 +39,7 @@ class StoreScrubberTest {
         List<PutRun> written = List.of(Runs.of(CHANNEL, 1, MESSAGES, 10));
         written.forEach(runs::add);
         try (WriteBatch batch = new WriteBatch()) {
-            new ApplyBatch(written, List.of(), List.of(), List.of(), Index.Writes.NONE, new LogPosition(1, 1))
+            new ApplyBatch(written, List.of(), List.of(), List.of(), StreamRowCache.Writes.NONE, new LogPosition(1, 1))
                     .writeTo(
                             batch,
                             database,

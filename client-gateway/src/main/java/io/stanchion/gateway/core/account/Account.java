@@ -1,12 +1,12 @@
 package io.stanchion.gateway.core.account;
 
 import io.stanchion.gateway.core.ImporterResubscribeLimit;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
-import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.core.router.LinkPeer;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
@@ -31,7 +31,7 @@ public final class Account {
     /** The default name of the system account. */
     public static final String SYSTEM = "$SYS";
 
-    private static final Interest NOTHING = () -> {};
+    private static final SubscriptionHandle NOTHING = () -> {};
 
     private final String name;
     private final Router router;
@@ -46,7 +46,7 @@ public final class Account {
     /** Whether this account has ever had a connection limit. From then on, the nodes exchange their connection counts. */
     private volatile boolean limited;
 
-    private volatile AccountRules rules = AccountRules.NONE;
+    private volatile AccountLimitsAndImports rules = AccountLimitsAndImports.NONE;
     private volatile List<ImportedStream> streams = List.of();
 
     /** @param onPeerBytes called with the change in the memory that the subscriptions of other nodes use on this node */
@@ -77,7 +77,7 @@ public final class Account {
         return importProbation;
     }
 
-    public AccountRules.Limits limits() {
+    public AccountLimitsAndImports.Limits limits() {
         return rules.limits();
     }
 
@@ -122,19 +122,19 @@ public final class Account {
      *
      * @param queueGroup null for a plain subscription
      */
-    public Interest subscribeToImports(Subject pattern, @Nullable Subject queueGroup, Subscriber subscriber) {
+    public SubscriptionHandle subscribeToImports(Subject pattern, @Nullable Subject queueGroup, Subscriber subscriber) {
         List<ImportedStream> present = streams;
         if (present.isEmpty()) {
             return NOTHING;
         }
-        List<Interest> found = new ArrayList<>();
+        List<SubscriptionHandle> found = new ArrayList<>();
         for (ImportedStream stream : present) {
-            Interest interest = stream.subscribe(pattern, queueGroup, subscriber);
+            SubscriptionHandle interest = stream.subscribe(pattern, queueGroup, subscriber);
             if (interest != null) {
                 found.add(interest);
             }
         }
-        return () -> found.forEach(Interest::close);
+        return () -> found.forEach(SubscriptionHandle::close);
     }
 
     /** False if this would be one queue group too many for an imported stream that the pattern covers. */
@@ -158,10 +158,10 @@ public final class Account {
     /**
      * Adds a link to another NATS server to this account.
      *
-     * @param spokeCluster the cluster name of a {@link Hop#LEAF}; otherwise empty
+     * @param spokeCluster the cluster name of a {@link HopKind#LEAF}; otherwise empty
      * @param login the identity of all clients behind the link
      */
-    public AccountLink attach(Hop kind, String spokeCluster, Login login, LinkPeer peer) {
+    public AccountLink attach(HopKind kind, String spokeCluster, Login login, LinkPeer peer) {
         AccountLink link = new AccountLink(this, kind, spokeCluster, login, peer);
         links.add(link);
         link.subscribeToImports();
@@ -177,8 +177,8 @@ public final class Account {
     }
 
     /** Called with the lock of {@link Accounts}. Returns whether clients have to subscribe to imports again. */
-    boolean change(AccountRules changed, Accounts accounts) {
-        AccountRules before = rules;
+    boolean change(AccountLimitsAndImports changed, Accounts accounts) {
+        AccountLimitsAndImports before = rules;
         rules = changed;
         if (changed.limits().connectionsMax() < Integer.MAX_VALUE) {
             limited = true;

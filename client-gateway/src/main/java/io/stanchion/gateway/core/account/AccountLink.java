@@ -4,7 +4,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.ForwardingTable;
-import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.core.router.InterestFilter;
 import io.stanchion.gateway.core.router.LinkInterestListener;
 import io.stanchion.gateway.core.router.LinkPeer;
@@ -33,7 +33,7 @@ public final class AccountLink implements AutoCloseable {
 
     private boolean isClosed;
 
-    AccountLink(Account account, Hop kind, String spokeCluster, Login login, LinkPeer peer) {
+    AccountLink(Account account, HopKind kind, String spokeCluster, Login login, LinkPeer peer) {
         this.account = account;
         this.peer = peer;
         this.link = new RouterLink(account.router(), kind, spokeCluster, login, peer);
@@ -43,7 +43,7 @@ public final class AccountLink implements AutoCloseable {
         return account;
     }
 
-    public Hop kind() {
+    public HopKind kind() {
         return link.kind();
     }
 

@@ -1,6 +1,6 @@
 package io.stanchion.gateway.core.account;
 
-import io.stanchion.gateway.core.Registration;
+import io.stanchion.gateway.core.ListenerRegistration;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.memory.MemoryPlan;
@@ -93,7 +93,7 @@ public final class Accounts {
      *
      * @return whether the stream imports have changed, so that the account's clients must resubscribe to them
      */
-    public boolean change(String name, AccountRules rules) {
+    public boolean change(String name, AccountLimitsAndImports rules) {
         adding.lock();
         try {
             return named(name).change(rules, this);
@@ -143,7 +143,7 @@ public final class Accounts {
      *
      * @return removes the listener
      */
-    public Registration listen(Consumer<Account> listener) {
+    public ListenerRegistration listen(Consumer<Account> listener) {
         adding.lock();
         try {
             byName.values().forEach(listener);

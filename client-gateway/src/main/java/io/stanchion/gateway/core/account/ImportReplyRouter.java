@@ -1,10 +1,10 @@
 package io.stanchion.gateway.core.account;
 
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Nuid;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.flow.Backpressure;
@@ -12,7 +12,7 @@ import io.stanchion.gateway.core.memory.MemoryBoundedMap;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +35,7 @@ final class ImportReplyRouter implements AutoCloseable {
     private final Import.Responses rules;
     private final LongSupplier nanoTime;
     private final String prefix = "_R_." + Nuid.next() + ".";
-    private final Interest interest;
+    private final SubscriptionHandle interest;
     private final Object lock = new Object();
 
     /** Ordered by expiry. Guarded by the lock, like the next two fields. */
@@ -131,7 +131,7 @@ final class ImportReplyRouter implements AutoCloseable {
         if (path == null) {
             return false; // a duplicate or late reply
         }
-        Sender sender = answer.sender();
+        PublishingClient sender = answer.sender();
         if (sender != null) {
             ImportPath hops = ImportPath.of(answer).tryExtend(null);
             if (hops == null) {
@@ -141,7 +141,7 @@ final class ImportReplyRouter implements AutoCloseable {
         }
         Subject reply = answer.reply();
         Subject back = reply == null ? null : replyInImporter(reply);
-        Recipient recipient = answer.recipient() == null ? null : Recipient.ofJetStream(Login.FOREIGN, false);
+        AuthorizedRecipient recipient = answer.recipient() == null ? null : AuthorizedRecipient.ofJetStream(Login.FOREIGN, false);
         Message returned =
                 new Message(path.reply, back, answer.headerBytes(), answer.content(), answer.term(), sender, recipient);
         return Backpressure.tryExport(() -> here.publishOrQueue(returned));

@@ -1,12 +1,12 @@
 package io.stanchion.gateway.core.account;
 
 import io.stanchion.gateway.core.CrossAccountSender;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishOrderBarrier;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.Subscriber;
@@ -30,7 +30,7 @@ final class ImportedService implements Subscriber, AutoCloseable {
     private final SubjectMapping there;
     private final Import.Responses rules;
     private final ImportReplyRouter replies;
-    private final Interest requests;
+    private final SubscriptionHandle requests;
 
     /**
      * The requester as the exporting account sees it: a name without permissions. Its permissions refer to the subjects and channels of its
@@ -38,9 +38,9 @@ final class ImportedService implements Subscriber, AutoCloseable {
      *
      * @param path the path by which the request arrived
      */
-    record Requester(Sender client, ImportPath path, String importer) implements CrossAccountSender {
+    record Requester(PublishingClient client, ImportPath path, String importer) implements CrossAccountSender {
         /** In a chain of imports, the first account remains the importer. */
-        static Requester of(Sender sender, ImportPath path, String importer) {
+        static Requester of(PublishingClient sender, ImportPath path, String importer) {
             return sender instanceof Requester before
                     ? new Requester(before.client, path, before.importer.isEmpty() ? importer : before.importer)
                     : new Requester(sender, path, importer);
@@ -104,7 +104,7 @@ final class ImportedService implements Subscriber, AutoCloseable {
      */
     @Override
     public boolean deliver(Message request) {
-        Sender sender = request.sender();
+        PublishingClient sender = request.sender();
         if (sender == null || importer.streaming().isRequest(request.subject())) {
             return false;
         }

@@ -1,9 +1,9 @@
 package io.stanchion.gateway.core.account;
 
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.Receiver;
+import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.Subscriber;
@@ -56,12 +56,12 @@ final class ImportedStream {
      * @return null if there is no overlap, or if the subscriber is not {@link #admit admitted}
      */
     @Nullable
-    Interest subscribe(Subject pattern, @Nullable Subject queueGroup, Subscriber subscriber) {
+    SubscriptionHandle subscribe(Subject pattern, @Nullable Subject queueGroup, Subscriber subscriber) {
         Subject exported = exportedPattern(pattern);
         if (exported == null || !admit(subscriber.receiver(), queueGroup)) {
             return null;
         }
-        Interest interest =
+        SubscriptionHandle interest =
                 exporter.subscribe(exported, queueGroup, SubscriptionScope.CLUSTER, new Importing(subscriber));
         if (queueGroup == null) {
             return interest;
@@ -80,7 +80,7 @@ final class ImportedStream {
     }
 
     /** Counts a subscription until {@link #release}. Returns false, and disconnects the receiver, if its account may not add it now. */
-    boolean admit(@Nullable Receiver receiver, @Nullable Subject queueGroup) {
+    boolean admit(@Nullable SubscriptionOwner receiver, @Nullable Subject queueGroup) {
         boolean isAdmitted = (receiver == null || receiver.probation().trySubscribe())
                 && (queueGroup == null || tryJoin(queueGroup));
         if (!isAdmitted && receiver != null) {
@@ -133,7 +133,7 @@ final class ImportedStream {
 
     private final class Importing implements Subscriber {
         private final Subscriber subscriber;
-        private final @Nullable Receiver receiver;
+        private final @Nullable SubscriptionOwner receiver;
 
         Importing(Subscriber subscriber) {
             this.subscriber = subscriber;
@@ -175,7 +175,7 @@ final class ImportedStream {
         }
 
         @Override
-        public @Nullable Receiver receiver() {
+        public @Nullable SubscriptionOwner receiver() {
             return receiver;
         }
     }

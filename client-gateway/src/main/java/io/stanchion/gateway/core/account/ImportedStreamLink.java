@@ -1,12 +1,12 @@
 package io.stanchion.gateway.core.account;
 
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Receiver;
+import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.ExportFanOutLimiter;
 import io.stanchion.gateway.core.memory.ShrinkingMap;
-import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.core.router.LinkPeer;
 import io.stanchion.gateway.core.router.LoopMarker;
 import io.stanchion.gateway.core.router.RouterLink;
@@ -29,7 +29,7 @@ final class ImportedStreamLink implements LinkPeer {
     /** Several patterns of the link can cover the same part of the import. */
     private final Map<RouterLink.Key, Long> weights = new ShrinkingMap<>();
 
-    ImportedStreamLink(ImportedStream stream, Hop kind, LinkPeer peer) {
+    ImportedStreamLink(ImportedStream stream, HopKind kind, LinkPeer peer) {
         this.stream = stream;
         this.peer = peer;
         this.inExporter = new RouterLink(stream.exporter(), kind, "", Login.FOREIGN, this);
@@ -81,7 +81,7 @@ final class ImportedStreamLink implements LinkPeer {
     }
 
     @Override
-    public @Nullable Receiver receiver() {
+    public @Nullable SubscriptionOwner receiver() {
         return peer.receiver();
     }
 

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
  * One account on one event loop. Input, output and the removal of subscriptions have separate shares of the time, so that a thousand publishers
  * cannot starve their subscriber. As a backlog, it counts the deliveries that wait for this loop. Thread-safe; the loop owns the shares.
  */
-public final class AccountTimeShares implements Backlog {
+public final class AccountTimeShares implements OutputBacklog {
     /** The loop writes this many small messages in about one turn. */
     private static final int CONGESTED_DELIVERIES = 32 << 10;
 

@@ -30,7 +30,7 @@ public final class Backpressure {
     private Policy policy;
 
     /** Null while there are none, which saves memory for most connections. */
-    private @Nullable Set<Backlog> congested;
+    private @Nullable Set<OutputBacklog> congested;
 
     /** Added to congested backlogs since {@link #sinceNanos}. */
     private long addedBytes;
@@ -83,7 +83,7 @@ public final class Backpressure {
     }
 
     /** Any thread: the caller has added to a backlog. */
-    public static void onAdded(Backlog backlog, int bytes) {
+    public static void onAdded(OutputBacklog backlog, int bytes) {
         ResumableJob job = backlog.isCongested() ? ResumableJob.running() : null;
         if (job != null) {
             job.backpressure().add(job.share(), backlog, bytes);
@@ -125,7 +125,7 @@ public final class Backpressure {
         slowMessageBytes = Math.max(slowMessageBytes, bytes);
     }
 
-    private void add(TimeSliceScheduler share, Backlog backlog, int bytes) {
+    private void add(TimeSliceScheduler share, OutputBacklog backlog, int bytes) {
         if (isExporting) {
             addSlow(bytes);
         } else if (policy != Policy.NEVER) {
@@ -171,7 +171,7 @@ public final class Backpressure {
         return pause != Pause.NONE;
     }
 
-    private void renewAllowance(Set<Backlog> backlogs, long nowNanos) {
+    private void renewAllowance(Set<OutputBacklog> backlogs, long nowNanos) {
         backlogs.removeIf(backlog -> !backlog.isCongested());
         congested = backlogs.isEmpty() ? null : backlogs;
         addedBytes = 0;
@@ -194,7 +194,7 @@ public final class Backpressure {
         return isOver;
     }
 
-    private boolean waitsFor(Backlog backlog, boolean isHeavy) {
+    private boolean waitsFor(OutputBacklog backlog, boolean isHeavy) {
         if (policy == Policy.CLIENT) {
             return isHeavy ? backlog.isCongested() : backlog.isFull();
         }
@@ -204,7 +204,7 @@ public final class Backpressure {
     private boolean isBlocked(TimeSliceScheduler share) {
         if (congested != null) {
             boolean isHeavy = addedBytes + nextBytes > ALLOWANCE_BYTES;
-            for (Backlog backlog : congested) {
+            for (OutputBacklog backlog : congested) {
                 if (waitsFor(backlog, isHeavy)) {
                     return true;
                 }

@@ -2,7 +2,7 @@ package io.stanchion.gateway.core.flow;
 
 import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.gateway.core.ImporterResubscribeLimit;
-import io.stanchion.gateway.core.Receiver;
+import io.stanchion.gateway.core.SubscriptionOwner;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +30,7 @@ public final class ExportFanOutLimiter {
     private int matches;
 
     /** The same matches by receiver. Null unless the exporter is overloaded, because counting them takes as long as delivering. */
-    private @Nullable Map<Receiver, Integer> sample;
+    private @Nullable Map<SubscriptionOwner, Integer> sample;
 
     // The present window, which begins with a large fan-out
     private long beganNanos;
@@ -45,7 +45,7 @@ public final class ExportFanOutLimiter {
      * @param exported the message or page that they match
      * @param receiver null if they belong to no connection
      */
-    public static void onExported(Object exported, @Nullable Receiver receiver, int subscriptions) {
+    public static void onExported(Object exported, @Nullable SubscriptionOwner receiver, int subscriptions) {
         ResumableJob job = ResumableJob.running();
         ExportFanOutLimiter guard =
                 job == null ? RUNNING.getIfExists() : job.share().exports();
@@ -67,7 +67,7 @@ public final class ExportFanOutLimiter {
     }
 
     @SuppressWarnings("ReferenceEquality") // one operation can publish many equal messages
-    private void onMatches(Object exported, Receiver receiver, int count) {
+    private void onMatches(Object exported, SubscriptionOwner receiver, int count) {
         if (exported != message) {
             if (matches > MATCHES_MAX) {
                 return;
@@ -125,10 +125,10 @@ public final class ExportFanOutLimiter {
         sample = null;
     }
 
-    private static void disconnectLargest(Map<Receiver, Integer> counted) {
+    private static void disconnectLargest(Map<SubscriptionOwner, Integer> counted) {
         Map<ImporterResubscribeLimit, Integer> byAccount = new HashMap<>();
         counted.entrySet().stream().sorted(Map.Entry.comparingByValue()).forEachOrdered(each -> {
-            Receiver receiver = each.getKey();
+            SubscriptionOwner receiver = each.getKey();
             if (byAccount.merge(receiver.probation(), each.getValue(), Integer::sum) > MATCHES_MAX) {
                 receiver.probation().begin();
                 receiver.disconnectForFanOut();

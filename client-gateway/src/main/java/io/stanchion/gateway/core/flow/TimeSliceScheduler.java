@@ -27,7 +27,7 @@ public final class TimeSliceScheduler {
     private final Set<ResumableJob> waiting = new LinkedHashSet<>();
 
     /** The backlogs that jobs of this account have found full. */
-    private final Set<Backlog> filled = new HashSet<>();
+    private final Set<OutputBacklog> filled = new HashSet<>();
 
     private final ExportFanOutLimiter exports = new ExportFanOutLimiter();
 
@@ -56,7 +56,7 @@ public final class TimeSliceScheduler {
         leftNanos = Math.max(-DEBT_NANOS_MAX, leftNanos - nanos);
     }
 
-    void onFull(Backlog backlog) {
+    void onFull(OutputBacklog backlog) {
         if (filled.add(backlog)) {
             filled.removeIf(each -> !each.isFull());
         }

@@ -1,11 +1,11 @@
 package io.stanchion.gateway.core.router;
 
-import static io.stanchion.gateway.core.router.Hop.HUB;
-import static io.stanchion.gateway.core.router.Hop.LEAF;
-import static io.stanchion.gateway.core.router.Hop.LOCAL;
-import static io.stanchion.gateway.core.router.Hop.MESH;
-import static io.stanchion.gateway.core.router.Hop.ROUTE;
-import static io.stanchion.gateway.core.router.Hop.SUPER_CLUSTER;
+import static io.stanchion.gateway.core.router.HopKind.HUB;
+import static io.stanchion.gateway.core.router.HopKind.LEAF;
+import static io.stanchion.gateway.core.router.HopKind.LOCAL;
+import static io.stanchion.gateway.core.router.HopKind.MESH;
+import static io.stanchion.gateway.core.router.HopKind.ROUTE;
+import static io.stanchion.gateway.core.router.HopKind.SUPER_CLUSTER;
 
 import io.stanchion.gateway.core.SubscriptionScope;
 import java.util.EnumSet;
@@ -19,13 +19,13 @@ import java.util.Set;
  * these links. A leaf node has a link to only one node, so every other hop leads to it.
  */
 public final class ForwardingTable {
-    private static final Set<Hop> EVERYWHERE = EnumSet.of(LOCAL, MESH, ROUTE, LEAF, HUB, SUPER_CLUSTER);
-    private static final Set<Hop> CLUSTER_AND_LEAVES = EnumSet.of(LOCAL, MESH, ROUTE, LEAF);
-    private static final Set<Hop> NODE_AND_LEAVES = EnumSet.of(LOCAL, LEAF);
+    private static final Set<HopKind> EVERYWHERE = EnumSet.of(LOCAL, MESH, ROUTE, LEAF, HUB, SUPER_CLUSTER);
+    private static final Set<HopKind> CLUSTER_AND_LEAVES = EnumSet.of(LOCAL, MESH, ROUTE, LEAF);
+    private static final Set<HopKind> NODE_AND_LEAVES = EnumSet.of(LOCAL, LEAF);
 
     private ForwardingTable() {}
 
-    static Set<Hop> row(Hop from) {
+    static Set<HopKind> row(HopKind from) {
         return switch (from) {
             case LOCAL, LEAF -> EVERYWHERE;
             case SUPER_CLUSTER -> CLUSTER_AND_LEAVES;
@@ -34,17 +34,17 @@ public final class ForwardingTable {
     }
 
     /** Whether a message from one origin may go to a subscription of another. It never returns to its link or its spoke cluster. */
-    public static boolean allows(Origin message, Origin subscription) {
+    public static boolean allows(IngressOrigin message, IngressOrigin subscription) {
         return row(message.hop()).contains(subscription.hop())
                 && !isSameLink(message, subscription)
                 && !isSameSpokeCluster(message, subscription);
     }
 
-    private static boolean isSameLink(Origin one, Origin other) {
+    private static boolean isSameLink(IngressOrigin one, IngressOrigin other) {
         return one.link() != 0 && one.link() == other.link() && !one.isRelayed() && !other.isRelayed();
     }
 
-    private static boolean isSameSpokeCluster(Origin one, Origin other) {
+    private static boolean isSameSpokeCluster(IngressOrigin one, IngressOrigin other) {
         return !one.spokeCluster().isEmpty() && one.spokeCluster().equals(other.spokeCluster());
     }
 
@@ -53,7 +53,7 @@ public final class ForwardingTable {
      * Servers behind a route or a gateway connection apply the imports of an account themselves, so a second import here would duplicate
      * the request.
      */
-    public static boolean allows(Hop message, SubscriptionScope subscription) {
+    public static boolean allows(HopKind message, SubscriptionScope subscription) {
         return switch (subscription) {
             case CLUSTER -> true;
             case SERVICE, NODE, STREAM -> message != MESH;
@@ -65,7 +65,7 @@ public final class ForwardingTable {
      * The mode in which a link starts. A leaf node or another cluster sends each request to only one node, so that node serves it. A hub
      * or a server behind a route sends it to every node that asks for it, so the nodes must first agree on one.
      */
-    static LinkServingMode initialServiceMode(Hop link) {
+    static LinkServingMode initialServiceMode(HopKind link) {
         return link == LEAF || link == SUPER_CLUSTER ? LinkServingMode.SERVED : LinkServingMode.OFF;
     }
 }

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -16,10 +16,10 @@ final class InboxResolver {
 
     private InboxResolver() {}
 
-    static @Nullable Object find(InterestTrie trie, Subject subject, @Nullable Recipient recipient) {
+    static @Nullable Object find(InterestTrie trie, Subject subject, @Nullable AuthorizedRecipient recipient) {
         Object found = firstPlain(List.of(trie.exactly(subject)), recipient);
         if (found == null) {
-            List<Interests> matching = trie.tryMatchByPattern(subject);
+            List<SubscriberSet> matching = trie.tryMatchByPattern(subject);
             if (matching == null) {
                 return ASSUMED;
             }
@@ -35,7 +35,7 @@ final class InboxResolver {
     }
 
     /** The nodes and links with a plain subscriber that receives the messages for this recipient. */
-    static long countNodes(Interests interests, @Nullable Recipient recipient) {
+    static long countNodes(SubscriberSet interests, @Nullable AuthorizedRecipient recipient) {
         Set<Peer> peers = new HashSet<>();
         for (RemoteInterest remote : interests.remote()) {
             if (remote.queueGroup() == null && remote.receivesFor(recipient)) {
@@ -49,9 +49,9 @@ final class InboxResolver {
     }
 
     /** A {@link LocalInterest}, or else a {@link Peer}, or else a {@link LinkInterest}. */
-    private static @Nullable Object firstPlain(List<Interests> patterns, @Nullable Recipient recipient) {
+    private static @Nullable Object firstPlain(List<SubscriberSet> patterns, @Nullable AuthorizedRecipient recipient) {
         Peer peer = null;
-        for (Interests interests : patterns) {
+        for (SubscriberSet interests : patterns) {
             LocalInterest local = interests.plain().firstFor(recipient);
             if (local != null) {
                 return local;
@@ -66,8 +66,8 @@ final class InboxResolver {
     }
 
     /** The name of a queue group, which stays the same object while the group has members; or else a {@link LinkInterest}. */
-    private static @Nullable Object firstGroup(List<Interests> patterns, @Nullable Recipient recipient) {
-        for (Interests interests : patterns) {
+    private static @Nullable Object firstGroup(List<SubscriberSet> patterns, @Nullable AuthorizedRecipient recipient) {
+        for (SubscriberSet interests : patterns) {
             for (QueueGroupInterest group : interests.groups()) {
                 if (group.members().firstFor(recipient) != null) {
                     return group.name();
@@ -84,10 +84,10 @@ final class InboxResolver {
     }
 
     private static @Nullable LinkInterest firstLinked(
-            List<Interests> patterns,
+            List<SubscriberSet> patterns,
             Function<LinkInterests, List<LinkInterest>> candidates,
-            @Nullable Recipient recipient) {
-        for (Interests interests : patterns) {
+            @Nullable AuthorizedRecipient recipient) {
+        for (SubscriberSet interests : patterns) {
             for (LinkInterest each : candidates.apply(interests.links())) {
                 if (each.receivesFor(recipient) && each.next().path() != null) {
                     return each;

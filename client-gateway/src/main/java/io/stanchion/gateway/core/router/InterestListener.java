@@ -12,5 +12,5 @@ public interface InterestListener {
      *
      * @param count members of the queue group, or plain subscribers of the pattern, with this login and origin on this node; 0 withdraws
      */
-    void onInterest(Subject pattern, @Nullable Subject queueGroup, Login login, Origin origin, int count);
+    void onInterest(Subject pattern, @Nullable Subject queueGroup, Login login, IngressOrigin origin, int count);
 }

@@ -27,7 +27,7 @@ final class InterestPropagator {
     }
 
     /** Announces interest that is counted elsewhere. */
-    void set(Subject pattern, @Nullable Subject queueGroup, Login login, Origin origin, int count) {
+    void set(Subject pattern, @Nullable Subject queueGroup, Login login, IngressOrigin origin, int count) {
         Key key = new Key(pattern, queueGroup, login, origin);
         if (count != put(key, count)) {
             listeners.forEach(listener -> key.announce(listener, count));
@@ -51,10 +51,10 @@ final class InterestPropagator {
     }
 
     private void change(LocalInterest interest, int by) {
-        if (!ForwardingTable.allows(Hop.MESH, interest.scope())) {
+        if (!ForwardingTable.allows(HopKind.MESH, interest.scope())) {
             return;
         }
-        Key key = new Key(interest.pattern(), interest.queueGroup(), interest.login(), Origin.LOCAL);
+        Key key = new Key(interest.pattern(), interest.queueGroup(), interest.login(), IngressOrigin.LOCAL);
         int count = counts.getOrDefault(key, 0) + by;
         put(key, count);
         if (key.queueGroup != null || count == 0 || (count == 1 && by == 1)) {
@@ -63,7 +63,7 @@ final class InterestPropagator {
     }
 
     /** Avoids the generated methods of a record, whose bootstrap would add 15 ms to each start. */
-    private record Key(Subject pattern, @Nullable Subject queueGroup, Login login, Origin origin) {
+    private record Key(Subject pattern, @Nullable Subject queueGroup, Login login, IngressOrigin origin) {
         void announce(InterestListener listener, int count) {
             listener.onInterest(pattern, queueGroup, login, origin, count);
         }

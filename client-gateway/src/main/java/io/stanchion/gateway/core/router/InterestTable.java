@@ -1,7 +1,7 @@
 package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.router.Interests.Members;
+import io.stanchion.gateway.core.router.SubscriberSet.Members;
 import io.stanchion.proto.Login;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -73,7 +73,7 @@ final class InterestTable {
         locked(() -> {
             boolean wasKnown = trie.at(pattern).links().find(changed) != null;
             change(pattern, group, interests -> interests.withLink(changed));
-            if (ForwardingTable.allows(Origin.MESH, changed.origin())) {
+            if (ForwardingTable.allows(IngressOrigin.MESH, changed.origin())) {
                 mesh.set(pattern, group, changed.login(), changed.origin(), changed.weight());
             }
             if (changed.next() instanceof Peer peer && wasKnown != changed.weight() > 0) {
@@ -105,7 +105,7 @@ final class InterestTable {
      * @param count evaluated while no other change is announced, so that the last caller announces the latest state
      */
     void announceToMesh(Subject pattern, @Nullable Subject queueGroup, IntSupplier count) {
-        locked(() -> mesh.set(pattern, queueGroup, Login.ANONYMOUS, Origin.LOCAL, count.getAsInt()));
+        locked(() -> mesh.set(pattern, queueGroup, Login.ANONYMOUS, IngressOrigin.LOCAL, count.getAsInt()));
     }
 
     AutoCloseable listen(InterestListener listener) {
@@ -136,7 +136,7 @@ final class InterestTable {
         locked(() -> views.remove(view));
     }
 
-    private void change(Subject pattern, @Nullable Subject queueGroup, UnaryOperator<Interests> change) {
+    private void change(Subject pattern, @Nullable Subject queueGroup, UnaryOperator<SubscriberSet> change) {
         InterestTrie old = trie;
         trie = old.with(pattern, change);
         if (!views.isEmpty()) {
@@ -149,8 +149,8 @@ final class InterestTable {
     }
 
     /** Announces the end of subscriptions to one pattern. */
-    private void announceRemoved(Subject pattern, Interests before) {
-        Interests after = trie.at(pattern);
+    private void announceRemoved(Subject pattern, SubscriberSet before) {
+        SubscriberSet after = trie.at(pattern);
         if (after != before) {
             announce(pattern, null, before.members(null), after.members(null));
             Map<Subject, Members> remaining = after.membersOfGroups();

@@ -42,7 +42,7 @@ final class InterestTrie {
     }
 
     /** Updates the subscriptions with exactly this pattern. */
-    InterestTrie with(Subject pattern, UnaryOperator<Interests> change) {
+    InterestTrie with(Subject pattern, UnaryOperator<SubscriberSet> change) {
         return newState(with(root, pattern, 0, change));
     }
 
@@ -51,26 +51,26 @@ final class InterestTrie {
     }
 
     /** The subscriptions that match this subject. Wildcards in the subject are literals; an empty token matches nothing. */
-    Interests match(Subject subject) {
+    SubscriberSet match(Subject subject) {
         return collect(subject, Integer.MAX_VALUE).build();
     }
 
     /** Like {@link #match}, but null if the search or the delivery is not cheap. */
     @Nullable
-    Interests tryMatch(Subject subject) {
+    SubscriberSet tryMatch(Subject subject) {
         InterestsBuilder found = collect(subject, CHEAP_STEPS_MAX);
         return found.isComplete() && !found.hasMoreReceiversThan(CHEAP_RECEIVERS_MAX) ? found.build() : null;
     }
 
     /** Like {@link #match}, but with one element for each pattern; null if the search is not cheap. */
     @Nullable
-    List<Interests> tryMatchByPattern(Subject subject) {
+    List<SubscriberSet> tryMatchByPattern(Subject subject) {
         InterestsBuilder found = collect(subject, CHEAP_STEPS_MAX);
         return found.isComplete() ? found.parts() : null;
     }
 
     /** Subscriptions to exactly this subject; subscriptions with wildcards are left out. */
-    Interests exactly(Subject subject) {
+    SubscriberSet exactly(Subject subject) {
         byte[] bytes = subject.array();
         @Nullable TrieNode node = root;
         for (int from = 0; node != null && from <= bytes.length; ) {
@@ -78,11 +78,11 @@ final class InterestTrie {
             node = node.children().get(TokenHash.of(bytes, from, to), bytes, from, to);
             from = to + 1;
         }
-        return node == null ? Interests.NONE : node.exact();
+        return node == null ? SubscriberSet.NONE : node.exact();
     }
 
     /** What {@link #with} would change: the subscriptions that have exactly this pattern. */
-    Interests at(Subject pattern) {
+    SubscriberSet at(Subject pattern) {
         byte[] bytes = pattern.array();
         @Nullable TrieNode node = root;
         for (int from = 0; node != null && from <= bytes.length; ) {
@@ -95,15 +95,15 @@ final class InterestTrie {
                     : node.children().get(TokenHash.of(bytes, from, to), bytes, from, to);
             from = to + 1;
         }
-        return node == null ? Interests.NONE : node.exact();
+        return node == null ? SubscriberSet.NONE : node.exact();
     }
 
     /** Calls the visitor for each pattern that has subscriptions. */
-    void forEach(BiConsumer<Subject, Interests> visitor) {
+    void forEach(BiConsumer<Subject, SubscriberSet> visitor) {
         visit(root, new byte[0], visitor);
     }
 
-    private static void visit(TrieNode node, byte[] pattern, BiConsumer<Subject, Interests> visitor) {
+    private static void visit(TrieNode node, byte[] pattern, BiConsumer<Subject, SubscriberSet> visitor) {
         if (!node.exact().isEmpty()) {
             visitor.accept(Subject.ofBytes(pattern), node.exact());
         }
@@ -160,7 +160,7 @@ final class InterestTrie {
         }
     }
 
-    private static TrieNode with(TrieNode node, Subject pattern, int from, UnaryOperator<Interests> change) {
+    private static TrieNode with(TrieNode node, Subject pattern, int from, UnaryOperator<SubscriberSet> change) {
         if (from > pattern.length()) {
             return node.withExact(change.apply(node.exact()));
         }
@@ -176,7 +176,7 @@ final class InterestTrie {
     }
 
     private static TokenMap withChild(
-            TokenMap children, Subject pattern, int from, int to, UnaryOperator<Interests> change) {
+            TokenMap children, Subject pattern, int from, int to, UnaryOperator<SubscriberSet> change) {
         byte[] bytes = pattern.array();
         TrieNode present = children.get(TokenHash.of(bytes, from, to), bytes, from, to);
         TrieNode child = present == null ? TrieNode.newNode(Arrays.copyOfRange(bytes, from, to)) : present;
@@ -187,7 +187,7 @@ final class InterestTrie {
         return changed == present ? children : children.with(changed);
     }
 
-    private static TrieNode mapped(TrieNode node, UnaryOperator<Interests> change) {
+    private static TrieNode mapped(TrieNode node, UnaryOperator<SubscriberSet> change) {
         @Nullable TrieNode star = node.star();
         return node.withExact(change.apply(node.exact()))
                 .withFullWildcard(change.apply(node.fullWildcard()))

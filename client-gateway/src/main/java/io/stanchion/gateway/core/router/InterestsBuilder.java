@@ -8,8 +8,8 @@ import java.util.TreeMap;
 
 /** Merges the interests of all patterns that match one subject. */
 final class InterestsBuilder {
-    private Interests only = Interests.NONE;
-    private List<Interests> all = List.of();
+    private SubscriberSet only = SubscriberSet.NONE;
+    private List<SubscriberSet> all = List.of();
 
     private int stepsLeft;
 
@@ -36,7 +36,7 @@ final class InterestsBuilder {
         return count > limit;
     }
 
-    void add(Interests interests) {
+    void add(SubscriberSet interests) {
         if (interests.isEmpty()) {
             return;
         }
@@ -52,20 +52,20 @@ final class InterestsBuilder {
     }
 
     /** The interests of each pattern, not merged. */
-    List<Interests> parts() {
+    List<SubscriberSet> parts() {
         return all.isEmpty() ? List.of(only) : all;
     }
 
-    Interests build() {
+    SubscriberSet build() {
         return all.isEmpty() ? only : merge();
     }
 
-    private Interests merge() {
+    private SubscriberSet merge() {
         List<LocalInterestList> plain = new ArrayList<>(all.size());
         List<LinkInterests> links = new ArrayList<>();
         List<Peer> peers = new ArrayList<>();
-        Map<Subject, List<QueueGroupInterest>> groups = new TreeMap<>(Interests.GROUP_ORDER);
-        for (Interests interests : all) {
+        Map<Subject, List<QueueGroupInterest>> groups = new TreeMap<>(SubscriberSet.GROUP_ORDER);
+        for (SubscriberSet interests : all) {
             plain.add(interests.plain());
             if (!interests.links().isEmpty()) {
                 links.add(interests.links());
@@ -81,10 +81,10 @@ final class InterestsBuilder {
         }
         List<QueueGroupInterest> merged = new ArrayList<>(groups.size());
         groups.forEach((name, parts) -> merged.add(QueueGroupInterest.merge(parts)));
-        return new Interests(
+        return new SubscriberSet(
                 LocalInterestList.concat(plain),
-                peers.toArray(Interests.NO_PEERS),
-                merged.toArray(Interests.NO_GROUPS),
+                peers.toArray(SubscriberSet.NO_PEERS),
+                merged.toArray(SubscriberSet.NO_GROUPS),
                 LinkInterests.merge(links));
     }
 }

@@ -2,7 +2,7 @@ package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +12,7 @@ public final class LinkInterest {
     static final int WEIGHT_MAX = 10_000;
 
     private final NextHop next;
-    private final Origin origin;
+    private final IngressOrigin origin;
     private final @Nullable Subject queueGroup;
     private final Login login;
     private final int weight;
@@ -53,7 +53,7 @@ public final class LinkInterest {
      * @param weight the number of members; 0 if the link has withdrawn its interest
      */
     public LinkInterest(
-            NextHop next, Origin origin, @Nullable Subject queueGroup, Login login, int weight, long sinceNanos) {
+            NextHop next, IngressOrigin origin, @Nullable Subject queueGroup, Login login, int weight, long sinceNanos) {
         this.next = next;
         this.origin = origin;
         this.queueGroup = queueGroup;
@@ -71,7 +71,7 @@ public final class LinkInterest {
         return next;
     }
 
-    public Origin origin() {
+    public IngressOrigin origin() {
         return origin;
     }
 
@@ -92,14 +92,14 @@ public final class LinkInterest {
     }
 
     public Rank rank() {
-        if (origin.kind() == Hop.SUPER_CLUSTER) {
+        if (origin.kind() == HopKind.SUPER_CLUSTER) {
             return Rank.OTHER_CLUSTER;
         }
-        return origin.kind() == Hop.HUB || origin.isFromLeaf() ? Rank.LEAF_LINK : Rank.OWN_CLUSTER;
+        return origin.kind() == HopKind.HUB || origin.isFromLeaf() ? Rank.LEAF_LINK : Rank.OWN_CLUSTER;
     }
 
     /** @param recipient null for a message that every subscriber receives */
-    boolean receivesFor(@Nullable Recipient recipient) {
+    boolean receivesFor(@Nullable AuthorizedRecipient recipient) {
         return recipient == null || recipient.includes(login);
     }
 

@@ -2,7 +2,7 @@ package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
-import io.stanchion.gateway.core.router.Interests.Members;
+import io.stanchion.gateway.core.router.SubscriberSet.Members;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class LinkInterestView {
     private static final List<String> ONE_SUM = List.of("");
 
-    private final Origin link;
+    private final IngressOrigin link;
     private final boolean isBySpoke;
     private final LinkInterestListener listener;
     private final InterestFilter filter;
@@ -23,7 +23,7 @@ final class LinkInterestView {
 
     /** @param isBySpoke whether each spoke cluster has a sum of its own */
     LinkInterestView(
-            Origin link,
+            IngressOrigin link,
             boolean isBySpoke,
             LinkInterestListener listener,
             InterestFilter filter,
@@ -72,7 +72,7 @@ final class LinkInterestView {
 
     /** Only a leaf node needs interest to send a routed reply; other servers read the prefix. */
     private boolean isAnnounced(Subject pattern, @Nullable Subject group) {
-        if (RoutedReplyPrefix.isReserved(pattern) && (link.kind() != Hop.LEAF || pattern.equals(Router.CLIENTS))) {
+        if (RoutedReplyPrefix.isReserved(pattern) && (link.kind() != HopKind.LEAF || pattern.equals(Router.CLIENTS))) {
             return false;
         }
         return filter.allows(pattern, group);
@@ -92,11 +92,11 @@ final class LinkInterestView {
         LinkQueueWeights linked = members.linked();
         long sum = isBySpoke ? linked.reachableFrom(link, spoke) : linked.reachableFrom(link);
         if (LoopMarker.isMarker(pattern)) { // never that of a client, and to a spoke only as its own echo
-            sum = link.kind() == Hop.LEAF && !linked.contains(link) ? 0 : sum;
+            sum = link.kind() == HopKind.LEAF && !linked.contains(link) ? 0 : sum;
         } else if (spoke.isEmpty()) {
-            sum += reachable(members.local()) + (ForwardingTable.allows(link, Origin.MESH) ? members.inMesh() : 0);
+            sum += reachable(members.local()) + (ForwardingTable.allows(link, IngressOrigin.MESH) ? members.inMesh() : 0);
         }
-        return (int) Math.min(sum, group == null || link.kind() == Hop.SUPER_CLUSTER ? 1 : LinkInterest.WEIGHT_MAX);
+        return (int) Math.min(sum, group == null || link.kind() == HopKind.SUPER_CLUSTER ? 1 : LinkInterest.WEIGHT_MAX);
     }
 
     private long reachable(LocalInterestList subscriptions) {

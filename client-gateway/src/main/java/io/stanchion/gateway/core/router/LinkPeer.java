@@ -1,7 +1,7 @@
 package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Receiver;
+import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.core.Subject;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ public interface LinkPeer {
     long roundTripNanos();
 
     /** The connection of the link; null if it has none of its own. */
-    default @Nullable Receiver receiver() {
+    default @Nullable SubscriptionOwner receiver() {
         return null;
     }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * told the sum of the others after every change. So the members are added up once, and each link subtracts its own part. Immutable.
  */
 final class LinkQueueWeights {
-    private static final Hop[] HOPS = Hop.values();
+    private static final HopKind[] HOPS = HopKind.values();
     static final LinkQueueWeights NONE = new LinkQueueWeights(List.of());
 
     // Each array has one sum for each hop.
@@ -23,7 +23,7 @@ final class LinkQueueWeights {
     @SuppressWarnings("EnumOrdinal") // an index of HOPS
     private LinkQueueWeights(List<LinkInterest> members) {
         for (LinkInterest each : members) {
-            Origin origin = each.origin();
+            IngressOrigin origin = each.origin();
             int hop = origin.hop().ordinal();
             total[hop] += each.weight();
             bySpokeCluster.computeIfAbsent(origin.spokeCluster(), added -> new long[HOPS.length])[hop] += each.weight();
@@ -38,7 +38,7 @@ final class LinkQueueWeights {
     }
 
     /** The weight of the members to which {@link ForwardingTable#allows(Origin, Origin)} a message of this link to go. */
-    long reachableFrom(Origin link) {
+    long reachableFrom(IngressOrigin link) {
         long[] own = link.spokeCluster().isEmpty() ? byLink.get(link.link()) : bySpokeCluster.get(link.spokeCluster());
         return sum(link, total) - sum(link, own);
     }
@@ -48,7 +48,7 @@ final class LinkQueueWeights {
      *
      * @param spokeCluster empty for the members without one
      */
-    long reachableFrom(Origin route, String spokeCluster) {
+    long reachableFrom(IngressOrigin route, String spokeCluster) {
         return sum(route, bySpokeCluster.get(spokeCluster));
     }
 
@@ -57,11 +57,11 @@ final class LinkQueueWeights {
     }
 
     /** Whether this link of this node is among the members. */
-    boolean contains(Origin link) {
+    boolean contains(IngressOrigin link) {
         return byLink.containsKey(link.link());
     }
 
-    private static long sum(Origin link, long @Nullable [] byHop) {
+    private static long sum(IngressOrigin link, long @Nullable [] byHop) {
         long sum = 0;
         for (int i = 0; byHop != null && i < HOPS.length; i++) {
             sum += ForwardingTable.row(link.hop()).contains(HOPS[i]) ? byHop[i] : 0;

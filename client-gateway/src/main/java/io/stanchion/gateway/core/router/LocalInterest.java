@@ -1,6 +1,6 @@
 package io.stanchion.gateway.core.router;
 
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A subscription of this node, as the trie holds it. */
-final class LocalInterest implements Interest {
+final class LocalInterest implements SubscriptionHandle {
     /** Replaces the subscriber of a closed subscription, so that a cached match does not keep the subscriber in memory. */
     private static final Subscriber GONE = message -> false;
 

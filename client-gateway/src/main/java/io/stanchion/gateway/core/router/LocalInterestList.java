@@ -1,7 +1,7 @@
 package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.SubscriptionScope;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -136,7 +136,7 @@ final class LocalInterestList {
 
     /** The first subscriber that gets messages for this recipient, or the first of all without one; null if there is none. */
     @Nullable
-    LocalInterest firstFor(@Nullable Recipient recipient) {
+    LocalInterest firstFor(@Nullable AuthorizedRecipient recipient) {
         for (LocalInterest[] chunk : chunks()) {
             for (LocalInterest local : chunk) {
                 if (recipient == null || recipient.includes(local.subscriber().login())) {

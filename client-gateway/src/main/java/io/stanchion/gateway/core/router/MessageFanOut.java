@@ -22,8 +22,8 @@ final class MessageFanOut {
     private static final int SEARCHES_MAX = 8;
 
     private final Message message;
-    private final Origin origin;
-    private final Interests interests;
+    private final IngressOrigin origin;
+    private final SubscriberSet interests;
 
     private boolean reachesMesh;
     private Message forSubscribers;
@@ -69,11 +69,11 @@ final class MessageFanOut {
         }
     }
 
-    MessageFanOut(Message message, Origin origin, Interests interests) {
+    MessageFanOut(Message message, IngressOrigin origin, SubscriberSet interests) {
         this.message = message;
         this.origin = origin;
         this.interests = interests;
-        this.reachesMesh = ForwardingTable.allows(origin, Origin.MESH);
+        this.reachesMesh = ForwardingTable.allows(origin, IngressOrigin.MESH);
         this.forSubscribers = message;
     }
 
@@ -279,13 +279,13 @@ final class MessageFanOut {
     }
 
     /** Delivers a page of this node or of a peer to the plain subscribers. */
-    static void deliver(MessagePage page, Origin origin, Interests interests) {
+    static void deliver(MessagePage page, IngressOrigin origin, SubscriberSet interests) {
         for (LocalInterest[] chunk : interests.plain().chunks()) {
             for (LocalInterest local : chunk) {
                 local.deliver(page);
             }
         }
-        if (ForwardingTable.allows(origin, Origin.MESH)) {
+        if (ForwardingTable.allows(origin, IngressOrigin.MESH)) {
             for (Peer peer : interests.peers()) {
                 peer.forward(page);
             }

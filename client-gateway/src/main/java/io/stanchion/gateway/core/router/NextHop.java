@@ -44,7 +44,7 @@ public interface NextHop {
      * Sends one copy of a message. The other side serves its matching plain subscribers, and one member of each group that is named.
      * Must not block; the message is borrowed, see {@link Message}.
      */
-    void forward(Message message, List<Subject> queueGroups, Origin origin);
+    void forward(Message message, List<Subject> queueGroups, IngressOrigin origin);
 
     /** Sends messages to the matching plain subscribers of the other side. */
     void forward(MessagePage page);

@@ -32,7 +32,7 @@ final class PeerFanOut {
 
     void forward(Message message) {
         for (int i = 0; i < peers.length; i++) {
-            peers[i].forward(message, i < groupsOfPeers.size() ? groupsOfPeers.get(i) : List.of(), Origin.LOCAL);
+            peers[i].forward(message, i < groupsOfPeers.size() ? groupsOfPeers.get(i) : List.of(), IngressOrigin.LOCAL);
         }
     }
 }

@@ -2,7 +2,7 @@ package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,7 @@ record RemoteInterest(Peer peer, @Nullable Subject queueGroup, Login login, int 
     }
 
     /** @param recipient null for a message that every subscriber receives */
-    boolean receivesFor(@Nullable Recipient recipient) {
+    boolean receivesFor(@Nullable AuthorizedRecipient recipient) {
         return recipient == null || recipient.includes(login);
     }
 }

@@ -62,7 +62,7 @@ final class RoutedReplies {
 
     private boolean hasNewSubscription(Subject reply) {
         long now = nanoTime.getAsLong();
-        Interests interests = table.trie().match(reply);
+        SubscriberSet interests = table.trie().match(reply);
         for (LocalInterest[] chunk : interests.plain().chunks()) {
             for (LocalInterest local : chunk) {
                 if (now - local.sinceNanos() < WINDOW_NANOS) {
@@ -71,7 +71,7 @@ final class RoutedReplies {
             }
         }
         for (LinkInterest linked : interests.links().plain()) {
-            if (linked.origin().hop() == Hop.LEAF && now - linked.sinceNanos() < WINDOW_NANOS) {
+            if (linked.origin().hop() == HopKind.LEAF && now - linked.sinceNanos() < WINDOW_NANOS) {
                 return true;
             }
         }
@@ -82,7 +82,7 @@ final class RoutedReplies {
      * The request as the subscribers of this node get it. The prefix of a leaf node is not remembered: a leaf node has only the rights of a
      * user, and must not divert the messages of other users.
      */
-    Message forSubscribers(Message request, Subject routed, Origin origin) {
+    Message forSubscribers(Message request, Subject routed, IngressOrigin origin) {
         Subject reply = RoutedReplyPrefix.strip(routed);
         if (!origin.isFromLeaf()) {
             remember(reply, routed);
@@ -107,7 +107,7 @@ final class RoutedReplies {
         if (routed == null || table.trie().exactly(answer.subject()).hasClients()) {
             return false; // an inbox with a subscriber in this cluster is not the inbox of a remote requester
         }
-        return tryForward(answer.withSubjects(routed, answer.reply()), Origin.LOCAL);
+        return tryForward(answer.withSubjects(routed, answer.reply()), IngressOrigin.LOCAL);
     }
 
     private synchronized @Nullable Subject recall(Subject reply) {
@@ -134,14 +134,14 @@ final class RoutedReplies {
      * @return the reply without its prefix if this node must publish it; otherwise null
      */
     @Nullable
-    Message receive(Message routed, Origin origin) {
+    Message receive(Message routed, IngressOrigin origin) {
         Subject subject = routed.subject();
         Subject prefix = ownPrefix;
         boolean isForThisNode = prefix != null && subject.startsWith(prefix);
         if (!isForThisNode && tryForward(routed, origin)) {
             return null;
         }
-        return isForThisCluster(subject) || origin.hop() == Hop.LEAF
+        return isForThisCluster(subject) || origin.hop() == HopKind.LEAF
                 ? routed.withSubjects(RoutedReplyPrefix.strip(subject), routed.reply())
                 : null;
     }
@@ -151,7 +151,7 @@ final class RoutedReplies {
         return prefix != null && RoutedReplyPrefix.isSameCluster(prefix, routed);
     }
 
-    private boolean tryForward(Message routed, Origin origin) {
+    private boolean tryForward(Message routed, IngressOrigin origin) {
         NextHop next = isForThisCluster(routed.subject()) ? server(routed, origin) : cluster(routed, origin);
         if (next != null) {
             next.forward(routed, List.of(), origin);
@@ -159,20 +159,20 @@ final class RoutedReplies {
         return next != null;
     }
 
-    private @Nullable NextHop server(Message routed, Origin origin) {
-        Interests interests = table.trie().at(RoutedReplyPrefix.patternOfServer(routed.subject()));
-        return interests.peers().length > 0 && ForwardingTable.allows(origin, Origin.MESH)
+    private @Nullable NextHop server(Message routed, IngressOrigin origin) {
+        SubscriberSet interests = table.trie().at(RoutedReplyPrefix.patternOfServer(routed.subject()));
+        return interests.peers().length > 0 && ForwardingTable.allows(origin, IngressOrigin.MESH)
                 ? interests.peers()[0]
                 : link(interests, routed, origin);
     }
 
-    private @Nullable NextHop cluster(Message routed, Origin origin) {
+    private @Nullable NextHop cluster(Message routed, IngressOrigin origin) {
         InterestTrie trie = table.trie();
         NextHop named = link(trie.at(RoutedReplyPrefix.patternOfCluster(routed.subject())), routed, origin);
         return named == null ? link(trie.at(RoutedReplyPrefix.ANY), routed, origin) : named;
     }
 
-    private static @Nullable NextHop link(Interests interests, Message routed, Origin origin) {
+    private static @Nullable NextHop link(SubscriberSet interests, Message routed, IngressOrigin origin) {
         for (LinkInterest each : interests.links().plain()) {
             if (!each.origin().isFromLeaf()
                     && ForwardingTable.allows(origin, each.origin())

@@ -1,10 +1,10 @@
 package io.stanchion.gateway.core.router;
 
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.StreamingAccessRules;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
@@ -15,7 +15,7 @@ import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -82,11 +82,11 @@ public final class Router implements MessageBus {
 
     /** @param found null if the match is not cheap */
     private record Match(
-            Subject subject, long generation, @Nullable Interests found) {}
+            Subject subject, long generation, @Nullable SubscriberSet found) {}
 
     /** {@inheritDoc} The next publish on any thread sees it. */
     @Override
-    public Interest subscribe(
+    public SubscriptionHandle subscribe(
             Subject pattern, @Nullable Subject queueGroup, SubscriptionScope scope, Subscriber subscriber) {
         if (!pattern.isPattern()) {
             throw new IllegalArgumentException("not a pattern: " + pattern);
@@ -118,7 +118,7 @@ public final class Router implements MessageBus {
 
     /** Delivers to the plain subscribers of this node only. Returns false if there is none. */
     public boolean publishOnNode(Message message) {
-        MessageFanOut delivery = new MessageFanOut(message, Origin.LOCAL, match(message.subject()));
+        MessageFanOut delivery = new MessageFanOut(message, IngressOrigin.LOCAL, match(message.subject()));
         delivery.keepOnNode();
         return isInTime(message.term()) && delivery.run(List.of());
     }
@@ -140,27 +140,27 @@ public final class Router implements MessageBus {
             page.forEach(fanOut::add);
             return;
         }
-        Interests found = match(page.subject());
+        SubscriberSet found = match(page.subject());
         if (found.hasGroups()) { // each message goes to one member
             page.forEach(message -> publish(message, found));
         } else {
-            MessageFanOut.deliver(page, Origin.LOCAL, found);
+            MessageFanOut.deliver(page, IngressOrigin.LOCAL, found);
         }
     }
 
     /** Delivers messages that a peer has routed here to the plain subscribers of this node and of its leaf nodes. */
     public void deliverFromPeer(MessagePage page) {
         if (isInTime(page.term())) {
-            MessageFanOut.deliver(page, Origin.MESH, match(page.subject()));
+            MessageFanOut.deliver(page, IngressOrigin.MESH, match(page.subject()));
         }
     }
 
-    private Interests match(Subject subject) {
-        Interests cheap = tryMatch(subject);
+    private SubscriberSet match(Subject subject) {
+        SubscriberSet cheap = tryMatch(subject);
         return cheap == null ? trie().match(subject) : cheap;
     }
 
-    private @Nullable Interests tryMatch(Subject subject) {
+    private @Nullable SubscriberSet tryMatch(Subject subject) {
         InterestTrie present = trie();
         Match last = lastMatch;
         if (last == null || last.generation != present.generation() || !last.subject.equals(subject)) {
@@ -179,13 +179,13 @@ public final class Router implements MessageBus {
         return publish(message, match.interests());
     }
 
-    private boolean publish(Message message, Interests interests) {
+    private boolean publish(Message message, SubscriberSet interests) {
         if (replies.isRemembering() && replies.tryAnswer(message)) {
             return true;
         }
         return (interests.links().isEmpty() && !sharesRequests)
                 ? deliverInCluster(message, interests)
-                : deliver(message, interests, null, Origin.LOCAL, LinkServingMode.SERVED);
+                : deliver(message, interests, null, IngressOrigin.LOCAL, LinkServingMode.SERVED);
     }
 
     /**
@@ -194,7 +194,7 @@ public final class Router implements MessageBus {
      *
      * @param origin a relayed one
      */
-    public void deliverFromPeer(Message message, List<Subject> queueGroups, Origin origin) {
+    public void deliverFromPeer(Message message, List<Subject> queueGroups, IngressOrigin origin) {
         if (isInTime(message.term())) {
             receive(message, trie().match(message.subject()), queueGroups, origin, LinkServingMode.OFF);
         }
@@ -202,7 +202,7 @@ public final class Router implements MessageBus {
 
     /** Delivers a message of a peer or a link. */
     void receive(
-            Message message, Interests interests, List<Subject> queueGroups, Origin origin, LinkServingMode services) {
+            Message message, SubscriberSet interests, List<Subject> queueGroups, IngressOrigin origin, LinkServingMode services) {
         if (!RoutedReplyPrefix.isIn(message.subject())) {
             deliver(message, interests, queueGroups, origin, services);
             return;
@@ -216,9 +216,9 @@ public final class Router implements MessageBus {
     /** @param queueGroups null for all */
     private boolean deliver(
             Message message,
-            Interests interests,
+            SubscriberSet interests,
             @Nullable List<Subject> queueGroups,
-            Origin origin,
+            IngressOrigin origin,
             LinkServingMode services) {
         MessageFanOut delivery = new MessageFanOut(message, origin, interests);
         if (services == LinkServingMode.SERVED) {
@@ -237,7 +237,7 @@ public final class Router implements MessageBus {
     }
 
     private boolean needsChannelCheck(Message message) {
-        Sender sender = message.sender();
+        PublishingClient sender = message.sender();
         return sender != null && sender.permissions().channels() != null && streaming.isRequest(message.subject());
     }
 
@@ -281,8 +281,8 @@ public final class Router implements MessageBus {
     }
 
     /** Tests the subscribers of each matching pattern. Assumes true if thousands of wildcard patterns would have to be searched. */
-    private boolean mayMatch(Subject subject, Predicate<Interests> test) {
-        List<Interests> patterns = trie().tryMatchByPattern(subject);
+    private boolean mayMatch(Subject subject, Predicate<SubscriberSet> test) {
+        List<SubscriberSet> patterns = trie().tryMatchByPattern(subject);
         return patterns == null || patterns.stream().anyMatch(test);
     }
 
@@ -318,13 +318,13 @@ public final class Router implements MessageBus {
      * @return null if there is no subscriber
      */
     @Override
-    public @Nullable Object destination(Subject subject, @Nullable Recipient recipient) {
+    public @Nullable Object destination(Subject subject, @Nullable AuthorizedRecipient recipient) {
         return InboxResolver.find(trie(), subject, recipient);
     }
 
     /** Whether more than one node has a subscriber to exactly this subject. Each link counts as a node. */
     public boolean isOnSeveralNodes(Subject subject) {
-        Interests interests = trie().exactly(subject);
+        SubscriberSet interests = trie().exactly(subject);
         return Math.min(1, interests.plain().size())
                         + interests.peers().length
                         + interests.links().plain().size()
@@ -332,7 +332,7 @@ public final class Router implements MessageBus {
     }
 
     /** Like {@link #isOnSeveralNodes(Subject)}, but ignores the subscribers that would not receive a message for this recipient. */
-    public boolean isOnSeveralNodes(Subject subject, @Nullable Recipient recipient) {
+    public boolean isOnSeveralNodes(Subject subject, @Nullable AuthorizedRecipient recipient) {
         return isOnSeveralNodes(subject) && InboxResolver.countNodes(trie().exactly(subject), recipient) > 1;
     }
 
@@ -342,7 +342,7 @@ public final class Router implements MessageBus {
      * @param self the ID of this node
      */
     public @Nullable String nodeOf(Subject subject, String self) {
-        Interests interests = trie().exactly(subject);
+        SubscriberSet interests = trie().exactly(subject);
         if (interests.plain().size() > 0) {
             return self;
         }
@@ -369,8 +369,8 @@ public final class Router implements MessageBus {
             return false;
         }
         if (destination instanceof Subject name) {
-            for (Interests found :
-                    Objects.requireNonNullElse(trie().tryMatchByPattern(subject), List.<Interests>of())) {
+            for (SubscriberSet found :
+                    Objects.requireNonNullElse(trie().tryMatchByPattern(subject), List.<SubscriberSet>of())) {
                 QueueGroupInterest group = found.group(name);
                 if (group != null && !group.isWritable()) {
                     return false;
@@ -413,7 +413,7 @@ public final class Router implements MessageBus {
 
     /** Sets interest that a peer has announced for its clients, or for the link that the relayed origin names. */
     public void onPeerInterest(
-            Peer peer, Subject pattern, @Nullable Subject queueGroup, Login login, Origin origin, int count) {
+            Peer peer, Subject pattern, @Nullable Subject queueGroup, Login login, IngressOrigin origin, int count) {
         if (origin.isClient()) {
             onPeerInterest(peer, pattern, queueGroup, login, count);
         } else if (pattern.isPattern()) {
@@ -463,7 +463,7 @@ public final class Router implements MessageBus {
     }
 
     /** The hot path, for a message in which no link is interested; {@link MessageFanOut} is the general one. False if nobody has taken it. */
-    private static boolean deliverInCluster(Message message, Interests interests) {
+    private static boolean deliverInCluster(Message message, SubscriberSet interests) {
         boolean taken = false;
         for (LocalInterest[] chunk : interests.plain().chunks()) {
             for (LocalInterest local : chunk) {
@@ -489,7 +489,7 @@ public final class Router implements MessageBus {
             return true;
         }
         for (Peer peer : interests.peers()) {
-            peer.forward(message, List.of(), Origin.LOCAL);
+            peer.forward(message, List.of(), IngressOrigin.LOCAL);
             taken = true;
         }
         return taken;

@@ -5,7 +5,7 @@ import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ShrinkingMap;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,7 +23,7 @@ public final class RouterLink implements AutoCloseable {
 
     private final Router router;
     private final InterestTable table;
-    private final Origin origin;
+    private final IngressOrigin origin;
     private final Login login;
     private final Outgoing outgoing;
 
@@ -44,19 +44,19 @@ public final class RouterLink implements AutoCloseable {
     public record Key(Subject pattern, @Nullable Subject queueGroup, String spokeCluster) {}
 
     /** @param spokeCluster the cluster name of a leaf node; otherwise empty */
-    public RouterLink(Router router, Hop kind, String spokeCluster, Login login, LinkPeer peer) {
-        if (kind == Hop.LOCAL || kind == Hop.MESH) {
+    public RouterLink(Router router, HopKind kind, String spokeCluster, Login login, LinkPeer peer) {
+        if (kind == HopKind.LOCAL || kind == HopKind.MESH) {
             throw new IllegalArgumentException("not a kind of link: " + kind);
         }
         this.router = router;
         this.table = router.table();
-        this.origin = new Origin(kind, NUMBERS.incrementAndGet(), spokeCluster, false);
+        this.origin = new IngressOrigin(kind, NUMBERS.incrementAndGet(), spokeCluster, false);
         this.login = login;
         this.outgoing = new Outgoing(peer);
         this.serviceMode = ForwardingTable.initialServiceMode(kind);
     }
 
-    public Hop kind() {
+    public HopKind kind() {
         return origin.kind();
     }
 
@@ -85,7 +85,7 @@ public final class RouterLink implements AutoCloseable {
     }
 
     private void set(Key key, int weight) {
-        Origin from = origin.withSpokeCluster(key.spokeCluster);
+        IngressOrigin from = origin.withSpokeCluster(key.spokeCluster);
         table.set(key.pattern, new LinkInterest(outgoing, from, key.queueGroup, login, weight, router.nanoTime()));
     }
 
@@ -121,7 +121,7 @@ public final class RouterLink implements AutoCloseable {
      */
     public void deliver(Message message, @Nullable SubjectMatch match, List<Subject> queueGroups, String spokeCluster) {
         if (!isClosed) {
-            Interests interests = match == null ? table.trie().match(message.subject()) : match.interests();
+            SubscriberSet interests = match == null ? table.trie().match(message.subject()) : match.interests();
             router.receive(message, interests, queueGroups, origin.withSpokeCluster(spokeCluster), serviceMode);
         }
     }
@@ -230,7 +230,7 @@ public final class RouterLink implements AutoCloseable {
 
         /** Other servers know no recipients, so they would pass the message to any subscriber. */
         private boolean isForAnotherUser(Message message) {
-            Recipient recipient = message.recipient();
+            AuthorizedRecipient recipient = message.recipient();
             return recipient != null && !recipient.isOfStreaming() && !recipient.includes(login);
         }
 
@@ -240,8 +240,8 @@ public final class RouterLink implements AutoCloseable {
         }
 
         @Override
-        public void forward(Message message, List<Subject> queueGroups, Origin from) {
-            Message sent = kind() == Hop.SUPER_CLUSTER ? router.replies().forOtherCluster(message) : message;
+        public void forward(Message message, List<Subject> queueGroups, IngressOrigin from) {
+            Message sent = kind() == HopKind.SUPER_CLUSTER ? router.replies().forOtherCluster(message) : message;
             peer.send(sent, queueGroups, from.spokeCluster());
         }
 

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.flow.Backlog;
+import io.stanchion.gateway.core.flow.OutputBacklog;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.memory.FairShare;
 import java.util.Map;
@@ -45,7 +45,7 @@ public final class SendWindows {
         this(bytesMax, windowBytes, isSilent, Long.MAX_VALUE, () -> 0);
     }
 
-    /** @param overdueNanos how long a leaf node may be behind until a window is {@link Backlog#isOverdue overdue}; otherwise {@code Long.MAX_VALUE} */
+    /** @param overdueNanos how long a leaf node may be behind until a window is {@link OutputBacklog#isOverdue overdue}; otherwise {@code Long.MAX_VALUE} */
     public SendWindows(
             long bytesMax, long windowBytes, BooleanSupplier isSilent, long overdueNanos, LongSupplier nanoTime) {
         this.overdueNanos = overdueNanos;
@@ -103,7 +103,7 @@ public final class SendWindows {
     }
 
     /** Counts bytes from when they are queued until their receipt. */
-    public final class Window implements Backlog {
+    public final class Window implements OutputBacklog {
         private final AtomicLong bytes = new AtomicLong();
 
         /** Sent, but too few for a receipt. They do not count, so an idle account holds nothing. Owned by the sending thread. */

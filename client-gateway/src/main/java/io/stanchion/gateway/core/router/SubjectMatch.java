@@ -12,7 +12,7 @@ public final class SubjectMatch {
     private final Router router;
     private final Subject subject;
     private final long fingerprint;
-    private WeakReference<Interests> interests;
+    private WeakReference<SubscriberSet> interests;
     private boolean reachesService;
     private boolean reachesLog;
     private long generation;
@@ -38,8 +38,8 @@ public final class SubjectMatch {
         return reachesLog;
     }
 
-    Interests interests() {
-        Interests known = interests.get();
+    SubscriberSet interests() {
+        SubscriberSet known = interests.get();
         return known == null ? match() : known;
     }
 
@@ -59,9 +59,9 @@ public final class SubjectMatch {
         }
     }
 
-    private Interests match() {
+    private SubscriberSet match() {
         InterestTrie trie = router.trie();
-        Interests found = trie.match(subject);
+        SubscriberSet found = trie.match(subject);
         interests = new WeakReference<>(found);
         reachesService = found.hasService();
         reachesLog = reachesService || found.plain().hasStream();

@@ -14,12 +14,12 @@ final class TrieNode {
     /** Below the wildcard {@code *}. */
     private final @Nullable TrieNode star;
     /** Patterns that end with this token. */
-    private final Interests exact;
+    private final SubscriberSet exact;
     /** Patterns that end with {@code >} after this token. */
-    private final Interests fullWildcard;
+    private final SubscriberSet fullWildcard;
 
     private TrieNode(
-            byte[] token, int hash, TokenMap children, @Nullable TrieNode star, Interests here, Interests rest) {
+            byte[] token, int hash, TokenMap children, @Nullable TrieNode star, SubscriberSet here, SubscriberSet rest) {
         this.token = token;
         this.hash = hash;
         this.children = children;
@@ -30,7 +30,7 @@ final class TrieNode {
 
     static TrieNode newNode(byte[] token) {
         return new TrieNode(
-                token, TokenHash.of(token, 0, token.length), TokenMap.EMPTY, null, Interests.NONE, Interests.NONE);
+                token, TokenHash.of(token, 0, token.length), TokenMap.EMPTY, null, SubscriberSet.NONE, SubscriberSet.NONE);
     }
 
     byte[] token() {
@@ -50,11 +50,11 @@ final class TrieNode {
         return star;
     }
 
-    Interests exact() {
+    SubscriberSet exact() {
         return exact;
     }
 
-    Interests fullWildcard() {
+    SubscriberSet fullWildcard() {
         return fullWildcard;
     }
 
@@ -70,11 +70,11 @@ final class TrieNode {
         return hash == other.hash && Arrays.equals(token, other.token);
     }
 
-    TrieNode withExact(Interests changed) {
+    TrieNode withExact(SubscriberSet changed) {
         return changed == exact ? this : new TrieNode(token, hash, children, star, changed, fullWildcard);
     }
 
-    TrieNode withFullWildcard(Interests changed) {
+    TrieNode withFullWildcard(SubscriberSet changed) {
         return changed == fullWildcard ? this : new TrieNode(token, hash, children, star, exact, changed);
     }
 

@@ -3,9 +3,9 @@ package io.stanchion.gateway.link.leaf;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.account.AccountRules;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
-import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkDialect;
@@ -42,12 +42,12 @@ final class AcceptedLeafDialect implements LinkDialect {
     private final SpokeLogin login;
 
     /** Null until the spoke has been admitted. */
-    private Spokes.@Nullable Key key;
+    private SpokeRegistry.@Nullable Key key;
 
     /** Null until the link is established. */
     private @Nullable Established established;
 
-    private AccountRules.Limits limits = AccountRules.Limits.NONE;
+    private AccountLimitsAndImports.Limits limits = AccountLimitsAndImports.Limits.NONE;
     private List<String> sentUrls = List.of();
 
     private record Established(
@@ -100,10 +100,10 @@ final class AcceptedLeafDialect implements LinkDialect {
 
     private boolean tryAdmit(SpokeConnectOptions hello) {
         String name = hello.name().isEmpty() ? "link " + link.id() : hello.name();
-        Spokes.Key wanted =
-                new Spokes.Key(login.user().account(), login.identity(), name, hello.cluster(), hello.remoteAccount());
+        SpokeRegistry.Key wanted =
+                new SpokeRegistry.Key(login.user().account(), login.identity(), name, hello.cluster(), hello.remoteAccount());
         limits = login.limits();
-        Spokes.Admission admission = port.spokes().admit(wanted, this, limits.leafLinksMax());
+        SpokeRegistry.Admission admission = port.spokes().admit(wanted, this, limits.leafLinksMax());
         if (!admission.isGranted()) {
             failAsTooMany();
             return false;
@@ -146,7 +146,7 @@ final class AcceptedLeafDialect implements LinkDialect {
                 new LeafForwarder(context, link, account, hello.cluster(), rules, port.loopDetector(account.name()));
         traffic.binding().beforeEachSend(rules::onSending);
         SpokeInterest interest = new SpokeInterest(link, rules, traffic.binding()::onInterest);
-        LinkServingState served = context.serving().open(link, Hop.LEAF, hello.cluster(), hello.name());
+        LinkServingState served = context.serving().open(link, HopKind.LEAF, hello.cluster(), hello.name());
         established = new Established(hello, account, rules, traffic, interest, served);
         rules.inboxWildcards().forEach(traffic::announce);
         traffic.start(served);

@@ -5,7 +5,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
-import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkDialect;
@@ -147,7 +147,7 @@ final class DialledLeafDialect implements LinkDialect {
         LeafForwarder traffic = new LeafForwarder(context, link, account, "", rules, loops);
         // Not named by its URLs, which may differ between our nodes.
         // Under two names, two nodes would store each publish.
-        LinkServingState served = context.serving().open(link, Hop.HUB, remote.account(), identity.serverName());
+        LinkServingState served = context.serving().open(link, HopKind.HUB, remote.account(), identity.serverName());
         established = new Established(rules, traffic, served);
         traffic.start(served);
         hub.onEstablished();

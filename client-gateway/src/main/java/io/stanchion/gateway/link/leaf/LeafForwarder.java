@@ -5,7 +5,7 @@ import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.core.router.RoutedReplyPrefix;
 import io.stanchion.gateway.core.router.SubjectMatch;
 import io.stanchion.gateway.link.Link;
@@ -45,7 +45,7 @@ final class LeafForwarder {
         this.loops = loops;
         this.ownDomain = context.jetStreamDomainApi();
         this.binding =
-                link.bind(account, link.isDialled() ? Hop.HUB : Hop.LEAF, spokeCluster, rules.login(), this::sends);
+                link.bind(account, link.isDialled() ? HopKind.HUB : HopKind.LEAF, spokeCluster, rules.login(), this::sends);
     }
 
     LinkAccountBinding binding() {

@@ -19,7 +19,7 @@ final class LeafPort {
     private final LinkContext context;
     private final LinkAcceptor listener;
     private final Function<String, LoopDetector> loopDetectors;
-    private final Spokes spokes;
+    private final SpokeRegistry spokes;
 
     private volatile Settings settings;
 
@@ -42,7 +42,7 @@ final class LeafPort {
         this.context = context;
         this.settings = settings;
         this.loopDetectors = loopDetectors;
-        this.spokes = new Spokes(context);
+        this.spokes = new SpokeRegistry(context);
         this.listener = context.reserve(
                 LinkProtocol.LEAF,
                 settings.config.listener().host(),
@@ -108,7 +108,7 @@ final class LeafPort {
         return own == null ? context.server().authenticator().forConnectionType(ConnectionType.LEAFNODE) : own;
     }
 
-    Spokes spokes() {
+    SpokeRegistry spokes() {
         return spokes;
     }
 

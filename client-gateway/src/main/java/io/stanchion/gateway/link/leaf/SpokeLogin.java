@@ -2,7 +2,7 @@ package io.stanchion.gateway.link.leaf;
 
 import io.stanchion.gateway.connection.ConnectionHeapCost;
 import io.stanchion.gateway.connection.status.CloseReason;
-import io.stanchion.gateway.core.account.AccountRules;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.security.Authenticator;
@@ -182,11 +182,11 @@ final class SpokeLogin {
     }
 
     /** The limits of the account, lowered by those of the JWT and of the server. */
-    AccountRules.Limits limits() {
-        AccountRules.Limits account = context.accounts().named(user().account()).limits();
+    AccountLimitsAndImports.Limits limits() {
+        AccountLimitsAndImports.Limits account = context.accounts().named(user().account()).limits();
         JwtPrincipal.Limits jwt = principal == null ? JwtPrincipal.Limits.NONE : principal.limits();
         int ofServer = context.limits().subscriptionsMax();
-        return new AccountRules.Limits(
+        return new AccountLimitsAndImports.Limits(
                 account.connectionsMax(),
                 lower(lower(account.subscriptionsMax(), jwt.subscriptions()), ofServer > 0 ? ofServer : -1),
                 lower(account.payloadMaxBytes(), jwt.payloadBytes()),

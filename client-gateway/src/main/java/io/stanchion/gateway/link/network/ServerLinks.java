@@ -4,7 +4,7 @@ import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkService;
 import io.stanchion.gateway.link.leaf.LeafNodeService;
 import io.stanchion.gateway.link.route.RouteConfig;
-import io.stanchion.gateway.link.route.Routes;
+import io.stanchion.gateway.link.route.RouteLinkService;
 import io.stanchion.gateway.link.status.LinkCertificates;
 import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.link.supercluster.SuperCluster;
@@ -24,7 +24,7 @@ public final class ServerLinks implements AutoCloseable {
     private final LeafNodeService leafNodes;
 
     private final @Nullable SuperCluster superCluster;
-    private final @Nullable Routes routes;
+    private final @Nullable RouteLinkService routes;
     private volatile LinkCertificates certificates;
 
     /**
@@ -40,7 +40,7 @@ public final class ServerLinks implements AutoCloseable {
         try {
             this.leafNodes = add(new LeafNodeService(context, config.leaf()));
             this.superCluster = ofSuperCluster == null ? null : add(new SuperCluster(context, ofSuperCluster));
-            this.routes = ofRoutes == null ? null : add(new Routes(context, ofRoutes));
+            this.routes = ofRoutes == null ? null : add(new RouteLinkService(context, ofRoutes));
         } catch (IOException | RuntimeException e) {
             services.forEach(LinkService::close);
             throw e;

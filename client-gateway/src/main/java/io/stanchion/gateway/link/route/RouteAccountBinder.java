@@ -1,9 +1,9 @@
 package io.stanchion.gateway.link.route;
 
-import io.stanchion.gateway.core.Registration;
+import io.stanchion.gateway.core.ListenerRegistration;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.core.router.InterestFilter;
 import io.stanchion.gateway.core.router.RoutedReplyPrefix;
 import io.stanchion.gateway.link.Link;
@@ -34,7 +34,7 @@ final class RouteAccountBinder {
     private final Map<Account, LinkAccountBinding> bindings = new HashMap<>();
 
     private volatile RoutePermissions permissions;
-    private Registration listener;
+    private ListenerRegistration listener;
 
     RouteAccountBinder(LinkContext context, Link link, RouteInfo peer, RoutePermissions permissions) {
         this.context = context;
@@ -42,7 +42,7 @@ final class RouteAccountBinder {
         this.peer = peer;
         this.permissions = permissions;
         this.systemAccount = Subject.of(context.accounts().system().name());
-        this.served = context.serving().open(link, Hop.ROUTE, "", peer.serverName());
+        this.served = context.serving().open(link, HopKind.ROUTE, "", peer.serverName());
         this.listener = context.accounts().listen(this::bind);
     }
 
@@ -72,7 +72,7 @@ final class RouteAccountBinder {
 
     private LinkAccountBinding newBinding(Account account, InterestFilter filter) {
         LinkAccountBinding binding =
-                link.bind(account, Hop.ROUTE, "", Login.ANONYMOUS, message -> permissions.sends(message.subject()));
+                link.bind(account, HopKind.ROUTE, "", Login.ANONYMOUS, message -> permissions.sends(message.subject()));
         if (peer.hasMessageOrigins()) {
             binding.sendSpokeClusters();
         }

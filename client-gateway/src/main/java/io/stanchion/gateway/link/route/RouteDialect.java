@@ -37,7 +37,7 @@ final class RouteDialect implements LinkDialect {
     /** What a route keeps of an INFO takes at most this many times the heap of its JSON. */
     private static final int INFO_FACTOR = 3;
 
-    private final Routes routes;
+    private final RouteLinkService routes;
     private final LinkContext context;
     private final Link link;
 
@@ -56,7 +56,7 @@ final class RouteDialect implements LinkDialect {
     private @Nullable RoutedServer peer;
     private @Nullable RouteAccountBinder accounts;
 
-    RouteDialect(Routes routes, Link link, RouteDiallers.@Nullable Target target) {
+    RouteDialect(RouteLinkService routes, Link link, RouteDiallers.@Nullable Target target) {
         this.routes = routes;
         this.context = routes.context();
         this.link = link;

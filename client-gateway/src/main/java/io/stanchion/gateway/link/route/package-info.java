@@ -1,5 +1,5 @@
 /**
- * Routes: links to other NATS servers of the same cluster, for all accounts. {@link io.stanchion.gateway.link.route.Routes} is the entry.
+ * Routes: links to other NATS servers of the same cluster, for all accounts. {@link io.stanchion.gateway.link.route.RouteLinkService} is the entry.
  * The nodes of one Raft group have no routes between them, because their mesh does the same.
  */
 @NullMarked

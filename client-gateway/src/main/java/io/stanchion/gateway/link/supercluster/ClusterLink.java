@@ -2,10 +2,10 @@ package io.stanchion.gateway.link.supercluster;
 
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Registration;
+import io.stanchion.gateway.core.ListenerRegistration;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkAccountBinding;
 import io.stanchion.gateway.link.LinkContext;
@@ -36,7 +36,7 @@ abstract sealed class ClusterLink implements LinkDialect permits InboundLink, Ou
     private volatile ClusterInfo peer = new ClusterInfo("", List.of());
     private long peerBytes;
     private @Nullable LinkServingState served;
-    private Registration accountListener = () -> {};
+    private ListenerRegistration accountListener = () -> {};
 
     ClusterLink(Link link, LinkContext context, LocalCluster local, RemoteClusters remotes) {
         this.link = link;
@@ -101,7 +101,7 @@ abstract sealed class ClusterLink implements LinkDialect permits InboundLink, Ou
         link.acceptPeerLimits(info);
         setPeer(described);
         LinkServingState opened =
-                context.serving().open(link, Hop.SUPER_CLUSTER, described.name(), identity.serverName());
+                context.serving().open(link, HopKind.SUPER_CLUSTER, described.name(), identity.serverName());
         served = opened;
         accountListener = context.accounts().listen(account -> {
             LinkAccountBinding binding = binder.apply(account);
@@ -114,7 +114,7 @@ abstract sealed class ClusterLink implements LinkDialect permits InboundLink, Ou
         boolean sendsAll = !hasJetStream || account.equals(context.accounts().system());
         return link.bind(
                 account,
-                Hop.SUPER_CLUSTER,
+                HopKind.SUPER_CLUSTER,
                 "",
                 Login.ANONYMOUS,
                 message -> sendsAll || !isForOwnJetStream(message.subject()));

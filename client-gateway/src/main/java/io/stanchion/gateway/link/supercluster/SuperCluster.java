@@ -1,6 +1,6 @@
 package io.stanchion.gateway.link.supercluster;
 
-import io.stanchion.gateway.core.Registration;
+import io.stanchion.gateway.core.ListenerRegistration;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.RoutedReplyPrefix;
 import io.stanchion.gateway.link.LinkAcceptor;
@@ -21,7 +21,7 @@ public final class SuperCluster implements LinkService {
     private final RemoteClusters remotes;
 
     /** Empty unless open. Guarded by this. */
-    private final List<Registration> registrations = new ArrayList<>();
+    private final List<ListenerRegistration> registrations = new ArrayList<>();
 
     /**
      * Reads the certificates, and reserves the port.
@@ -104,7 +104,7 @@ public final class SuperCluster implements LinkService {
     @Override
     public synchronized void close() {
         becomeLameDuck();
-        registrations.forEach(Registration::close);
+        registrations.forEach(ListenerRegistration::close);
         registrations.clear();
         remotes.close();
     }

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.stan.partition;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.NoResponders;
@@ -70,7 +70,7 @@ public final class OverlapCheck {
         private volatile boolean isPublishAnswered;
 
         CheckReplies() {
-            Interest interest = bus.subscribe(Subject.of(prefix + "*"), null, SubscriptionScope.CLUSTER, this::onReply);
+            SubscriptionHandle interest = bus.subscribe(Subject.of(prefix + "*"), null, SubscriptionScope.CLUSTER, this::onReply);
             var unused = result.thenRun(interest::close);
         }
 

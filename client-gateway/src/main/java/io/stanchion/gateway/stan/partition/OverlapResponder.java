@@ -2,7 +2,7 @@ package io.stanchion.gateway.stan.partition;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Subject;
@@ -48,7 +48,7 @@ public final class OverlapResponder {
     }
 
     /** Answers until the result is closed. */
-    public static Interest start(
+    public static SubscriptionHandle start(
             StanSubjects subjects, MessageBus bus, Executor executor, String serverId, Channels own) {
         OverlapResponder responder = new OverlapResponder(bus, executor, serverId, own);
         return bus.subscribe(Subject.of(subjects.partitions()), null, SubscriptionScope.CLUSTER, responder::onRequest);

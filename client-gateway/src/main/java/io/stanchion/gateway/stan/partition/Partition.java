@@ -1,6 +1,6 @@
 package io.stanchion.gateway.stan.partition;
 
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.stan.ChannelNames;
@@ -53,7 +53,7 @@ public final class Partition {
 
     /** Creates a streaming service for the channels of this partition. */
     public StanService newService(StanSubjects subjects, StanContext context, StanCounters counters) {
-        SessionLookup lookup = new SessionLookup(subjects, context.bus(), context.requests(), sessions, isPersistent);
+        PartitionSessionSync lookup = new PartitionSessionSync(subjects, context.bus(), context.requests(), sessions, isPersistent);
         HeldRequests held = new HeldRequests(context.timers());
         SessionAwaitingLog gate = new SessionAwaitingLog(context, sessions, lookup, held);
         return new StanService(subjects, context.with(gate), counters, new Owner(subjects, context, lookup, held));
@@ -71,10 +71,10 @@ public final class Partition {
     private final class Owner implements ChannelOwnershipFilter {
         private final StanSubjects subjects;
         private final StanContext context;
-        private final SessionLookup lookup;
+        private final PartitionSessionSync lookup;
         private final HeldRequests held;
 
-        Owner(StanSubjects subjects, StanContext context, SessionLookup lookup, HeldRequests held) {
+        Owner(StanSubjects subjects, StanContext context, PartitionSessionSync lookup, HeldRequests held) {
             this.subjects = subjects;
             this.context = context;
             this.lookup = lookup;
@@ -82,7 +82,7 @@ public final class Partition {
         }
 
         @Override
-        public List<Interest> subscribe(Subscriber publishes, Subscriber acks, Subscriber connects) {
+        public List<SubscriptionHandle> subscribe(Subscriber publishes, Subscriber acks, Subscriber connects) {
             ChannelRequests started = new ChannelRequests(
                     subjects,
                     new PatternSubscriptions(context.bus(), publishes),
@@ -112,7 +112,7 @@ public final class Partition {
     }
 
     /** The subscriptions of the running service to publishes and acks. */
-    private final class ChannelRequests implements Interest {
+    private final class ChannelRequests implements SubscriptionHandle {
         private final StanSubjects subjects;
         private final PatternSubscriptions publishes;
         private final PatternSubscriptions acks;

@@ -1,6 +1,6 @@
 package io.stanchion.gateway.stan.partition;
 
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Subject;
@@ -16,10 +16,10 @@ import java.util.Map;
  *
  * <p>{@link #change} and {@link #close} must be called by one thread at a time.
  */
-final class PatternSubscriptions implements Interest {
+final class PatternSubscriptions implements SubscriptionHandle {
     private final MessageBus bus;
     private final Subscriber subscriber;
-    private final Map<Subscription, Interest> interests = new LinkedHashMap<>();
+    private final Map<Subscription, SubscriptionHandle> interests = new LinkedHashMap<>();
     private volatile PartitionPatterns wanted = PartitionPatterns.EMPTY;
 
     PatternSubscriptions(MessageBus bus, Subscriber subscriber) {

@@ -44,7 +44,7 @@ final class SessionAwaitingLog implements ReplicatedLog {
     private final RequestClient requests;
     private final SessionView view;
     private final SessionDirectory sessions;
-    private final SessionLookup lookup;
+    private final PartitionSessionSync lookup;
     private final SessionWaiters waits;
     private final HeldRequests held;
 
@@ -60,7 +60,7 @@ final class SessionAwaitingLog implements ReplicatedLog {
                 }
             }));
 
-    SessionAwaitingLog(StanContext context, SessionDirectory sessions, SessionLookup lookup, HeldRequests held) {
+    SessionAwaitingLog(StanContext context, SessionDirectory sessions, PartitionSessionSync lookup, HeldRequests held) {
         this.log = context.log();
         this.requests = context.requests();
         this.view = context.sessions();

@@ -18,7 +18,7 @@ final class SessionWaiters {
     /** Each wait has a timer and a request. Further clients are treated as if their wait had failed. */
     private static final int WAITS_MAX = 4_096;
 
-    private final SessionLookup lookup;
+    private final PartitionSessionSync lookup;
     private final Timers timers;
     private final Semaphore waits = new Semaphore(WAITS_MAX);
 
@@ -28,7 +28,7 @@ final class SessionWaiters {
     /** The number of connects in progress, by client ID. */
     private final Map<String, Integer> connecting = new ConcurrentHashMap<>();
 
-    SessionWaiters(SessionLookup lookup, Timers timers) {
+    SessionWaiters(PartitionSessionSync lookup, Timers timers) {
         this.lookup = lookup;
         this.timers = timers;
     }
@@ -49,7 +49,7 @@ final class SessionWaiters {
     }
 
     /**
-     * @param question see {@link SessionLookup}
+     * @param question see {@link PartitionSessionSync}
      * @param then runs on any thread when the session is registered, or the time is over
      */
     void await(ConnectRequest question, BooleanSupplier isRegistered, Runnable then) {

@@ -2,13 +2,13 @@ package io.stanchion.gateway.core.account;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
-import io.stanchion.gateway.core.account.AccountRules.Limits;
-import io.stanchion.gateway.core.router.Origin;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports.Limits;
+import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.core.router.SubscriptionHeapCost;
 import io.stanchion.proto.Login;
@@ -34,7 +34,7 @@ class AccountTest {
         }
 
         @Override
-        public void forward(Message message, List<Subject> queueGroups, Origin origin) {
+        public void forward(Message message, List<Subject> queueGroups, IngressOrigin origin) {
             throw new AssertionError("nobody publishes");
         }
 
@@ -53,7 +53,7 @@ class AccountTest {
     }
 
     private static void limit(Accounts accounts, int clients) {
-        accounts.change("SHOP", new AccountRules(new Limits(clients, Integer.MAX_VALUE, Integer.MAX_VALUE), List.of()));
+        accounts.change("SHOP", new AccountLimitsAndImports(new Limits(clients, Integer.MAX_VALUE, Integer.MAX_VALUE), List.of()));
     }
 
     @Test
@@ -94,9 +94,9 @@ class AccountTest {
     void shouldKnowWhatTheSubscriptionsOfOtherNodesCost() {
         Subject pattern = Subject.of("orders.*.>");
         Subject group = Subject.of("workers");
-        Interest plain = here.router().subscribe(pattern, null, SubscriptionScope.CLUSTER, message -> true);
+        SubscriptionHandle plain = here.router().subscribe(pattern, null, SubscriptionScope.CLUSTER, message -> true);
         here.router().subscribe(pattern, group, SubscriptionScope.CLUSTER, message -> true);
-        Interest member = here.router().subscribe(pattern, group, SubscriptionScope.CLUSTER, message -> true);
+        SubscriptionHandle member = here.router().subscribe(pattern, group, SubscriptionScope.CLUSTER, message -> true);
         long ofGroup = SubscriptionHeapCost.remote(pattern, group, Login.ANONYMOUS);
         assertThat(accountsOfB.peerInterestBytes())
                 .isEqualTo(SubscriptionHeapCost.remote(pattern, null, Login.ANONYMOUS) + ofGroup);

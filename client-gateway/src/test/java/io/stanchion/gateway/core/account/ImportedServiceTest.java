@@ -6,7 +6,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.StubSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
@@ -38,7 +38,7 @@ class ImportedServiceTest {
 
     private static final Subject SUBJECT = Subject.of("a.b");
     private static final List<String> OVERLAPPING = List.of(">", "a.*", "*.b", "*.*");
-    private static final Sender FREE = new StubSender("ann", Permissions.ALL, 0);
+    private static final PublishingClient FREE = new StubSender("ann", Permissions.ALL, 0);
 
     /** The streaming service asks the sender for its permissions. An exported subject must not open all channels. */
     @Test
@@ -185,7 +185,7 @@ class ImportedServiceTest {
                 .map(pattern ->
                         new Import(Kind.SERVICE, exporter, SubjectMapping.of(pattern, pattern), Responses.DEFAULT))
                 .toList();
-        accounts.change(importer, new AccountRules(AccountRules.Limits.NONE, imports));
+        accounts.change(importer, new AccountLimitsAndImports(AccountLimitsAndImports.Limits.NONE, imports));
     }
 
     private List<Message> listen(String account) {

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.stanchion.gateway.core.ImporterResubscribeLimit;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.Receiver;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.SubscriptionOwner;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.Subscriber;
@@ -21,7 +21,7 @@ import io.stanchion.gateway.core.flow.ResumableTaskQueue;
 import io.stanchion.gateway.core.flow.TimeSliceScheduler;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +35,7 @@ class ImportedStreamTest {
                 new Import(Kind.STREAM, "NEWS", SubjectMapping.of("news.*", "from.news.*"), Responses.DEFAULT);
         List<String> received = new ArrayList<>();
 
-        Interest interest = new ImportedStream(definition, news)
+        SubscriptionHandle interest = new ImportedStream(definition, news)
                 .subscribe(
                         Subject.of("from.>"),
                         null,
@@ -59,13 +59,13 @@ class ImportedStreamTest {
         Subject inbox = Subject.of("_INBOX.ann");
 
         news.publish(Message.to(ann, inbox, null, Unpooled.EMPTY_BUFFER));
-        news.publish(new MessagePage(inbox, new byte[2], new int[] {1, 2}, Term.of(1), new Recipient(ann)));
+        news.publish(new MessagePage(inbox, new byte[2], new int[] {1, 2}, Term.of(1), new AuthorizedRecipient(ann)));
 
         assertThat(received).isEmpty();
     }
 
     /** Each delivery takes 10 microseconds of a manual clock. */
-    private static final class Client implements Subscriber, Receiver {
+    private static final class Client implements Subscriber, SubscriptionOwner {
         final ImporterResubscribeLimit probation = new ImporterResubscribeLimit(() -> 0);
         long nanos;
         boolean isDisconnected;
@@ -77,7 +77,7 @@ class ImportedStreamTest {
         }
 
         @Override
-        public Receiver receiver() {
+        public SubscriptionOwner receiver() {
             return this;
         }
 
@@ -109,7 +109,7 @@ class ImportedStreamTest {
         EmbeddedChannel loop = new EmbeddedChannel();
         ResumableTaskQueue exporter = new ResumableTaskQueue(
                 new TimeSliceScheduler(loop.eventLoop(), () -> client.nanos), Backpressure.Policy.CLIENT);
-        Message message = new Message(Subject.of("a"), null, 0, Unpooled.EMPTY_BUFFER, null, Sender.remote(""));
+        Message message = new Message(Subject.of("a"), null, 0, Unpooled.EMPTY_BUFFER, null, PublishingClient.remote(""));
 
         for (int i = 0; i < 200; i++) {
             exporter.execute(() -> news.publish(message));

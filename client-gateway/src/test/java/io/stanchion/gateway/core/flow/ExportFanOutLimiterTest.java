@@ -8,7 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.stanchion.gateway.core.ImporterResubscribeLimit;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Receiver;
+import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.core.Subject;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +26,7 @@ class ExportFanOutLimiterTest {
     private final List<Client> connected = new ArrayList<>();
     private final Map<String, ImporterResubscribeLimit> probations = new HashMap<>();
 
-    private final class Client implements Receiver {
+    private final class Client implements SubscriptionOwner {
         private final String account;
         private final int subscriptions;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
@@ -24,7 +24,7 @@ class FanOutQueueTest {
     private final Router router = new Router();
     private final List<String> received = new CopyOnWriteArrayList<>();
 
-    private Interest subscribe(String kind, int number) {
+    private SubscriptionHandle subscribe(String kind, int number) {
         String wildcards = IntStream.range(0, TOKENS)
                 .mapToObj(bit -> ((number >> bit) & 1) == 0 ? ".a" : ".*")
                 .collect(Collectors.joining("", "inbox", ".never"));
@@ -91,11 +91,11 @@ class FanOutQueueTest {
         });
 
         reply(1);
-        List<Interest> many = IntStream.range(0, 1 << TOKENS)
+        List<SubscriptionHandle> many = IntStream.range(0, 1 << TOKENS)
                 .mapToObj(number -> subscribe(kind, number))
                 .toList();
         reply(2);
-        many.forEach(Interest::close);
+        many.forEach(SubscriptionHandle::close);
         reply(3);
         allSent.complete(null);
 

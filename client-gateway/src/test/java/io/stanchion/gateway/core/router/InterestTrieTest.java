@@ -3,7 +3,7 @@ package io.stanchion.gateway.core.router;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.NaiveRouter;
 import io.stanchion.gateway.core.Subject;
@@ -75,7 +75,7 @@ class InterestTrieTest {
 
     @Test
     void shouldBeEmptyAgainWhenAllHaveGone() {
-        List<Interest> interests = new ArrayList<>();
+        List<SubscriptionHandle> interests = new ArrayList<>();
         for (int i = 0; i < 3000; i++) {
             interests.add(router.subscribe(
                     Subject.of("_INBOX." + i + ".*"), null, SubscriptionScope.CLUSTER, message -> true));
@@ -84,8 +84,8 @@ class InterestTrieTest {
         }
         assertThat(router.hasInterest(Subject.of("_INBOX.2999.x"))).isTrue();
 
-        interests.forEach(Interest::close);
-        interests.forEach(Interest::close);
+        interests.forEach(SubscriptionHandle::close);
+        interests.forEach(SubscriptionHandle::close);
 
         assertThat(router.trie().isEmpty()).isTrue();
     }
@@ -113,7 +113,7 @@ class InterestTrieTest {
     @SeededTest
     void shouldAgreeWithTheNaiveMatcherWhateverComesAndGoes(long seed) {
         Random random = new Random(seed);
-        Map<Interest, String> live = new LinkedHashMap<>();
+        Map<SubscriptionHandle, String> live = new LinkedHashMap<>();
         List<String> delivered = new ArrayList<>();
         MatchCache cache = new MatchCache(16);
         for (int step = 0; step < 6000; step++) {
@@ -130,17 +130,17 @@ class InterestTrieTest {
                             name);
                 }
             } else {
-                Interest victim = new ArrayList<>(live.keySet()).get(random.nextInt(live.size()));
+                SubscriptionHandle victim = new ArrayList<>(live.keySet()).get(random.nextInt(live.size()));
                 victim.close();
                 live.remove(victim);
             }
             compare(randomText(random, false), live, delivered, cache);
         }
-        new ArrayList<>(live.keySet()).forEach(Interest::close);
+        new ArrayList<>(live.keySet()).forEach(SubscriptionHandle::close);
         assertThat(router.trie().isEmpty()).isTrue();
     }
 
-    private void compare(String subject, Map<Interest, String> live, List<String> delivered, MatchCache cache) {
+    private void compare(String subject, Map<SubscriptionHandle, String> live, List<String> delivered, MatchCache cache) {
         Set<String> expected = live.values().stream()
                 .filter(name -> NaiveRouter.matches(name.substring(0, name.indexOf('#')), subject))
                 .collect(Collectors.toCollection(TreeSet::new));

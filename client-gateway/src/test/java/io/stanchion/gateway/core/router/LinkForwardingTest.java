@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.FixedStreamingGuard;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
@@ -16,11 +16,11 @@ import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLink;
-import io.stanchion.gateway.core.account.AccountRules;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,15 +40,15 @@ class LinkForwardingTest {
     private final Router router = account.router();
     private final List<String> received = new ArrayList<>();
 
-    private RecordingLink link(Hop kind) {
+    private RecordingLink link(HopKind kind) {
         return new RecordingLink(account, kind, "");
     }
 
     private RecordingLink leaf(String spokeCluster) {
-        return new RecordingLink(account, Hop.LEAF, spokeCluster);
+        return new RecordingLink(account, HopKind.LEAF, spokeCluster);
     }
 
-    private Interest subscribe(String pattern, String group, SubscriptionScope scope) {
+    private SubscriptionHandle subscribe(String pattern, String group, SubscriptionScope scope) {
         return router.subscribe(
                 Subject.of(pattern), RecordingLink.subject(group), scope, message -> received.add(pattern));
     }
@@ -66,10 +66,10 @@ class LinkForwardingTest {
         "HUB, LEAF",
         "SUPER_CLUSTER, ROUTE LEAF",
     })
-    void shouldAnnounceExactlyTheSubscriptionsThatMessagesOfTheLinkReach(Hop from, String reached) {
+    void shouldAnnounceExactlyTheSubscriptionsThatMessagesOfTheLinkReach(HopKind from, String reached) {
         RecordingLink sender = link(from).announcing().subscribe("own");
         List<String> sentTo = new ArrayList<>();
-        for (Hop to : List.of(Hop.ROUTE, Hop.LEAF, Hop.HUB, Hop.SUPER_CLUSTER)) {
+        for (HopKind to : List.of(HopKind.ROUTE, HopKind.LEAF, HopKind.HUB, HopKind.SUPER_CLUSTER)) {
             RecordingLink receiver = link(to).subscribe(to.name());
             sender.publish(to.name());
             sentTo.addAll(receiver.sent);
@@ -103,7 +103,7 @@ class LinkForwardingTest {
         RecordingLink east1 = leaf("east").announcing().join("jobs", "q", 2);
         RecordingLink east2 = leaf("east").join("jobs", "q", 3);
         RecordingLink west = leaf("west").announcing().join("jobs", "q", 10);
-        RecordingLink far = link(Hop.SUPER_CLUSTER).announcing();
+        RecordingLink far = link(HopKind.SUPER_CLUSTER).announcing();
         subscribe("jobs", "q", SubscriptionScope.CLUSTER);
 
         assertThat(east1.announced).containsOnly(entry("jobs q", 11));
@@ -117,7 +117,7 @@ class LinkForwardingTest {
 
     @Test
     void shouldPassAMarkerToHubsAndToASpokeOnlyAsItsOwnEcho() {
-        RecordingLink hub = link(Hop.HUB).announcing().subscribe("$LDS.hub");
+        RecordingLink hub = link(HopKind.HUB).announcing().subscribe("$LDS.hub");
         RecordingLink east = leaf("east").announcing().subscribe("$LDS.east");
         RecordingLink west = leaf("west").announcing();
         RecordingLink north = leaf("north").announcing();
@@ -138,7 +138,7 @@ class LinkForwardingTest {
     @Timeout(60)
     void shouldKeepAndServeTensOfThousandsOfQueueGroupsOfOnePattern() {
         int count = 60_000;
-        RecordingLink hub = link(Hop.HUB).announcing();
+        RecordingLink hub = link(HopKind.HUB).announcing();
         RecordingLink leaf = leaf("east");
         IntStream.range(0, 20).forEach(i -> subscribe("jobs", "q" + i, SubscriptionScope.CLUSTER));
         IntStream.range(0, count).forEach(i -> leaf.join("jobs", "q" + i, 1));
@@ -170,7 +170,7 @@ class LinkForwardingTest {
 
     @Test
     void shouldLimitTheWeightsOfALyingServer() {
-        RecordingLink hub = link(Hop.HUB).announcing();
+        RecordingLink hub = link(HopKind.HUB).announcing();
         leaf("").join("jobs", "q", Integer.MAX_VALUE).join("negative", "q", -1);
         leaf("").join("jobs", "q", Integer.MAX_VALUE).subscribe("a..b").subscribe("a.".repeat(5000) + "a");
 
@@ -179,7 +179,7 @@ class LinkForwardingTest {
 
     @Test
     void shouldNameSpokeClustersOnARouteAndSendNothingBackToThem() {
-        RecordingLink route = link(Hop.ROUTE);
+        RecordingLink route = link(HopKind.ROUTE);
         route.link.announceBySpoke((anyPattern, anyGroup) -> true, route);
         RecordingLink east = leaf("east").announcing().subscribe("a");
         RecordingLink west = leaf("west").announcing();
@@ -213,12 +213,12 @@ class LinkForwardingTest {
 
     @Test
     void shouldServeTheOwnClusterThenLeavesThenTheNearestOtherCluster() {
-        RecordingLink far = link(Hop.SUPER_CLUSTER).join("jobs", "q", 100);
+        RecordingLink far = link(HopKind.SUPER_CLUSTER).join("jobs", "q", 100);
         far.roundTripNanos = 50;
-        RecordingLink near = link(Hop.SUPER_CLUSTER).join("jobs", "q", 1);
+        RecordingLink near = link(HopKind.SUPER_CLUSTER).join("jobs", "q", 1);
         near.roundTripNanos = 5;
         RecordingLink leaf = leaf("").join("jobs", "q", 100);
-        Interest member = subscribe("jobs", "q", SubscriptionScope.CLUSTER);
+        SubscriptionHandle member = subscribe("jobs", "q", SubscriptionScope.CLUSTER);
 
         publish("jobs", 10);
         member.close();
@@ -236,9 +236,9 @@ class LinkForwardingTest {
     @Test
     void shouldShareAQueueByWeightWithinARank() {
         subscribe("near", "q", SubscriptionScope.CLUSTER);
-        RecordingLink route = link(Hop.ROUTE).join("near", "q", 3);
+        RecordingLink route = link(HopKind.ROUTE).join("near", "q", 3);
         RecordingLink light = leaf("").join("far", "q", 1);
-        RecordingLink heavy = link(Hop.HUB).join("far", "q", 3);
+        RecordingLink heavy = link(HopKind.HUB).join("far", "q", 3);
 
         publish("near", 4000);
         publish("far", 4000);
@@ -253,7 +253,7 @@ class LinkForwardingTest {
         subscribe("*", "other", SubscriptionScope.CLUSTER);
         RecordingLink leaf = leaf("").join("jobs", "remote", 1).join("jobs", "unnamed", 1);
 
-        link(Hop.HUB).publish("jobs", "named", "remote", "named", "unknown");
+        link(HopKind.HUB).publish("jobs", "named", "remote", "named", "unknown");
 
         assertThat(received).containsExactly("jobs");
         assertThat(leaf.sent).containsExactly("jobs [remote]");
@@ -261,7 +261,7 @@ class LinkForwardingTest {
 
     @ParameterizedTest
     @EnumSource(names = {"HUB", "ROUTE"})
-    void shouldAnnounceAndServeServicesAsTheModeOfTheLinkSays(Hop kind) {
+    void shouldAnnounceAndServeServicesAsTheModeOfTheLinkSays(HopKind kind) {
         subscribe("service", null, SubscriptionScope.SERVICE);
         RecordingLink link = link(kind).announcing();
         link.publish("service");
@@ -282,7 +282,7 @@ class LinkForwardingTest {
 
     @ParameterizedTest
     @CsvSource({"LEAF, 1", "HUB, 1", "ROUTE, 0", "SUPER_CLUSTER, 0"})
-    void shouldOfferImportedServicesOnLeafLinksOnly(Hop kind, int expected) {
+    void shouldOfferImportedServicesOnLeafLinksOnly(HopKind kind, int expected) {
         subscribe("imported", null, SubscriptionScope.IMPORT);
         RecordingLink link = link(kind).announcing();
         link.link.setServiceMode(LinkServingMode.SERVED);
@@ -300,7 +300,7 @@ class LinkForwardingTest {
 
         publish("service", 1);
         leaf("").publish("service", "q");
-        router.deliverFromPeer(message("service", null), List.of(), Origin.MESH);
+        router.deliverFromPeer(message("service", null), List.of(), IngressOrigin.MESH);
         assertThat(received).hasSize(2);
         assertThat(rival.sent).isEmpty();
 
@@ -313,8 +313,8 @@ class LinkForwardingTest {
     @Test
     void shouldNotSendADeliveryToALinkIfItsInboxIsTheSubjectOfARequest() {
         router.guardWith(new FixedStreamingGuard(List.of(Subject.of("_STAN.pub.>"))));
-        RecordingLink partition = link(Hop.ROUTE).subscribe(">");
-        Recipient ann = new Recipient(new Login("ann", true));
+        RecordingLink partition = link(HopKind.ROUTE).subscribe(">");
+        AuthorizedRecipient ann = new AuthorizedRecipient(new Login("ann", true));
 
         for (String inbox : List.of("_STAN.pub.secret", "inbox")) {
             router.publish(new MessagePage(Subject.of(inbox), new byte[1], new int[] {1}, Term.of(1), ann));
@@ -326,7 +326,7 @@ class LinkForwardingTest {
 
     @Test
     void shouldSplitPagesAndReportBackPressure() {
-        RecordingLink hub = link(Hop.HUB).subscribe("inbox").subscribe("*");
+        RecordingLink hub = link(HopKind.HUB).subscribe("inbox").subscribe("*");
         RecordingLink leaf = leaf("").subscribe(">");
         MessagePage page = new MessagePage(INBOX, new byte[3], new int[] {1, 2, 3}, Term.of(1), null);
 
@@ -343,7 +343,7 @@ class LinkForwardingTest {
     @Test
     void shouldGiveEachAnnouncementOfAnInboxADestinationOfItsOwn() {
         subscribe(">", null, SubscriptionScope.CLUSTER);
-        RecordingLink hub = link(Hop.HUB).subscribe("inbox");
+        RecordingLink hub = link(HopKind.HUB).subscribe("inbox");
         Object first = router.destination(INBOX, null);
         hub.subscribe("other").subscribe("inbox");
         assertThat(router.destination(INBOX, null)).isSameAs(first);
@@ -384,17 +384,17 @@ class LinkForwardingTest {
     @Test
     void shouldSendImportedStreamsToLeafLinksWhileTheImportExists() {
         Router exporter = accounts.named("SHOP").router();
-        RecordingLink hub = link(Hop.HUB).subscribe(">").subscribe("shop.>");
-        RecordingLink route = link(Hop.ROUTE).subscribe(">");
+        RecordingLink hub = link(HopKind.HUB).subscribe(">").subscribe("shop.>");
+        RecordingLink route = link(HopKind.ROUTE).subscribe(">");
         Import stream = new Import(
                 Import.Kind.STREAM, "SHOP", SubjectMapping.of("orders.*", "shop.*"), Import.Responses.DEFAULT);
-        accounts.change(Account.GLOBAL, new AccountRules(AccountRules.Limits.NONE, List.of(stream)));
+        accounts.change(Account.GLOBAL, new AccountLimitsAndImports(AccountLimitsAndImports.Limits.NONE, List.of(stream)));
 
         exporter.publish(message("orders.1", null));
-        exporter.deliverFromPeer(message("orders.other-node", null), List.of(), Origin.MESH);
+        exporter.deliverFromPeer(message("orders.other-node", null), List.of(), IngressOrigin.MESH);
         hub.join(">", null, 0);
         exporter.publish(message("orders.2", null));
-        accounts.change(Account.GLOBAL, AccountRules.NONE);
+        accounts.change(Account.GLOBAL, AccountLimitsAndImports.NONE);
 
         assertThat(exporter.publish(message("orders.3", null))).isFalse();
         assertThat(hub.sent).containsExactly("shop.1", "shop.2");

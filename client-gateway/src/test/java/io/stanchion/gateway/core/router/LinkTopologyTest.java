@@ -3,7 +3,7 @@ package io.stanchion.gateway.core.router;
 import static io.stanchion.gateway.core.router.RecordingLink.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.SimulatedNetwork.Server;
@@ -29,7 +29,7 @@ class LinkTopologyTest {
         private final Server server = network.any(network.servers());
         private final Subject pattern = Subject.of(network.any(PATTERNS));
         private final String group = network.any(GROUPS);
-        private final Interest interest = server.router.subscribe(
+        private final SubscriptionHandle interest = server.router.subscribe(
                 pattern, RecordingLink.subject(group), SubscriptionScope.CLUSTER, message -> receivers.add(this));
 
         @Override
@@ -105,13 +105,13 @@ class LinkTopologyTest {
     /** The request leaves while the interest in its reply is still on the way. */
     private void checkRequest(Server requester, Server responder, String inbox) {
         List<String> answers = new ArrayList<>();
-        Interest service = responder.router.subscribe(
+        SubscriptionHandle service = responder.router.subscribe(
                 Subject.of("service"),
                 null,
                 SubscriptionScope.CLUSTER,
                 request -> responder.router.publish(message(request.reply().toString(), null)));
         network.settle();
-        Interest reply = requester.router.subscribe(
+        SubscriptionHandle reply = requester.router.subscribe(
                 Subject.of(inbox),
                 null,
                 SubscriptionScope.CLUSTER,

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
@@ -33,7 +33,7 @@ class MatchCacheTest {
     }
 
     private WeakReference<Object> subscribeFindAndClose() {
-        Interest interest = router.subscribe(Subject.of("a"), null, SubscriptionScope.CLUSTER, message -> true);
+        SubscriptionHandle interest = router.subscribe(Subject.of("a"), null, SubscriptionScope.CLUSTER, message -> true);
         find("a");
         interest.close();
         return new WeakReference<>(interest);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLink;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A link that records what the router sends and announces. */
 final class RecordingLink implements LinkPeer, LinkInterestListener {
-    static final Sender SENDER = Sender.remote("");
+    static final PublishingClient SENDER = PublishingClient.remote("");
 
     final AccountLink link;
 
@@ -33,7 +33,7 @@ final class RecordingLink implements LinkPeer, LinkInterestListener {
     boolean isWritable = true;
     long roundTripNanos;
 
-    RecordingLink(Account account, Hop kind, String spokeCluster) {
+    RecordingLink(Account account, HopKind kind, String spokeCluster) {
         link = account.attach(kind, spokeCluster, Login.ANONYMOUS, this);
     }
 

@@ -29,7 +29,7 @@ class RoutedRepliesTest {
     private final List<String> received = new ArrayList<>();
     private long nowNanos;
 
-    private RecordingLink link(Hop kind, Subject pattern) {
+    private RecordingLink link(HopKind kind, Subject pattern) {
         return new RecordingLink(account, kind, "").subscribe(pattern.toString());
     }
 
@@ -52,8 +52,8 @@ class RoutedRepliesTest {
         MemoryCharge charge = new MemoryCharge(memory, ClientMemoryQuota.Owner.of("", "", 0));
         Router timed = new Router(bytes -> {}, charge, () -> nowNanos);
         timed.acceptRoutedReplies(OWN);
-        RecordingLink far = new RecordingLink(account, Hop.SUPER_CLUSTER, "");
-        RouterLink link = new RouterLink(timed, Hop.SUPER_CLUSTER, "", Login.ANONYMOUS, far);
+        RecordingLink far = new RecordingLink(account, HopKind.SUPER_CLUSTER, "");
+        RouterLink link = new RouterLink(timed, HopKind.SUPER_CLUSTER, "", Login.ANONYMOUS, far);
         Stream.of(RoutedReplyPrefix.patternOfCluster("G"), Subject.of("far.*"))
                 .forEach(pattern -> link.onInterest(pattern, null, "", 1));
         subscribe(timed, "near", SubscriptionScope.CLUSTER);
@@ -75,10 +75,10 @@ class RoutedRepliesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"SUPER_CLUSTER", "HUB"})
-    void shouldHideThePrefixAndAnswerWithoutInterest(Hop kind) {
-        RecordingLink monitor = link(Hop.SUPER_CLUSTER, Subject.of(">"));
+    void shouldHideThePrefixAndAnswerWithoutInterest(HopKind kind) {
+        RecordingLink monitor = link(HopKind.SUPER_CLUSTER, Subject.of(">"));
         RecordingLink far =
-                link(kind, kind == Hop.HUB ? RoutedReplyPrefix.ANY : RoutedReplyPrefix.patternOfCluster("G"));
+                link(kind, kind == HopKind.HUB ? RoutedReplyPrefix.ANY : RoutedReplyPrefix.patternOfCluster("G"));
         subscribe(router, "service", SubscriptionScope.CLUSTER);
 
         far.request("service", FAR + "inbox");
@@ -91,10 +91,10 @@ class RoutedRepliesTest {
 
     @Test
     void shouldPassThePrefixThroughALeafAndToNoOtherLeaf() {
-        RecordingLink far = link(Hop.SUPER_CLUSTER, RoutedReplyPrefix.patternOfCluster("G"));
-        RecordingLink spy = link(Hop.LEAF, RoutedReplyPrefix.ANY).subscribe("_GR_.p0AUd5.>");
-        RecordingLink leaf = link(Hop.LEAF, Subject.of("service")).announcing();
-        RecordingLink route = link(Hop.ROUTE, Subject.of("other")).announcing();
+        RecordingLink far = link(HopKind.SUPER_CLUSTER, RoutedReplyPrefix.patternOfCluster("G"));
+        RecordingLink spy = link(HopKind.LEAF, RoutedReplyPrefix.ANY).subscribe("_GR_.p0AUd5.>");
+        RecordingLink leaf = link(HopKind.LEAF, Subject.of("service")).announcing();
+        RecordingLink route = link(HopKind.ROUTE, Subject.of("other")).announcing();
 
         far.request("service", FAR + "inbox");
         leaf.publish(FAR + "inbox");
@@ -108,10 +108,10 @@ class RoutedRepliesTest {
 
     @Test
     void shouldNotLetAPrefixDivertTheMessagesOfThisCluster() {
-        RecordingLink far = link(Hop.SUPER_CLUSTER, RoutedReplyPrefix.patternOfCluster("G"));
+        RecordingLink far = link(HopKind.SUPER_CLUSTER, RoutedReplyPrefix.patternOfCluster("G"));
         subscribe(router, "orders.*", SubscriptionScope.CLUSTER);
         subscribe(router, "payments", SubscriptionScope.CLUSTER);
-        link(Hop.LEAF, Subject.of("other")).request("orders.0", FAR + "orders.1");
+        link(HopKind.LEAF, Subject.of("other")).request("orders.0", FAR + "orders.1");
         far.request("orders.0", FAR + "payments");
         received.clear();
 
@@ -125,8 +125,8 @@ class RoutedRepliesTest {
     @Test
     void shouldPassAnAnswerToTheServerThatItNamesOrElsePublishIt() {
         router.acceptRoutedReplies(OWN);
-        RecordingLink member = link(Hop.ROUTE, RoutedReplyPrefix.patternOfServer("S", "member"));
-        RecordingLink far = link(Hop.SUPER_CLUSTER, RoutedReplyPrefix.patternOfCluster("G"));
+        RecordingLink member = link(HopKind.ROUTE, RoutedReplyPrefix.patternOfServer("S", "member"));
+        RecordingLink far = link(HopKind.SUPER_CLUSTER, RoutedReplyPrefix.patternOfCluster("G"));
         subscribe(router, "*", SubscriptionScope.CLUSTER);
         subscribe(router, "own", SubscriptionScope.SERVICE);
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionScope;
@@ -16,7 +16,7 @@ import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,12 +143,12 @@ class RouterTest {
         subscribe("inbox", null, message -> received.add(number(message.term())));
 
         router.publish(delivery(3));
-        router.deliverFromPeer(delivery(4), List.of(), Origin.MESH);
-        router.deliverFromPeer(delivery(3), List.of(), Origin.MESH); // came by a slow way
+        router.deliverFromPeer(delivery(4), List.of(), IngressOrigin.MESH);
+        router.deliverFromPeer(delivery(3), List.of(), IngressOrigin.MESH); // came by a slow way
         router.publish(delivery(3)); // this node did not know yet that it had lost leadership
         router.publish(message("inbox"));
         router.publish(delivery(5));
-        router.deliverFromPeer(delivery(4), List.of(), Origin.MESH);
+        router.deliverFromPeer(delivery(4), List.of(), IngressOrigin.MESH);
 
         assertThat(received).containsExactly(3L, 4L, 0L, 5L);
     }
@@ -163,7 +163,7 @@ class RouterTest {
         router.onPeerInterest(peer, Subject.of(">"), null, Login.ANONYMOUS, 1);
         router.onPeerInterest(peer, Subject.of("a"), Subject.of("q"), Login.ANONYMOUS, 1);
 
-        router.deliverFromPeer(message("a"), List.of(Subject.of("q"), Subject.of("unknown")), Origin.MESH);
+        router.deliverFromPeer(message("a"), List.of(Subject.of("q"), Subject.of("unknown")), IngressOrigin.MESH);
 
         assertThat(received).containsExactlyInAnyOrder("plain", "q");
         assertThat(peer.groups).isEmpty();
@@ -177,7 +177,7 @@ class RouterTest {
         router.subscribe(
                 Subject.of("_STAN.>"), Subject.of("q"), SubscriptionScope.SERVICE, message -> received.add("group"));
 
-        router.deliverFromPeer(message("_STAN.pub"), List.of(Subject.of("q")), Origin.MESH);
+        router.deliverFromPeer(message("_STAN.pub"), List.of(Subject.of("q")), IngressOrigin.MESH);
         assertThat(received).isEmpty();
         assertThat(announced).isEmpty();
 
@@ -186,7 +186,7 @@ class RouterTest {
         assertThat(received).isEmpty();
 
         router.publish(
-                new Message(Subject.of("_STAN.pub"), null, 0, Unpooled.EMPTY_BUFFER, null, Sender.remote("ann")));
+                new Message(Subject.of("_STAN.pub"), null, 0, Unpooled.EMPTY_BUFFER, null, PublishingClient.remote("ann")));
         assertThat(received).containsExactly("service", "group");
         Subject subject = Subject.of("_STAN.pub");
         assertThat(new MatchCache(1)
@@ -197,12 +197,12 @@ class RouterTest {
 
     @Test
     void shouldAnnouncePlainInterestOnceAndGroupsAtEachChange() {
-        Interest early = subscribe("early", null, message -> true);
+        SubscriptionHandle early = subscribe("early", null, message -> true);
         List<String> announced = announcements();
-        Interest first = subscribe("a", null, message -> true);
-        Interest second = subscribe("a", null, message -> true);
-        Interest member = subscribe("a", "q", message -> true);
-        Interest otherMember = subscribe("a", "q", message -> true);
+        SubscriptionHandle first = subscribe("a", null, message -> true);
+        SubscriptionHandle second = subscribe("a", null, message -> true);
+        SubscriptionHandle member = subscribe("a", "q", message -> true);
+        SubscriptionHandle otherMember = subscribe("a", "q", message -> true);
         first.close();
         first.close();
         second.close();
@@ -219,7 +219,7 @@ class RouterTest {
     void shouldSeeEachChangeThoughTheSameSubjectIsPublishedAgain() {
         Message message = message("a");
         assertThat(router.publish(message)).isFalse();
-        Interest interest = subscribe("a", null, received -> true);
+        SubscriptionHandle interest = subscribe("a", null, received -> true);
         assertThat(router.publish(message)).isTrue();
         interest.close();
         assertThat(router.publish(message)).isFalse();
@@ -228,7 +228,7 @@ class RouterTest {
     @Test
     void shouldDeliverNothingAfterClose() {
         AtomicInteger received = new AtomicInteger();
-        Interest interest = subscribe("a", null, message -> received.incrementAndGet() > 0);
+        SubscriptionHandle interest = subscribe("a", null, message -> received.incrementAndGet() > 0);
         Subject subject = Subject.of("a");
         SubjectMatch stale = new MatchCache(1).find(router, subject.array(), 0, 1);
         interest.close();
@@ -276,7 +276,7 @@ class RouterTest {
         assertThatThrownBy(() -> subscribe("a..b", null, message -> true)).isInstanceOf(IllegalArgumentException.class);
     }
 
-    private Interest subscribe(String pattern, @Nullable String group, Subscriber subscriber) {
+    private SubscriptionHandle subscribe(String pattern, @Nullable String group, Subscriber subscriber) {
         return router.subscribe(
                 Subject.of(pattern), group == null ? null : Subject.of(group), SubscriptionScope.CLUSTER, subscriber);
     }
@@ -346,9 +346,9 @@ class RouterTest {
             }
         });
 
-        assertThat(router.destination(inbox, new Recipient(new Login("ann", true))))
+        assertThat(router.destination(inbox, new AuthorizedRecipient(new Login("ann", true))))
                 .isNull();
-        assertThat(router.destination(inbox, new Recipient(new Login("bob", true))))
+        assertThat(router.destination(inbox, new AuthorizedRecipient(new Login("bob", true))))
                 .isNotNull();
     }
 
@@ -361,15 +361,15 @@ class RouterTest {
         Login bob = new Login("bob", true);
 
         router.onPeerInterest(peer, Subject.of(pattern), group, bob, 1);
-        assertThat(router.destination(inbox, new Recipient(ann))).isNull();
-        assertThat(router.destination(inbox, new Recipient(new Login("root", false))))
+        assertThat(router.destination(inbox, new AuthorizedRecipient(ann))).isNull();
+        assertThat(router.destination(inbox, new AuthorizedRecipient(new Login("root", false))))
                 .isNull();
 
         router.onPeerInterest(peer, Subject.of(pattern), group, ann, 1);
-        assertThat(router.destination(inbox, new Recipient(ann))).isNotNull();
+        assertThat(router.destination(inbox, new AuthorizedRecipient(ann))).isNotNull();
 
         router.onPeerInterest(peer, Subject.of(pattern), group, ann, 0);
-        assertThat(router.destination(inbox, new Recipient(ann))).isNull();
+        assertThat(router.destination(inbox, new AuthorizedRecipient(ann))).isNull();
         assertThat(router.hasInterest(inbox)).isTrue();
 
         router.onPeerInterest(peer, Subject.of(pattern), group, bob, 0);
@@ -413,7 +413,7 @@ class RouterTest {
         }
 
         @Override
-        public void forward(Message message, List<Subject> queueGroups, Origin origin) {
+        public void forward(Message message, List<Subject> queueGroups, IngressOrigin origin) {
             groups.add(queueGroups);
         }
 

@@ -71,7 +71,7 @@ final class SimulatedNetwork {
             Cluster spoke = addCluster(any(clusters));
             for (Server server : spoke.servers) {
                 Server hub = any(spoke.hub.servers);
-                connections.add(new Connection(() -> link(server, Hop.HUB, hub, Hop.LEAF)));
+                connections.add(new Connection(() -> link(server, HopKind.HUB, hub, HopKind.LEAF)));
             }
         }
         settle();
@@ -130,7 +130,7 @@ final class SimulatedNetwork {
                     connections.add(new Connection(() -> mesh(added, other)));
                     connections.add(new Connection(() -> mesh(other, added)));
                 } else {
-                    connections.add(new Connection(() -> link(added, Hop.ROUTE, other, Hop.ROUTE)));
+                    connections.add(new Connection(() -> link(added, HopKind.ROUTE, other, HopKind.ROUTE)));
                 }
             }
             cluster.servers.add(added);
@@ -141,7 +141,7 @@ final class SimulatedNetwork {
     private void joinClusters(Cluster from, Cluster to) {
         for (Server dialler : from.servers) {
             Server acceptor = any(to.servers);
-            connections.add(new Connection(() -> link(dialler, Hop.SUPER_CLUSTER, acceptor, Hop.SUPER_CLUSTER)));
+            connections.add(new Connection(() -> link(dialler, HopKind.SUPER_CLUSTER, acceptor, HopKind.SUPER_CLUSTER)));
         }
     }
 
@@ -153,13 +153,13 @@ final class SimulatedNetwork {
 
     /** Between clusters, the dialler sends the messages and the acceptor the interest. */
     @SuppressWarnings("ReferenceEquality")
-    private Runnable link(Server dialler, Hop atDialler, Server acceptor, Hop atAcceptor) {
+    private Runnable link(Server dialler, HopKind atDialler, Server acceptor, HopKind atAcceptor) {
         LinkEnd dialled = new LinkEnd(dialler, atDialler, acceptor);
         LinkEnd accepted = new LinkEnd(acceptor, atAcceptor, dialler);
         dialled.other = accepted.link;
         accepted.other = dialled.link;
         accepted.announce();
-        if (atDialler == Hop.SUPER_CLUSTER) {
+        if (atDialler == HopKind.SUPER_CLUSTER) {
             dialled.link.onInterest(RoutedReplyPrefix.patternOfCluster(acceptor.cluster.name), null, 1);
         } else {
             dialled.announce();
@@ -176,11 +176,11 @@ final class SimulatedNetwork {
         private final AccountLink link;
         private AccountLink other;
 
-        LinkEnd(Server here, Hop kind, Server there) {
+        LinkEnd(Server here, HopKind kind, Server there) {
             link = here.accounts
                     .global()
-                    .attach(kind, kind == Hop.LEAF ? there.cluster.name : "", Login.ANONYMOUS, this);
-            if (kind == Hop.ROUTE && here.cluster.hub == null) {
+                    .attach(kind, kind == HopKind.LEAF ? there.cluster.name : "", Login.ANONYMOUS, this);
+            if (kind == HopKind.ROUTE && here.cluster.hub == null) {
                 link.onInterest(RoutedReplyPrefix.patternOfServer(there.cluster.name, there.name), null, 1);
             }
         }
@@ -188,7 +188,7 @@ final class SimulatedNetwork {
         void announce() {
             LinkInterestListener listener =
                     (pattern, group, spoke, weight) -> wire.add(() -> other.onInterest(pattern, group, spoke, weight));
-            if (link.kind() == Hop.ROUTE) {
+            if (link.kind() == HopKind.ROUTE) {
                 link.announceBySpoke((anyPattern, anyGroup) -> true, listener);
             } else {
                 link.announce((anyPattern, anyGroup) -> true, listener);
@@ -202,7 +202,7 @@ final class SimulatedNetwork {
 
         @Override
         public void send(Message message, List<Subject> queueGroups, String spokeCluster) {
-            wire.add(() -> other.deliver(message, null, queueGroups, link.kind() == Hop.ROUTE ? spokeCluster : ""));
+            wire.add(() -> other.deliver(message, null, queueGroups, link.kind() == HopKind.ROUTE ? spokeCluster : ""));
         }
 
         @Override
@@ -238,8 +238,8 @@ final class SimulatedNetwork {
         return meshWires.computeIfAbsent(from.name + " " + to.name, added -> newWire());
     }
 
-    private static Origin relayed(Origin origin) {
-        return new Origin(origin.kind(), origin.link(), origin.spokeCluster(), true);
+    private static IngressOrigin relayed(IngressOrigin origin) {
+        return new IngressOrigin(origin.kind(), origin.link(), origin.spokeCluster(), true);
     }
 
     private static final class MeshPeer implements Peer, NextHop.Path {
@@ -262,7 +262,7 @@ final class SimulatedNetwork {
         }
 
         @Override
-        public void forward(Message message, List<Subject> queueGroups, Origin origin) {
+        public void forward(Message message, List<Subject> queueGroups, IngressOrigin origin) {
             wire.add(() -> server.router.deliverFromPeer(message, queueGroups, relayed(origin)));
         }
 

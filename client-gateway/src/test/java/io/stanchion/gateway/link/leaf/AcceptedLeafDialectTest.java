@@ -15,7 +15,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.account.AccountRules;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.TlsSettings;
@@ -315,7 +315,7 @@ class AcceptedLeafDialectTest {
     @Test
     void shouldApplyTheLimitsOfTheAccountToEachLink() throws Exception {
         startHub(Permissions.ALL);
-        hub.server().change(Account.GLOBAL, new AccountRules(new AccountRules.Limits(9, 1, 2), List.of()));
+        hub.server().change(Account.GLOBAL, new AccountLimitsAndImports(new AccountLimitsAndImports.Limits(9, 1, 2), List.of()));
         List<String> received = hub.subscribe("size.*");
         ScriptedPeer spoke = link();
 

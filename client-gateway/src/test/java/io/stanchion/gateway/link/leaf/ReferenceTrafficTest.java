@@ -20,7 +20,7 @@ import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.SubjectMapping;
-import io.stanchion.gateway.core.account.AccountRules;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.link.leaf.LeafConfig.Listener;
 import io.stanchion.gateway.security.Authenticator;
@@ -188,7 +188,7 @@ class ReferenceTrafficTest extends ReferenceLeafFixture {
         linkTwoAccounts(version, role);
         Import service =
                 new Import(Import.Kind.SERVICE, "X", SubjectMapping.of("quote", "quote"), Import.Responses.DEFAULT);
-        node.server().change("A", new AccountRules(AccountRules.Limits.NONE, List.of(service)));
+        node.server().change("A", new AccountLimitsAndImports(AccountLimitsAndImports.Limits.NONE, List.of(service)));
         near = network.client(node.clientPort(), "a");
         far = network.client(reference.port(), "a");
         TestClient nearB = network.client(node.clientPort(), "b");

@@ -13,7 +13,7 @@ import static org.awaitility.Awaitility.await;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.account.AccountRules;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.link.leaf.LeafConfig.Authorization;
 import io.stanchion.gateway.link.leaf.LeafConfig.Listener;
 import io.stanchion.gateway.security.Authenticator;
@@ -134,10 +134,10 @@ class SpokeLoginTest extends SpokeFixture {
     @Test
     void shouldCountTheLinksOfOtherNodesAgainstTheLimitOfTheAccount() throws Exception {
         hub = network.hub(Authenticator.OPEN);
-        AccountRules.Limits twoLinks = new AccountRules.Limits(0, Integer.MAX_VALUE, Integer.MAX_VALUE, 2);
-        hub.server().change(Account.GLOBAL, new AccountRules(twoLinks, List.of()));
+        AccountLimitsAndImports.Limits twoLinks = new AccountLimitsAndImports.Limits(0, Integer.MAX_VALUE, Integer.MAX_VALUE, 2);
+        hub.server().change(Account.GLOBAL, new AccountLimitsAndImports(twoLinks, List.of()));
         TestLeafNode other = network.hub(Authenticator.OPEN);
-        other.server().change(Account.GLOBAL, new AccountRules(twoLinks, List.of()));
+        other.server().change(Account.GLOBAL, new AccountLimitsAndImports(twoLinks, List.of()));
         link("'name':'first'");
         other.facts().setPeer("a", hub.facts().own());
         hub = other;

@@ -16,7 +16,7 @@ import io.nats.client.Subscription;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import io.stanchion.gateway.core.SubjectMapping;
-import io.stanchion.gateway.core.account.AccountRules;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.link.Resources;
 import io.stanchion.gateway.link.Traffic;
@@ -182,7 +182,7 @@ class ReferenceRoutesTest {
         join(version, role);
         Import shared = new Import(
                 Import.Kind.SERVICE, "A", SubjectMapping.of("shared.>", "shared.>"), Import.Responses.DEFAULT);
-        node.server.change("B", new AccountRules(AccountRules.Limits.NONE, List.of(shared)));
+        node.server.change("B", new AccountLimitsAndImports(AccountLimitsAndImports.Limits.NONE, List.of(shared)));
 
         assertImportedOnce(there("B"), here("A"), here("B"), "shared.ours");
         assertImportedOnce(here("B"), there("A"), there("B"), "shared.theirs");
@@ -228,7 +228,7 @@ class ReferenceRoutesTest {
                 "$SYS",
                 SubjectMapping.of("$JS.API.>", "$JS.API.>"),
                 new Import.Responses(false, TIMEOUT.toMillis(), true));
-        node.server.change("A", new AccountRules(AccountRules.Limits.NONE, List.of(api)));
+        node.server.change("A", new AccountLimitsAndImports(AccountLimitsAndImports.Limits.NONE, List.of(api)));
         Connection here = here("A");
         StreamConfiguration stream = StreamConfiguration.builder()
                 .name("ORDERS")
@@ -263,7 +263,7 @@ class ReferenceRoutesTest {
     void shouldJoinTwoServersThatKnowOnlyThisNodeWithPasswordAndTls(Version version, @TempDir Path directory)
             throws Exception {
         TestKeys keys = TestKeys.generate(directory, "member", "localhost");
-        TlsSettings tls = RoutesTest.tls(keys);
+        TlsSettings tls = RouteLinkServiceTest.tls(keys);
         node = resources.add(
                 new RouteNode("a", settings().withLogin("route", "s3cret").with(own -> own.tls = tls)));
         String block = """
@@ -290,13 +290,13 @@ class ReferenceRoutesTest {
     void shouldDialWithAPasswordAndOnlyWithTheRightCertificate(Version version, @TempDir Path directory)
             throws Exception {
         TestKeys keys = TestKeys.generate(directory, "member", "localhost");
-        TlsSettings tls = RoutesTest.tls(keys);
+        TlsSettings tls = RouteLinkServiceTest.tls(keys);
         real = startReal(version, "real", cluster(routePort, """
                 authorization { user: route, password: s3cret, timeout: 30 }
                 tls { cert_file: "%1$s", key_file: "%2$s", ca_file: "%1$s", timeout: 30 }
                 """.formatted(keys.certificateFile(), keys.keyFile())));
 
-        TlsSettings untrusted = RoutesTest.tls(TestKeys.generate(directory, "untrusted", "localhost"));
+        TlsSettings untrusted = RouteLinkServiceTest.tls(TestKeys.generate(directory, "untrusted", "localhost"));
         RouteNode.Settings settings = settings().dialling("route:s3cret@localhost:" + routePort);
         node = resources.add(new RouteNode("a", settings.with(own -> own.tls = untrusted)));
         real.awaitLog("TLS route handshake error");

@@ -34,7 +34,7 @@ final class RouteNode implements AutoCloseable {
     final NodeMetadata facts = new NodeMetadata();
     final NatsServer server;
     final LinkContext context;
-    private final Routes routes;
+    private final RouteLinkService routes;
 
     /** The block {@code cluster}. */
     static final class Settings {
@@ -103,7 +103,7 @@ final class RouteNode implements AutoCloseable {
                 .build();
         this.server = NatsServer.start(config, new Accounts(), () -> false, () -> true);
         this.context = new LinkContext(server, facts, () -> CLUSTER, () -> group);
-        this.routes = new Routes(context, settings.toConfig());
+        this.routes = new RouteLinkService(context, settings.toConfig());
         routes.open();
     }
 

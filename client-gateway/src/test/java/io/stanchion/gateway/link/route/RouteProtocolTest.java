@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
@@ -74,7 +74,7 @@ class RouteProtocolTest {
         return peer;
     }
 
-    private Interest subscribe(String account, String pattern) {
+    private SubscriptionHandle subscribe(String account, String pattern) {
         return node.router(account)
                 .subscribe(
                         Subject.of(pattern),

@@ -22,7 +22,7 @@ import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.account.AccountRules;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.link.Resources;
 import io.stanchion.gateway.link.Traffic;
@@ -172,7 +172,7 @@ class ReferenceSuperClusterTest {
 
     private static void imports(TestNode node, String exporter, String subject, Import.Responses responses) {
         Import service = new Import(Import.Kind.SERVICE, exporter, SubjectMapping.of(subject, subject), responses);
-        node.server.change("A", new AccountRules(AccountRules.Limits.NONE, List.of(service)));
+        node.server.change("A", new AccountLimitsAndImports(AccountLimitsAndImports.Limits.NONE, List.of(service)));
     }
 
     @ParameterizedTest

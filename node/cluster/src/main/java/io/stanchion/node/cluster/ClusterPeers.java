@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * components, with no peers. Thread-safe, except where a method says otherwise.
  */
 public final class ClusterPeers
-        implements Membership.Peers, QuorumMonitor.Contacts, MeshFrameSender, LeaderCallTransport, AutoCloseable {
+        implements VoterAdmission.Peers, QuorumMonitor.Contacts, MeshFrameSender, LeaderCallTransport, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterPeers.class);
 
     private static final String LOOPBACK = "127.0.0.1";

@@ -51,7 +51,7 @@ final class DataLossDetector {
 
     private final DataDirectory data;
     private final PeerAddresses others;
-    private final Membership.Peers peers;
+    private final VoterAdmission.Peers peers;
     private final BooleanSupplier stopped;
     private final Set<String> asked = new TreeSet<>();
 
@@ -74,7 +74,7 @@ final class DataLossDetector {
     private RaftLogStartupCheck.@Nullable LogRange atStart;
 
     /** @param stopped whether to give up waiting */
-    DataLossDetector(DataDirectory data, PeerAddresses others, Membership.Peers peers, BooleanSupplier stopped) {
+    DataLossDetector(DataDirectory data, PeerAddresses others, VoterAdmission.Peers peers, BooleanSupplier stopped) {
         this.data = data;
         this.others = others;
         this.peers = peers;

@@ -11,7 +11,7 @@ public final class HealthCheck {
 
     private final boolean isStandalone;
     private final RaftNode raft;
-    private final Membership membership;
+    private final VoterAdmission membership;
     private final Quarantine quarantine;
     private final Supplier<String> clientsReason;
     private final Supplier<String> publishRefusal;
@@ -29,7 +29,7 @@ public final class HealthCheck {
     public HealthCheck(
             boolean isStandalone,
             RaftNode raft,
-            Membership membership,
+            VoterAdmission membership,
             Quarantine quarantine,
             Supplier<String> clientsReason,
             Supplier<String> publishRefusal,

@@ -20,7 +20,7 @@ public final class MembershipTask {
 
     private final NodeConfig config;
     private final RaftNode raft;
-    private final Membership membership;
+    private final VoterAdmission membership;
     private final LocalRole localRole;
     private final NodeEventListener events;
     private final Quarantine quarantine;
@@ -29,7 +29,7 @@ public final class MembershipTask {
     public MembershipTask(
             NodeConfig config,
             RaftNode raft,
-            Membership membership,
+            VoterAdmission membership,
             DiskSpaceMonitor disk,
             NodeEventListener events,
             Quarantine quarantine) {

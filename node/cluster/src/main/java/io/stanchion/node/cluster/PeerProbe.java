@@ -1,6 +1,6 @@
 package io.stanchion.node.cluster;
 
-import io.stanchion.node.cluster.Membership.Peers;
+import io.stanchion.node.cluster.VoterAdmission.Peers;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
 import io.stanchion.proto.peer.PeerStateReply;

@@ -34,7 +34,7 @@ import java.util.function.Supplier;
 public final class PeerRequestHandler implements PeerService {
     private final DataDirectory data;
     private final StanchionStateMachine machine;
-    private final Membership membership;
+    private final VoterAdmission membership;
     private final Discovery discovery;
     private final JoinValidator joinValidator;
     private final Supplier<String> notReadyReason;
@@ -51,7 +51,7 @@ public final class PeerRequestHandler implements PeerService {
             StanchionStateMachine machine,
             RaftNode raft,
             RaftAdmin group,
-            Membership membership,
+            VoterAdmission membership,
             Discovery discovery,
             JoinValidator joinValidator,
             PeerWatermarks watermarks,

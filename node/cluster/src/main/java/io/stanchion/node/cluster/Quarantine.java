@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Quarantines this node's data when the data is corrupt. Thread-safe; no call blocks.
  *
  * <p>The steps: write a mark into the data directory, transfer leadership to another node, restart. At the restart
- * {@link io.stanchion.node.cluster.Membership} sees the mark, asks the leader to remove this node from the group, moves the data
+ * {@link io.stanchion.node.cluster.VoterAdmission} sees the mark, asks the leader to remove this node from the group, moves the data
  * to a quarantine directory, and joins again with an empty directory.
  *
  * <p>{@link #quarantine} restarts the node only if the healthy other members are a majority of the whole group: 2 of 3,

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 
 /** Refuses the checkpoint of a leader that lacks entries which this node knows to be committed. It would replace their last copy. */
 public record StaleCheckpointGuard(
-        CheckpointSource source, Membership.Peers peers, DataDirectory data, RoleListener listener)
+        CheckpointSource source, VoterAdmission.Peers peers, DataDirectory data, RoleListener listener)
         implements CheckpointSource {
     @Override
     public LogPosition pull(String nodeId, long atLeastIndex, Path target) throws IOException {

@@ -6,7 +6,7 @@
  * leader that lacks acknowledged messages.
  *
  * <ul>
- *   <li>{@link io.stanchion.node.cluster.Membership} decides at each start whether this node may vote. A node that may not vote asks the
+ *   <li>{@link io.stanchion.node.cluster.VoterAdmission} decides at each start whether this node may vote. A node that may not vote asks the
  *       leader to remove it from the group, and then to add it again without data. {@code MembershipMonitor} exchanges reports with the other
  *       members while this node runs.
  *   <li>{@code DataLossDetector} and {@code PeerWatermarks} detect lost data: each node regularly reports to the others how far its log is, and

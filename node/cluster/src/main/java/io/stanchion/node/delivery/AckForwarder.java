@@ -28,7 +28,7 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
     private final String nodeId;
     private final Supplier<String> leaderId;
     private final MeshFrameSender peers;
-    private final Supplier<Leadership> leadership;
+    private final Supplier<LeaderTermLifecycle> leadership;
     private final LongConsumer onNewTerm;
     private final UncommittedAcks uncommitted;
     private final Function<String, MessageBus> clients;
@@ -46,7 +46,7 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
             String nodeId,
             Supplier<String> leaderId,
             MeshFrameSender peers,
-            Supplier<Leadership> leadership,
+            Supplier<LeaderTermLifecycle> leadership,
             LongConsumer onNewTerm,
             Function<String, MessageBus> clients,
             Timers timers,

@@ -39,13 +39,13 @@ final class ClientHeartbeats {
     private final AccountBuses clients;
     private final Proposer proposer;
     private final Mailbox mailbox;
-    private final Clocks clocks;
+    private final LeaderClocks clocks;
     private final long intervalNanos;
     private final TimeSlicedQueue<Session> turns;
     private final Map<String, Session> sessions = new HashMap<>();
     private final DeadlineQueue<Session> due = new DeadlineQueue<>();
 
-    ClientHeartbeats(LeaderSettings settings, AccountBuses clients, Proposer proposer, Mailbox mailbox, Clocks clocks) {
+    ClientHeartbeats(LeaderSettings settings, AccountBuses clients, Proposer proposer, Mailbox mailbox, LeaderClocks clocks) {
         this.settings = settings;
         this.clients = clients;
         this.proposer = proposer;
@@ -108,7 +108,7 @@ final class ClientHeartbeats {
         return turns.runSlice();
     }
 
-    /** On the clock of {@link Clocks#monotonicNanos()}, or {@link DeadlineQueue#NONE}. */
+    /** On the clock of {@link LeaderClocks#monotonicNanos()}, or {@link DeadlineQueue#NONE}. */
     long next() {
         return due.earliest();
     }

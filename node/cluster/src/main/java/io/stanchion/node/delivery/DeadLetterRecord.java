@@ -7,7 +7,7 @@ import com.google.protobuf.WireFormat;
 import io.stanchion.gateway.wire.Json;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.QualifiedName;
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import java.io.IOException;
@@ -74,7 +74,7 @@ final class DeadLetterRecord {
                 of(message, clientId, timestampNanos, original.reply(), bytesMax - original.dataBytes());
         return withoutData.isEmpty()
                 ? withoutData
-                : new LargeMessageReference(original.dataId(), original.dataBytes(), Records.first(withoutData))
+                : new LargeMessageReference(original.dataId(), original.dataBytes(), RunRecordCursor.first(withoutData))
                         .toRun();
     }
 

@@ -58,7 +58,7 @@ final class Deliveries implements DeliverySink, SubscriberReconnectMonitor.Liste
     private static final long ACKS_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
     private final Proposer proposer;
-    private final Clocks clocks;
+    private final LeaderClocks clocks;
 
     private final Dispatchers dispatchers;
     private final DeliveryProgressProposer reports;

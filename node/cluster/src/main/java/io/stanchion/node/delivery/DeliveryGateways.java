@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 interface DeliveryGateways {
     /**
-     * Requests the acks that may be uncommitted. They arrive through {@link Leadership#onAcks}.
+     * Requests the acks that may be uncommitted. They arrive through {@link LeaderTermLifecycle#onAcks}.
      *
      * @param term of the leader that asks
      * @return the node IDs of the gateways that will answer

@@ -8,7 +8,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.QualifiedName;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.Varints;
 import io.stanchion.raftsm.delivery.Delivery;
@@ -117,7 +117,7 @@ final class DeliveryPage implements MessageReader.ReferenceSink {
     }
 
     /** All messages, for one subscriber. */
-    MessagePage to(Subject inbox, Term term, @Nullable Recipient recipient) {
+    MessagePage to(Subject inbox, Term term, @Nullable AuthorizedRecipient recipient) {
         return new MessagePage(inbox, bytes, Arrays.copyOf(ends, count), term, recipient);
     }
 

@@ -27,7 +27,7 @@ final class DeliveryProgressProposer {
     private final DeadLetters deadLetters;
     private final Proposer proposer;
     private final DeliveryGateways keepers;
-    private final Clocks clocks;
+    private final LeaderClocks clocks;
 
     /** Frames with uncommitted acks, oldest first. */
     private final Deque<Frame> frames = new ArrayDeque<>();
@@ -60,7 +60,7 @@ final class DeliveryProgressProposer {
             DeadLetters deadLetters,
             Proposer proposer,
             DeliveryGateways keepers,
-            Clocks clocks) {
+            LeaderClocks clocks) {
         this.dispatchers = dispatchers;
         this.reports = dispatchers.dirtyConsumers();
         this.deadLetters = deadLetters;

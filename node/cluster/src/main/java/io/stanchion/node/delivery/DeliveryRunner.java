@@ -10,7 +10,7 @@ import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.gateway.stan.StanSubjects;
 import io.stanchion.memory.MemoryPool;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.store.MessageReader;
 import java.util.HashMap;
@@ -290,7 +290,7 @@ final class DeliveryRunner {
     }
 
     private static String userOf(Delivery delivery) {
-        Recipient recipient = delivery.recipient();
+        AuthorizedRecipient recipient = delivery.recipient();
         return recipient == null ? "" : recipient.login().user();
     }
 
@@ -360,7 +360,7 @@ final class DeliveryRunner {
     }
 
     /** Returns how many messages of the page are done. */
-    private int publish(Subject inbox, @Nullable Recipient recipient, MessageBus bus) {
+    private int publish(Subject inbox, @Nullable AuthorizedRecipient recipient, MessageBus bus) {
         if (!StanSubjects.isInbox(inbox)) {
             return page.count();
         }

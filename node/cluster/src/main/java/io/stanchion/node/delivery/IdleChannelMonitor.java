@@ -22,7 +22,7 @@ final class IdleChannelMonitor {
     private static final Logger logger = LoggerFactory.getLogger(IdleChannelMonitor.class);
 
     private final Proposer proposer;
-    private final Clocks clocks;
+    private final LeaderClocks clocks;
 
     /** By channel ID, on the log's clock. */
     private final DeadlineQueue<Long> deadlines = new DeadlineQueue<>();
@@ -30,7 +30,7 @@ final class IdleChannelMonitor {
     /** Names of the channels with a timer. */
     private final Map<Long, String> names = new HashMap<>();
 
-    IdleChannelMonitor(Proposer proposer, Clocks clocks) {
+    IdleChannelMonitor(Proposer proposer, LeaderClocks clocks) {
         this.proposer = proposer;
         this.clocks = clocks;
     }

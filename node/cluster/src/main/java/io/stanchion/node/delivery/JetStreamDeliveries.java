@@ -101,7 +101,7 @@ final class JetStreamDeliveries implements JetStreamSink {
             Dispatchers dispatchers,
             MessageReader reader,
             LargeMessageMemory largeMemory,
-            Clocks clocks,
+            LeaderClocks clocks,
             Mailbox mailbox,
             TimeSlicedQueue<Runnable> tasks,
             BooleanSupplier mayDeliver,

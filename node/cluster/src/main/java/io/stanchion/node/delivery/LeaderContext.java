@@ -23,7 +23,7 @@ public record LeaderContext(
         BooleanSupplier isHeard,
         MessageReader reader,
         StanCounters counters,
-        Clocks clocks,
+        LeaderClocks clocks,
         LongFunction<String> clientOf,
         BiConsumer<String, Throwable> onFault,
         MemoryPlan memory) {}

@@ -12,13 +12,13 @@ final class LeaderLease {
     private static final int POLLS_PER_ELECTION = 8;
 
     private final BooleanSupplier isHeard;
-    private final Clocks clocks;
+    private final LeaderClocks clocks;
     private final long pollNanos;
     private long nextPoll;
     private boolean isValid;
 
     /** @param isHeard whether a majority has answered within three quarters of the shortest election timeout */
-    LeaderLease(BooleanSupplier isHeard, long electionNanosMin, Clocks clocks) {
+    LeaderLease(BooleanSupplier isHeard, long electionNanosMin, LeaderClocks clocks) {
         this.isHeard = isHeard;
         this.clocks = clocks;
         this.pollNanos = electionNanosMin / POLLS_PER_ELECTION;

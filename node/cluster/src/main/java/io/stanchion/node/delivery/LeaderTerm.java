@@ -48,7 +48,7 @@ final class LeaderTerm implements Runnable {
     private final long sleepNanosMax;
 
     private final LeaderContext context;
-    private final Clocks clocks;
+    private final LeaderClocks clocks;
     private final EffectQueue effects;
     private final Queue<Runnable> mailbox = new ConcurrentLinkedQueue<>();
 
@@ -88,12 +88,12 @@ final class LeaderTerm implements Runnable {
         return term;
     }
 
-    /** See {@link Leadership#beginOnlyIf}. Called before {@link #run}. */
+    /** See {@link LeaderTermLifecycle#beginOnlyIf}. Called before {@link #run}. */
     void beginOnlyIf(BooleanSupplier condition) {
         proposals.beginOnlyIf(condition);
     }
 
-    /** See {@link Leadership#serveJetStream}. Called before {@link #run}. */
+    /** See {@link LeaderTermLifecycle#serveJetStream}. Called before {@link #run}. */
     void serveJetStream(JetStreamDeliveryContext served) {
         deliveries.serveJetStream(served);
     }

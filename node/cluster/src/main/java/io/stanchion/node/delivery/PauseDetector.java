@@ -23,7 +23,7 @@ final class PauseDetector {
 
     private final long pauseNanos;
     private final Proposer proposer;
-    private final Clocks clocks;
+    private final LeaderClocks clocks;
     private long awakeNanos;
     private long awakeMillis;
     private long standstills;
@@ -31,7 +31,7 @@ final class PauseDetector {
     private long retryNanos = DeadlineQueue.NONE;
 
     /** @param pauseNanos a longer gap between two calls counts as a pause; must be shorter than an election timeout */
-    PauseDetector(long pauseNanos, Proposer proposer, Clocks clocks) {
+    PauseDetector(long pauseNanos, Proposer proposer, LeaderClocks clocks) {
         this.pauseNanos = pauseNanos;
         this.proposer = proposer;
         this.clocks = clocks;

@@ -9,7 +9,7 @@ import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.node.peer.MessageContents;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.peer.PrefetchFrame;
 import io.stanchion.proto.peer.PrefetchedMessage;
 import io.stanchion.raftsm.delivery.PrefetchBuffer;
@@ -71,7 +71,7 @@ final class PrefetchBuffers {
             this.term = frame.getTerm();
             Subject inbox = Subject.of(frame.getInbox());
             Term leader = Term.of(term);
-            Recipient recipient = frame.hasRecipient() ? Recipient.from(frame.getRecipient()) : null;
+            AuthorizedRecipient recipient = frame.hasRecipient() ? AuthorizedRecipient.from(frame.getRecipient()) : null;
             this.buffer = new PrefetchBuffer<>(frame.getWindow(), message -> {
                 Object destination = bus.destination(inbox, recipient);
                 if (destination == null) {

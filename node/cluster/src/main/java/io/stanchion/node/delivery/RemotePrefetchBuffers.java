@@ -6,7 +6,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.stan.StanSubjects;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.QualifiedName;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.peer.PrefetchFrame;
 import io.stanchion.proto.peer.PrefetchedMessage;
 import io.stanchion.raftsm.delivery.Delivery;
@@ -53,7 +53,7 @@ final class RemotePrefetchBuffers {
     /** Returns a new buffer for the subscriber of a delivery; null if its user has no room, or its gateway keeps no buffers. */
     @Nullable
     Buffer tryOpen(Delivery delivery, Delivery.Prefetch prefetch) {
-        Recipient recipient = delivery.recipient();
+        AuthorizedRecipient recipient = delivery.recipient();
         User user = new User(
                 QualifiedName.of(delivery.channel()).account(),
                 recipient == null ? "" : recipient.login().user());

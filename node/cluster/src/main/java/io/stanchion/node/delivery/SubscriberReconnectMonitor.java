@@ -3,7 +3,7 @@ package io.stanchion.node.delivery;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.raftsm.delivery.Delivery;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class SubscriberReconnectMonitor {
     private static final long POLL_NANOS = 100_000_000L;
 
-    private final Clocks clocks;
+    private final LeaderClocks clocks;
     private final LongPredicate isAwaited;
     private final RemotePrefetchBuffers buffers;
     private final TimeSlicedQueue<Runnable> turns;
@@ -32,7 +32,7 @@ final class SubscriberReconnectMonitor {
         private final String account;
         private final MessageBus bus;
         private final Subject inbox;
-        private final @Nullable Recipient recipient;
+        private final @Nullable AuthorizedRecipient recipient;
         /** Null while the inbox has no subscriber. */
         private @Nullable Object destination;
         /** Whether anything was sent that may be lost. */
@@ -42,14 +42,14 @@ final class SubscriberReconnectMonitor {
 
         private boolean isPollQueued;
 
-        InboxState(String account, MessageBus bus, Subject inbox, @Nullable Recipient recipient) {
+        InboxState(String account, MessageBus bus, Subject inbox, @Nullable AuthorizedRecipient recipient) {
             this.account = account;
             this.bus = bus;
             this.inbox = inbox;
             this.recipient = recipient;
         }
 
-        boolean isOfSameUser(@Nullable Recipient other) {
+        boolean isOfSameUser(@Nullable AuthorizedRecipient other) {
             return recipient == null
                     ? other == null
                     : other != null && recipient.login().equals(other.login());
@@ -75,7 +75,7 @@ final class SubscriberReconnectMonitor {
 
     /** @param isAwaited whether anything is pending at a subscription; others are not watched any longer */
     SubscriberReconnectMonitor(
-            Clocks clocks, TimeSlicedQueue<Runnable> turns, RemotePrefetchBuffers buffers, LongPredicate isAwaited) {
+            LeaderClocks clocks, TimeSlicedQueue<Runnable> turns, RemotePrefetchBuffers buffers, LongPredicate isAwaited) {
         this.buffers = buffers;
         this.turns = turns;
         this.clocks = clocks;
@@ -91,7 +91,7 @@ final class SubscriberReconnectMonitor {
     boolean isPresent(Delivery next, MessageBus bus) {
         long subscription = next.subscription();
         Subject inbox = Subject.of(next.inbox());
-        Recipient recipient = next.recipient();
+        AuthorizedRecipient recipient = next.recipient();
         InboxState inboxState = inboxes.get(subscription);
         if (inboxState == null || !inboxState.inbox.equals(inbox) || !inboxState.isOfSameUser(recipient)) {
             inboxState = new InboxState(next.account(), bus, inbox, recipient);

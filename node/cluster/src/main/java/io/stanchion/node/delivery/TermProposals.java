@@ -27,7 +27,7 @@ final class TermProposals {
 
     private final long term;
     private final Proposer proposer;
-    private final Clocks clocks;
+    private final LeaderClocks clocks;
     private final long tickNanos;
     private final DeadlineQueue<CommandProto> due = new DeadlineQueue<>();
     private final CommandProto takeOver;
@@ -48,7 +48,7 @@ final class TermProposals {
     /** When a message of a stream expires next, on the log's clock; each tick reports it anew. */
     private long expiryNanos = Long.MAX_VALUE;
 
-    TermProposals(long term, LeaderSettings settings, Proposer proposer, Clocks clocks) {
+    TermProposals(long term, LeaderSettings settings, Proposer proposer, LeaderClocks clocks) {
         this.term = term;
         this.proposer = proposer;
         this.clocks = clocks;

@@ -13,12 +13,12 @@ final class TimeSlicedQueue<T> {
     private static final int SLICE_TURNS_MAX = 256;
 
     private final FairQueue<T> queue = new FairQueue<>();
-    private final Clocks clocks;
+    private final LeaderClocks clocks;
     private final BooleanSupplier mayRun;
     private final Consumer<T> action;
 
     /** @param mayRun asked before each turn, and once in an empty slice */
-    TimeSlicedQueue(Clocks clocks, BooleanSupplier mayRun, Consumer<T> action) {
+    TimeSlicedQueue(LeaderClocks clocks, BooleanSupplier mayRun, Consumer<T> action) {
         this.clocks = clocks;
         this.mayRun = mayRun;
         this.action = action;

@@ -3,7 +3,7 @@ package io.stanchion.node.peer;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.router.Origin;
+import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.Peer;
 import java.util.List;
 import java.util.Objects;
@@ -22,7 +22,7 @@ record AccountScopedPeer(OutboundMeshStream link, String account) implements Pee
     }
 
     @Override
-    public void forward(Message message, List<Subject> queueGroups, Origin origin) {
+    public void forward(Message message, List<Subject> queueGroups, IngressOrigin origin) {
         link.forward(account, message, queueGroups, origin);
     }
 

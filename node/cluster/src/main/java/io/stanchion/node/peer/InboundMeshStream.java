@@ -7,11 +7,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.EventExecutor;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
-import io.stanchion.gateway.core.router.Origin;
-import io.stanchion.proto.Recipient;
+import io.stanchion.gateway.core.router.IngressOrigin;
+import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.jetstream.NumberedReply;
 import io.stanchion.proto.jetstream.NumberedRequest;
@@ -267,8 +267,8 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
                         recipientOf(routed)));
     }
 
-    private static @Nullable Recipient recipientOf(RoutedMessage routed) {
-        return routed.hasRecipient() ? Recipient.from(routed.getRecipient()) : null;
+    private static @Nullable AuthorizedRecipient recipientOf(RoutedMessage routed) {
+        return routed.hasRecipient() ? AuthorizedRecipient.from(routed.getRecipient()) : null;
     }
 
     private void deliver(RoutedMessage routed) {
@@ -287,14 +287,14 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
                 routed.getHeaderBytes(),
                 content,
                 routed.getTerm() == 0 ? null : new Term(routed.getGroup(), routed.getTerm()),
-                routed.getByClient() ? Sender.remote(routed.getUser(), routed.getRestricted()) : null,
+                routed.getByClient() ? PublishingClient.remote(routed.getUser(), routed.getRestricted()) : null,
                 recipientOf(routed));
         List<Subject> groups = routed.getQueueGroupsCount() == 0
                 ? List.of()
                 : routed.getQueueGroupsList().stream()
                         .map(OutboundMeshStream::subject)
                         .toList();
-        Origin origin = routed.hasOrigin() ? OriginCodec.relayed(routed.getOrigin()) : Origin.MESH;
+        IngressOrigin origin = routed.hasOrigin() ? OriginCodec.relayed(routed.getOrigin()) : IngressOrigin.MESH;
         mesh.routerOf(routed.getAccount()).deliverFromPeer(message, groups, origin);
     }
 

@@ -1,14 +1,14 @@
 package io.stanchion.node.peer;
 
-import io.stanchion.gateway.core.router.Hop;
-import io.stanchion.gateway.core.router.Origin;
+import io.stanchion.gateway.core.router.HopKind;
+import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.proto.peer.OriginProto;
 
 /** Encodes and decodes the origin of interest and messages in frames of the mesh. */
 final class OriginCodec {
     private OriginCodec() {}
 
-    static OriginProto toProto(Origin origin) {
+    static OriginProto toProto(IngressOrigin origin) {
         OriginProto.Kind kind = switch (origin.kind()) {
             case LOCAL, MESH -> OriginProto.Kind.LOCAL;
             case ROUTE -> OriginProto.Kind.ROUTE;
@@ -24,14 +24,14 @@ final class OriginCodec {
     }
 
     /** The origin as the receiving node sees it. */
-    static Origin relayed(OriginProto origin) {
-        Hop kind = switch (origin.getKind()) {
-            case LOCAL -> Hop.LOCAL;
-            case ROUTE -> Hop.ROUTE;
-            case LEAF, UNRECOGNIZED -> Hop.LEAF; // the kind with the fewest rights
-            case HUB -> Hop.HUB;
-            case SUPER_CLUSTER -> Hop.SUPER_CLUSTER;
+    static IngressOrigin relayed(OriginProto origin) {
+        HopKind kind = switch (origin.getKind()) {
+            case LOCAL -> HopKind.LOCAL;
+            case ROUTE -> HopKind.ROUTE;
+            case LEAF, UNRECOGNIZED -> HopKind.LEAF; // the kind with the fewest rights
+            case HUB -> HopKind.HUB;
+            case SUPER_CLUSTER -> HopKind.SUPER_CLUSTER;
         };
-        return new Origin(kind, origin.getLink(), origin.getSpokeCluster(), true);
+        return new IngressOrigin(kind, origin.getLink(), origin.getSpokeCluster(), true);
     }
 }

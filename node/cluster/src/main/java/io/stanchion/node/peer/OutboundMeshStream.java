@@ -11,7 +11,7 @@ import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.router.NextHop;
-import io.stanchion.gateway.core.router.Origin;
+import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.service.RateLimitedLogger;
@@ -177,7 +177,7 @@ final class OutboundMeshStream implements AutoCloseable {
     }
 
     /** See {@link Peer#forward}. */
-    void forward(String account, Message message, List<Subject> queueGroups, Origin origin) {
+    void forward(String account, Message message, List<Subject> queueGroups, IngressOrigin origin) {
         MeshQueue open = queue;
         if (open != null && ChunkedBuffer.isChunked(message.content())) {
             RoutedMessage header = RoutedMessageEncoder.header(account, message, queueGroups, origin)

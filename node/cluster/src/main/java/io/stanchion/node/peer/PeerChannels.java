@@ -6,7 +6,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.stanchion.gateway.net.Transport;
+import io.stanchion.gateway.net.NettySocketTransport;
 import io.stanchion.thread.Threads;
 import java.util.Collection;
 import java.util.Map;
@@ -31,7 +31,7 @@ public final class PeerChannels implements AutoCloseable {
 
     private static final long END_MILLIS_MAX = 2_000;
 
-    private final Transport transport = Transport.best();
+    private final NettySocketTransport transport = NettySocketTransport.best();
     private final PeerTls tls;
     private final Map<String, Connected> channels = new ConcurrentHashMap<>();
 

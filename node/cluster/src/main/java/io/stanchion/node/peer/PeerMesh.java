@@ -6,7 +6,7 @@ import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.core.router.NextHop;
-import io.stanchion.gateway.core.router.Origin;
+import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.net.ClientAddresses;
@@ -302,7 +302,7 @@ public final class PeerMesh implements AutoCloseable {
                         OutboundMeshStream.subject(changed.getPattern()),
                         OutboundMeshStream.subjectOrNull(changed.getQueueGroup()),
                         Login.of(changed.getUser(), changed.getRestricted()),
-                        changed.hasOrigin() ? OriginCodec.relayed(changed.getOrigin()) : Origin.MESH,
+                        changed.hasOrigin() ? OriginCodec.relayed(changed.getOrigin()) : IngressOrigin.MESH,
                         changed.getCount());
     }
 

@@ -8,7 +8,7 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
-import io.stanchion.gateway.net.Transport;
+import io.stanchion.gateway.net.NettySocketTransport;
 import io.stanchion.gateway.security.tls.ReloadableTlsIdentity;
 import io.stanchion.gateway.security.tls.TlsErrors;
 import io.stanchion.gateway.security.tls.TlsIdentity;
@@ -148,7 +148,7 @@ public final class PeerTls {
 
     /** For the Raft port: the security of the peer port, and the kind of sockets that clients get. */
     public TransportSettings forRaft(String host, int port) {
-        Transport transport = Transport.best();
+        NettySocketTransport transport = NettySocketTransport.best();
         Sockets sockets = new Sockets(transport.newIoHandlers(), transport.serverSocket(), transport.socket());
         return new TransportSettings(host, port, sockets, raftSecurity());
     }

@@ -8,13 +8,13 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import io.stanchion.gateway.core.InboxPrefix;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.router.Origin;
+import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.peer.RoutedMessage;
 import java.util.List;
 
@@ -42,21 +42,21 @@ final class RoutedMessageEncoder {
         if (!account.equals(Account.GLOBAL)) {
             routed.setAccount(account);
         }
-        Recipient recipient = page.recipient();
+        AuthorizedRecipient recipient = page.recipient();
         if (recipient != null) {
             routed.setRecipient(recipient.toProto());
         }
         return routed.build();
     }
 
-    static RoutedMessage of(String account, Message message, List<Subject> queueGroups, Origin origin) {
+    static RoutedMessage of(String account, Message message, List<Subject> queueGroups, IngressOrigin origin) {
         return header(account, message, queueGroups, origin)
                 .setContent(bytes(message.content()))
                 .build();
     }
 
     /** All but the content. */
-    static RoutedMessage.Builder header(String account, Message message, List<Subject> queueGroups, Origin origin) {
+    static RoutedMessage.Builder header(String account, Message message, List<Subject> queueGroups, IngressOrigin origin) {
         RoutedMessage.Builder routed = RoutedMessage.newBuilder()
                 .setSubject(AnnouncedInterest.bytes(message.subject()))
                 .setHeaderBytes(message.headerBytes())
@@ -64,13 +64,13 @@ final class RoutedMessageEncoder {
         if (!account.equals(Account.GLOBAL)) {
             routed.setAccount(account);
         }
-        Sender sender = message.sender();
+        PublishingClient sender = message.sender();
         if (sender != null) {
             routed.setUser(userFor(message.subject(), sender))
                     .setImporter(message.importer())
                     .setRestricted(sender.login().isRestricted());
         }
-        Recipient recipient = message.recipient();
+        AuthorizedRecipient recipient = message.recipient();
         if (recipient != null) {
             routed.setRecipient(recipient.toProto());
         }
@@ -92,7 +92,7 @@ final class RoutedMessageEncoder {
     }
 
     /** The other node names the user in its audit log, and checks who sends to an inbox. Other messages save the bytes. */
-    private static String userFor(Subject subject, Sender sender) {
+    private static String userFor(Subject subject, PublishingClient sender) {
         if (subject.startsWith(SYSTEM_REQUEST) || subject.startsWith(MEMBER_REQUEST)) {
             return sender.user();
         }

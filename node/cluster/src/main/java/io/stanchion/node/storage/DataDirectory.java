@@ -43,8 +43,8 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
     static final String PERMISSIONS_HINT = "see that this user may write there, or choose another with dir";
     private static final List<String> DATA = List.of("raft", "db", "install", "serve");
     private static final List<String> OWN_FILES = List.of(
-            Identity.FILE,
-            Identity.FILE + AtomicFileWriter.NEXT,
+            NodeIdentityFile.FILE,
+            NodeIdentityFile.FILE + AtomicFileWriter.NEXT,
             EncryptionKeyCheckFile.NAME,
             ACCOUNTS,
             DirectoryLock.FILE,
@@ -79,7 +79,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
         REMOVED
     }
 
-    private DataDirectory(Path root, DirectoryLock lock, Identity found, String keyCheck) throws IOException {
+    private DataDirectory(Path root, DirectoryLock lock, NodeIdentityFile found, String keyCheck) throws IOException {
         this.quarantine = new QuarantineDirectory(root);
         this.quarantineReason = quarantine.quarantineReason().orElse("");
         this.keyCheck = keyCheck;
@@ -103,9 +103,9 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
         try {
             refuseForeignFiles(root);
             lock = DirectoryLock.take(root);
-            Identity found = Identity.read(root, clusterId, nodeId);
+            NodeIdentityFile found = NodeIdentityFile.read(root, clusterId, nodeId);
             found.check(root, clusterId, nodeId);
-            if (Files.exists(root.resolve(Identity.FILE))) {
+            if (Files.exists(root.resolve(NodeIdentityFile.FILE))) {
                 EncryptionKeyCheckFile.check(root, encryption);
             } else {
                 EncryptionKeyCheckFile.begin(root, encryption);
@@ -136,8 +136,8 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
         try {
             createWritable(root);
             refuseForeignFiles(root);
-            Identity.read(root, clusterId, nodeId).check(root, clusterId, nodeId);
-            if (Files.exists(root.resolve(Identity.FILE))) {
+            NodeIdentityFile.read(root, clusterId, nodeId).check(root, clusterId, nodeId);
+            if (Files.exists(root.resolve(NodeIdentityFile.FILE))) {
                 EncryptionKeyCheckFile.check(root, encryption);
             }
             for (Path directory : missing) { // the innermost first
@@ -156,11 +156,11 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
      * @throws DataDirectoryException if this is not a data directory, or has a format that this version does not know
      */
     public static String clusterOf(Path root) throws IOException {
-        if (!Files.exists(root.resolve(Identity.FILE))) {
+        if (!Files.exists(root.resolve(NodeIdentityFile.FILE))) {
             throw new DataDirectoryException(
                     root + " is neither the data directory of a node nor a directory with backups");
         }
-        return Identity.read(root, "", "").owner().clusterId();
+        return NodeIdentityFile.read(root, "", "").owner().clusterId();
     }
 
     static void createWritable(Path root) throws DataDirectoryException {
@@ -184,11 +184,11 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
                 .filter(name -> !isOwn(name))
                 .sorted()
                 .toList();
-        if (foreign.contains(UNFINISHED_RESTORE) && !Files.exists(root.resolve(Identity.FILE))) {
+        if (foreign.contains(UNFINISHED_RESTORE) && !Files.exists(root.resolve(NodeIdentityFile.FILE))) {
             throw new DataDirectoryException(
                     "data directory " + root + " is incomplete, because a restore into it has not"
                             + " ended; if it was interrupted, run \"stanchion restore\" again");
-        } else if (!foreign.isEmpty() && !Files.exists(root.resolve(Identity.FILE))) {
+        } else if (!foreign.isEmpty() && !Files.exists(root.resolve(NodeIdentityFile.FILE))) {
             throw new DataDirectoryException("data directory " + root + " holds files of another program ("
                     + foreign.get(0) + "); choose an empty one with dir");
         }
@@ -315,8 +315,8 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
         identity.change(self -> self.with(newName(self, address)));
     }
 
-    private static Identity.PeerId newName(Identity self, String address) {
-        return new Identity.PeerId(RaftPeerIds.newId(self.owner().nodeId()), address);
+    private static NodeIdentityFile.PeerId newName(NodeIdentityFile self, String address) {
+        return new NodeIdentityFile.PeerId(RaftPeerIds.newId(self.owner().nodeId()), address);
     }
 
     /** Why this data must not be used; empty if it may be. Any thread. */
@@ -413,7 +413,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
 
     /** After a restore: another node, which has no data yet, is to become a member and copy the data of this one. */
     public void await(String otherNodeId) throws DataDirectoryException {
-        identity.change(self -> self.withKnownNode(otherNodeId, Identity.AWAITED));
+        identity.change(self -> self.withKnownNode(otherNodeId, NodeIdentityFile.AWAITED));
     }
 
     /** Whether this node {@link #await awaits} the other node, and has not seen it as a member yet. */
@@ -449,7 +449,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
         String first = identity.change(self -> self.withKnownNode(otherNodeId, otherDirectoryId))
                 .knownNodes()
                 .get(otherNodeId);
-        boolean hadAnother = first != null && !first.equals(otherDirectoryId) && !first.equals(Identity.AWAITED);
+        boolean hadAnother = first != null && !first.equals(otherDirectoryId) && !first.equals(NodeIdentityFile.AWAITED);
         return hadAnother || identity.present().lastPeerIncarnation(otherNodeId) > 0;
     }
 

@@ -7,16 +7,16 @@ import java.util.function.UnaryOperator;
 final class IdentityFile {
     private final Path root;
     private final Object changing = new Object();
-    private volatile Identity present;
+    private volatile NodeIdentityFile present;
     private boolean isClosed;
 
     /** @param present as it is on disk */
-    IdentityFile(Path root, Identity present) {
+    IdentityFile(Path root, NodeIdentityFile present) {
         this.root = root;
         this.present = present;
     }
 
-    Identity present() {
+    NodeIdentityFile present() {
         return present;
     }
 
@@ -26,10 +26,10 @@ final class IdentityFile {
      * @return the identity before the change
      * @throws DataDirectoryException if the file cannot be written, or is closed
      */
-    Identity change(UnaryOperator<Identity> change) throws DataDirectoryException {
+    NodeIdentityFile change(UnaryOperator<NodeIdentityFile> change) throws DataDirectoryException {
         synchronized (changing) {
-            Identity before = present;
-            Identity next = change.apply(before);
+            NodeIdentityFile before = present;
+            NodeIdentityFile next = change.apply(before);
             if (!next.text().equals(before.text())) {
                 if (isClosed) {
                     throw new DataDirectoryException("data directory " + root + " is closed; this node is stopping");

@@ -75,7 +75,7 @@ public final class LogSalvage {
         return DataDirectory.open(
                 root,
                 DataDirectory.clusterOf(root),
-                Identity.read(root, "", "").owner().nodeId(),
+                NodeIdentityFile.read(root, "", "").owner().nodeId(),
                 encryption,
                 System.currentTimeMillis());
     }

@@ -138,7 +138,7 @@ public final class RaftLogDirectory {
      * @throws DataDirectoryException if its log is not in doubt
      */
     public static void forceVote(Path root) throws IOException {
-        if (!Files.exists(root.resolve(Identity.FILE))) {
+        if (!Files.exists(root.resolve(NodeIdentityFile.FILE))) {
             throw new DataDirectoryException(root + " is not the data directory of a node");
         }
         Optional<String> corruption = new QuarantineDirectory(root).quarantineReason();

@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The other nodes, each of which remembers whom it has met as a real one does. */
-public final class FakePeers implements Membership.Peers {
+public final class FakePeers implements VoterAdmission.Peers {
     final Map<String, Node> nodes = new ConcurrentHashMap<>();
     public final List<String> calls = new CopyOnWriteArrayList<>();
 

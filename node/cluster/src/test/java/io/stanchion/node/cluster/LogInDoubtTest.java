@@ -65,7 +65,7 @@ class LogInDoubtTest extends MembershipFixture {
     @Test
     void shouldAskForTheUpgradeOfANodeThatCannotReportItsLog() throws Exception {
         startWith("a", "b");
-        Membership membership = membership("b");
+        VoterAdmission membership = membership("b");
         others.onCall = () -> stopped = !membership.waitingFor().isEmpty();
         assertThatThrownBy(membership::mayVote).isInstanceOf(InterruptedException.class);
         assertThat(membership.waitingFor()).contains("of b about its log", "upgrade that node");

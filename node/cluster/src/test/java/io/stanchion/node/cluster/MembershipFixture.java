@@ -56,13 +56,13 @@ public abstract class MembershipFixture {
     }
 
     /** It does not wait for silent nodes. */
-    public Membership membership(String... otherNodes) {
+    public VoterAdmission membership(String... otherNodes) {
         return membership(Duration.ZERO, otherNodes);
     }
 
     /** A membership that waits this long for silent nodes before it begins a new cluster. */
-    public Membership membership(Duration timeout, String... otherNodes) {
-        return new Membership(data, self, known(otherNodes), others, () -> stopped, timeout);
+    public VoterAdmission membership(Duration timeout, String... otherNodes) {
+        return new VoterAdmission(data, self, known(otherNodes), others, () -> stopped, timeout);
     }
 
     /** Of a configuration that names these and this node. */

@@ -17,7 +17,7 @@ class MembershipMonitorIT extends MembershipFixture {
     @Test
     void shouldMeetThoseWhoWereDownAtItsStart() throws Exception {
         others.node("c").isUp = false;
-        Membership membership = membership("b", "c");
+        VoterAdmission membership = membership("b", "c");
         assertThat(membership.mayVote()).isTrue();
         membership.complete(place);
         others.node("c").isUp = true;
@@ -93,7 +93,7 @@ class MembershipMonitorIT extends MembershipFixture {
         assertThat(membership("b", "c").isNonMember()).isTrue();
 
         others.calls.clear();
-        Membership again = membership("b", "c");
+        VoterAdmission again = membership("b", "c");
         again.complete(place);
         assertThat(others.calls).containsExactly("state b", "move to b");
         assertThat(others.admitted).isEqualTo(data.raftId());
@@ -109,7 +109,7 @@ class MembershipMonitorIT extends MembershipFixture {
         others.node("b").members = List.of("a", "b", "c");
         others.node("b").ending = "~f00d";
         others.onCall = () -> stopped = others.calls.size() > 4;
-        Membership membership = membership("b");
+        VoterAdmission membership = membership("b");
         membership.monitorMembers(place, onTurn);
         assertThat(turns).isEmpty();
         assertThat(membership.waitingFor()).contains("another node with this node_id");

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Three nodes have stopped, and return in every state and order. Real {@link Membership}s decide on real directories. The test then plays
+ * Three nodes have stopped, and return in every state and order. Real {@link VoterAdmission}s decide on real directories. The test then plays
  * every election that their decisions and the rules of Raft allow. No node remembers a watermark, which is the worst case.
  */
 @EnabledOnOs(OS.LINUX) // elsewhere every crash counts as a power failure
@@ -169,7 +169,7 @@ class RecoveryCasesTest {
     }
 
     /** Asks the other nodes by a call. There is no leader yet. */
-    private final class Node implements Membership.Peers {
+    private final class Node implements VoterAdmission.Peers {
         final State state;
         final DataDirectory data;
         private boolean votes;
@@ -191,7 +191,7 @@ class RecoveryCasesTest {
             PeerAddresses others = new PeerAddresses(data.nodeId(), all, changed -> {});
             hasAsked = false;
             try {
-                votes = new Membership(
+                votes = new VoterAdmission(
                                 data, all.get(IDS.indexOf(data.nodeId())), others, this, () -> hasAsked, Duration.ZERO)
                         .mayVote();
             } catch (CorruptDataException e) {

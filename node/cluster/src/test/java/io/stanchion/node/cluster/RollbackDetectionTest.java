@@ -86,7 +86,7 @@ class RollbackDetectionTest extends MembershipFixture {
     void shouldTakeNothingAmissWhenTheOthersHaveHeardOfItsLastStart() throws Exception {
         beMemberWithALog();
         for (int start = 0; start < 3; start++) {
-            Membership membership = membership("b", "c");
+            VoterAdmission membership = membership("b", "c");
             assertThat(membership.mayVote()).isTrue();
             membership.complete(place);
             others.node("b").heardOf = data.incarnation();
@@ -101,7 +101,7 @@ class RollbackDetectionTest extends MembershipFixture {
         beMemberWithALog();
         others.node("b").isUp = false;
         others.node("c").upAfter = 2;
-        Membership membership = membership("b", "c");
+        VoterAdmission membership = membership("b", "c");
         List<String> waiting = new CopyOnWriteArrayList<>();
         others.onCall = () -> waiting.add(membership.waitingFor());
         assertThat(membership.mayVote()).isTrue();
@@ -135,7 +135,7 @@ class RollbackDetectionTest extends MembershipFixture {
     void shouldDistrustItsDataWhenANodeThatWasDownAtItsStartRemembersMore() throws Exception {
         beMemberWithALog();
         others.node("c").isUp = false;
-        Membership membership = membership("b", "c");
+        VoterAdmission membership = membership("b", "c");
         assertThat(membership.mayVote()).isTrue();
         membership.complete(place);
         others.node("c").isUp = true;
@@ -155,7 +155,7 @@ class RollbackDetectionTest extends MembershipFixture {
         others.node("b").isUp = false;
         others.node("c").isUp = false;
         others.onCall = () -> stopped = others.calls.size() > 8;
-        Membership membership = membership("d", "e");
+        VoterAdmission membership = membership("d", "e");
         assertThatThrownBy(membership::mayVote).isInstanceOf(InterruptedException.class);
         assertThat(membership.waitingFor())
                 .isEqualTo("waiting for 1 of the nodes b, c to report what they have recorded about this node");
@@ -194,7 +194,7 @@ class RollbackDetectionTest extends MembershipFixture {
             others.node(down).isUp = false;
         }
         others.onCall = () -> stopped = others.calls.size() > 12;
-        Membership membership = membership("b", "c", "d", "e");
+        VoterAdmission membership = membership("b", "c", "d", "e");
         assertThatThrownBy(membership::mayVote).isInstanceOf(InterruptedException.class);
         assertThat(membership.waitingFor()).contains("waiting for 1 of the nodes b, c, e");
     }
@@ -203,7 +203,7 @@ class RollbackDetectionTest extends MembershipFixture {
     void shouldTellTheMembersOfItsLogHowFarItIs() throws Exception {
         beMemberWithALog();
         logMembers("a", "b", "d");
-        Membership membership = membership("b", "c");
+        VoterAdmission membership = membership("b", "c");
         assertThat(membership.mayVote()).isTrue();
         membership.complete(place);
         place.term = 1;

@@ -42,7 +42,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** The Raft side of one node: all that is real, but the other nodes are asked by a call instead of over the peer port. */
-final class TestMember implements RoleListener, Membership.Peers, GroupRole, MembershipMonitor.Events {
+final class TestMember implements RoleListener, VoterAdmission.Peers, GroupRole, MembershipMonitor.Events {
     /** Long enough that a busy machine causes no election. */
     static final ElectionTimeouts ELECTIONS = new ElectionTimeouts(2_000, 4_000, 300);
 
@@ -69,7 +69,7 @@ final class TestMember implements RoleListener, Membership.Peers, GroupRole, Mem
     private StanchionStateMachine machine;
     private RaftNode raft;
     private BatchingProposer log;
-    private volatile Membership membership;
+    private volatile VoterAdmission membership;
     private volatile PeerAddresses known;
 
     /** The applied index when the last write began. While it is still the applied index, an entry is on its way. Guarded by this. */
@@ -114,7 +114,7 @@ final class TestMember implements RoleListener, Membership.Peers, GroupRole, Mem
         try {
             log.start();
             DataDirectory own = data; // this node may be started again before the watch of this start ends
-            membership = new Membership(own, self(), known, this, () -> !running || data != own, Duration.ofSeconds(10));
+            membership = new VoterAdmission(own, self(), known, this, () -> !running || data != own, Duration.ofSeconds(10));
             raft.start(membership.mayVote(), loss -> onCorruption(loss.getMessage(), loss));
             membership.complete(this);
             attend(membership);
@@ -138,7 +138,7 @@ final class TestMember implements RoleListener, Membership.Peers, GroupRole, Mem
         Files.writeString(directory.resolve("db").resolve("CURRENT"), "no manifest");
     }
 
-    private void attend(Membership started) {
+    private void attend(VoterAdmission started) {
         new Thread(() -> {
                     try {
                         started.monitorMembers(this, this);
@@ -157,7 +157,7 @@ final class TestMember implements RoleListener, Membership.Peers, GroupRole, Mem
     }
 
     boolean waitsFor(String what) {
-        Membership present = membership;
+        VoterAdmission present = membership;
         return present != null && present.waitingFor().contains(what);
     }
 

@@ -9,7 +9,7 @@ import io.stanchion.gateway.jetstream.JetStreamResources;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.memory.MemoryPlan;
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BeginTermProto;
@@ -107,7 +107,7 @@ final class JetStreamMemoryCostTest {
         for (int i = 0; i < 100; i++) {
             List<ByteString> records = IntStream.range(0, spacing)
                     .mapToObj(offset -> ByteString.copyFromUtf8(offset == 0 ? "s.a" : "s.b"))
-                    .map(subject -> Records.of(StreamRecordCursor.of(subject, ByteString.EMPTY, ByteString.EMPTY)))
+                    .map(subject -> RunRecordCursor.of(StreamRecordCursor.of(subject, ByteString.EMPTY, ByteString.EMPTY)))
                     .toList();
             apply(
                     "S",

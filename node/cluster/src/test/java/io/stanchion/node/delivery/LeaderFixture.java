@@ -116,7 +116,7 @@ final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageRea
 
     LeaderContext context(int requestsMax) {
         RequestClient requests = newRequests(router, requestsMax);
-        Clocks clocks = new Clocks(() -> nowNanos, () -> nowNanos, () -> nowNanos / MILLI + suspendedMillis);
+        LeaderClocks clocks = new LeaderClocks(() -> nowNanos, () -> nowNanos, () -> nowNanos / MILLI + suspendedMillis);
         return new LeaderContext(
                 new AccountBuses(
                         new AccountBuses.Path(router, requests),

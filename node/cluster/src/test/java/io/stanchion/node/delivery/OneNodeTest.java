@@ -10,7 +10,7 @@ import com.google.protobuf.MessageLite;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.RequestClient;
 import io.stanchion.gateway.core.Subject;
@@ -257,7 +257,7 @@ class OneNodeTest {
 
     @Test
     void shouldCloseASessionThatDoesNotAnswer() throws Exception {
-        Interest heart = connect("me");
+        SubscriptionHandle heart = connect("me");
         heart.close();
         pass(30 * SECOND);
         publish("still me");
@@ -271,7 +271,7 @@ class OneNodeTest {
 
     @Test
     void shouldClearMissedHeartbeatsWhenTheClientPings() throws Exception {
-        Interest heart = connect("me");
+        SubscriptionHandle heart = connect("me");
         heart.close();
         pass(30 * SECOND);
         assertThat(machine.state().sessionTable().heartbeatsMissed(connId("me"), Login.ANONYMOUS))
@@ -288,7 +288,7 @@ class OneNodeTest {
 
     @Test
     void shouldLetADeadClientsSuccessorIn() throws Exception {
-        Interest heart = connect("me");
+        SubscriptionHandle heart = connect("me");
         request("_STAN.discover.c", connectRequest("me", "other"));
         assertThat(ConnectResponse.parseFrom(answer()).getError()).isEqualTo("stan: clientID already registered");
         heart.close();
@@ -322,7 +322,7 @@ class OneNodeTest {
                 () -> true,
                 machine,
                 new StanCounters(),
-                new Clocks(clock::now, () -> monotonicNanos, () -> monotonicNanos / 1_000_000),
+                new LeaderClocks(clock::now, () -> monotonicNanos, () -> monotonicNanos / 1_000_000),
                 id -> "",
                 (what, cause) -> {
                     throw new AssertionError(what, cause);
@@ -354,14 +354,14 @@ class OneNodeTest {
         }
     }
 
-    private Interest connect(String clientId) throws Exception {
-        Interest heart = answerHeartbeats(clientId);
+    private SubscriptionHandle connect(String clientId) throws Exception {
+        SubscriptionHandle heart = answerHeartbeats(clientId);
         request("_STAN.discover.c", connectRequest(clientId, clientId));
         assertThat(ConnectResponse.parseFrom(answer()).getError()).isEmpty();
         return heart;
     }
 
-    private Interest answerHeartbeats(String name) {
+    private SubscriptionHandle answerHeartbeats(String name) {
         return router.subscribe(Subject.of("heart." + name), null, SubscriptionScope.CLUSTER, message -> {
             router.publish(new Message(message.reply(), null, 0, Unpooled.EMPTY_BUFFER));
             return true;

@@ -3,18 +3,18 @@ package io.stanchion.node.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.router.NextHop;
-import io.stanchion.gateway.core.router.Origin;
+import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.peer.PrefetchFrame;
 import io.stanchion.proto.peer.PrefetchedMessage;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +32,7 @@ class PrefetchBuffersTest {
     private final PrefetchBuffers prefetchBuffers =
             new PrefetchBuffers(account -> account.isEmpty() ? home : billing, () -> now);
 
-    private Interest subscribe(Router router) {
+    private SubscriptionHandle subscribe(Router router) {
         return router.subscribe(
                 Subject.of("inbox"),
                 null,
@@ -176,7 +176,7 @@ class PrefetchBuffersTest {
     @Test
     void shouldNotCountAMessageThatOnlyAnotherUserListensTo() {
         home.onPeerInterest(new OtherNode(), Subject.of("inbox"), null, new Login("spy", true), 1);
-        Recipient ann = new Recipient(new Login("ann", true));
+        AuthorizedRecipient ann = new AuthorizedRecipient(new Login("ann", true));
 
         prefetchBuffers.onFrame(frame(7, 1, 1, 2).setRecipient(ann.toProto()).build());
 
@@ -196,19 +196,19 @@ class PrefetchBuffersTest {
         }
 
         @Override
-        public void forward(Message message, List<Subject> queueGroups, Origin origin) {
+        public void forward(Message message, List<Subject> queueGroups, IngressOrigin origin) {
             received.add(message.content().toString(StandardCharsets.UTF_8));
         }
 
         @Override
         public void forward(MessagePage page) {
-            page.forEach(message -> forward(message, List.of(), Origin.LOCAL));
+            page.forEach(message -> forward(message, List.of(), IngressOrigin.LOCAL));
         }
     }
 
     @Test
     void shouldNotSayThatAMessageWasGivenWhenNobodyListens() {
-        Interest gone = subscribe(home);
+        SubscriptionHandle gone = subscribe(home);
         prefetchBuffers.onFrame(frame(7, 1, 1, 2).build());
         gone.close();
 

@@ -2,7 +2,7 @@ package io.stanchion.node.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.command.AckProto;
@@ -227,7 +227,7 @@ class PrefetcherTest {
     @Test
     void shouldBeginAnotherBufferWhenTheSubscriberHasReconnected() {
         store(6, 10);
-        Interest second =
+        SubscriptionHandle second =
                 leader.router.subscribe(Subject.of("second"), null, SubscriptionScope.CLUSTER, message -> true);
         leader.perform(new MemberChanged(
                 new ConsumerState(1, 9, "orders", 1, 6, "d", "", 0, 4_096),

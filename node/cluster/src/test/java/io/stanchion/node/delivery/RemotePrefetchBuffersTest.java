@@ -3,7 +3,7 @@ package io.stanchion.node.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.raftsm.delivery.Delivery;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ class RemotePrefetchBuffersTest {
     private long takeAll(String user) {
         leader.prefetchNode = "b";
         Delivery.Prefetch limits = new Delivery.Prefetch("ack", 1, 64);
-        Recipient recipient = new Recipient(new Login(user, false), "orders", "", "ack");
+        AuthorizedRecipient recipient = new AuthorizedRecipient(new Login(user, false), "orders", "", "ack");
         Delivery delivery = new Delivery(1, "inbox", 9, "orders", 1, 1, 0, 0, limits, recipient);
         long bytes = 0;
         for (var next = buffers.tryOpen(delivery, limits); next != null; next = buffers.tryOpen(delivery, limits)) {

@@ -8,7 +8,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.RequestClient;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.router.Origin;
+import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.stan.StanCounters;
@@ -168,15 +168,15 @@ final class SimulatedCluster implements DeliveryGateways {
         }
 
         @Override
-        public void forward(Message message, List<Subject> queueGroups, Origin origin) {
+        public void forward(Message message, List<Subject> queueGroups, IngressOrigin origin) {
             byte[] content = ByteBufUtil.getBytes(message.content());
             Message copy = new Message(message.subject(), null, 0, Unpooled.wrappedBuffer(content), message.term());
-            send(() -> to.router.deliverFromPeer(copy, queueGroups, Origin.MESH));
+            send(() -> to.router.deliverFromPeer(copy, queueGroups, IngressOrigin.MESH));
         }
 
         @Override
         public void forward(MessagePage page) {
-            page.forEach(message -> forward(message, List.of(), Origin.LOCAL));
+            page.forEach(message -> forward(message, List.of(), IngressOrigin.LOCAL));
         }
     }
 
@@ -303,7 +303,7 @@ final class SimulatedCluster implements DeliveryGateways {
                 () -> now >= unheardUntil,
                 machine,
                 new StanCounters(),
-                new Clocks(() -> now, () -> now, () -> now / MILLI),
+                new LeaderClocks(() -> now, () -> now, () -> now / MILLI),
                 id -> "",
                 (what, cause) -> {
                     throw new AssertionError(what, cause);

@@ -2,7 +2,7 @@ package io.stanchion.node.delivery;
 
 import static io.stanchion.node.delivery.LeaderFixture.MILLI;
 
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
@@ -107,7 +107,7 @@ final class SimulatedSubscriber {
 
         void listen(Subject inbox) {
             unsubscribe.run();
-            Interest interest = router.subscribe(inbox, null, SubscriptionScope.CLUSTER, this);
+            SubscriptionHandle interest = router.subscribe(inbox, null, SubscriptionScope.CLUSTER, this);
             node.announce(inbox, 1);
             unsubscribe = () -> {
                 interest.close();

@@ -2,12 +2,12 @@ package io.stanchion.node.delivery;
 
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishOrderBarrier;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.proto.Login;
 
 /** A client that may do everything. */
-record StubSender(String user) implements Sender {
+record StubSender(String user) implements PublishingClient {
     @Override
     public Permissions permissions() {
         return Permissions.ALL;

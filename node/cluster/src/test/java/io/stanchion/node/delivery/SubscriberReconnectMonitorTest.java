@@ -6,12 +6,12 @@ import static io.stanchion.node.delivery.LeaderFixture.stored;
 import static io.stanchion.node.delivery.LeaderFixture.subscribed;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
-import io.stanchion.gateway.core.router.Origin;
+import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.stan.MsgProto;
@@ -55,7 +55,7 @@ class SubscriberReconnectMonitorTest {
 
     @Test
     void shouldGiveEverythingPendingAgainWhenASubscriberReturnsToAnotherSocket() {
-        Interest before = listen("inbox");
+        SubscriptionHandle before = listen("inbox");
         leader.perform(subscribed(1, "inbox", 2));
         before.close();
         leader.pass(LOOK);
@@ -107,7 +107,7 @@ class SubscriberReconnectMonitorTest {
 
     @Test
     void shouldKeepTheDeadlineOfWhatTheSubscriberWasGivenWellBeforeItWentAway() {
-        Interest before = listen("inbox");
+        SubscriptionHandle before = listen("inbox");
         leader.perform(subscribed(1, "inbox", 2));
         leader.pass(10 * SECOND);
         leader.perform(stored(3));
@@ -125,7 +125,7 @@ class SubscriberReconnectMonitorTest {
     void shouldSendNothingTwiceToASubscriberThatNeverWentAway() {
         List<MsgProto> received = leader.subscribe("inbox");
         leader.perform(subscribed(1, "inbox", 10));
-        Interest other = listen("another.inbox");
+        SubscriptionHandle other = listen("another.inbox");
         leader.pass(LOOK);
         other.close();
         for (int i = 0; i < 50; i++) {
@@ -140,7 +140,7 @@ class SubscriberReconnectMonitorTest {
         CountingPeer b = new CountingPeer("b");
         leader.router.onPeerInterest(b, Subject.of("inbox"), null, Login.ANONYMOUS, 1);
         leader.perform(subscribed(1, "inbox", 10));
-        Interest all = listen(">");
+        SubscriptionHandle all = listen(">");
         leader.pass(LOOK);
         leader.router.onPeerInterest(b, Subject.of(">"), null, Login.ANONYMOUS, 1);
         leader.pass(LOOK);
@@ -229,7 +229,7 @@ class SubscriberReconnectMonitorTest {
         assertThat(sequences(received)).containsExactly(1L, 2L, 3L);
     }
 
-    private Interest listen(String pattern) {
+    private SubscriptionHandle listen(String pattern) {
         return leader.router.subscribe(Subject.of(pattern), null, SubscriptionScope.CLUSTER, message -> true);
     }
 
@@ -261,7 +261,7 @@ class SubscriberReconnectMonitorTest {
         }
 
         @Override
-        public void forward(Message message, List<Subject> queueGroups, Origin origin) {
+        public void forward(Message message, List<Subject> queueGroups, IngressOrigin origin) {
             messages++;
         }
 

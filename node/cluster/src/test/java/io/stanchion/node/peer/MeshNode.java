@@ -1,9 +1,9 @@
 package io.stanchion.node.peer;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Accounts;
@@ -112,7 +112,7 @@ public final class MeshNode implements AutoCloseable {
         return received;
     }
 
-    private Interest subscribe(String pattern, String queueGroup, Received received) {
+    private SubscriptionHandle subscribe(String pattern, String queueGroup, Received received) {
         Subject group = queueGroup == null ? null : Subject.of(queueGroup);
         return router.subscribe(Subject.of(pattern), group, SubscriptionScope.CLUSTER, received);
     }
@@ -123,7 +123,7 @@ public final class MeshNode implements AutoCloseable {
 
     public static Message message(String subject, String text) {
         byte[] content = text.getBytes(StandardCharsets.UTF_8);
-        return new Message(Subject.of(subject), null, 0, Unpooled.wrappedBuffer(content), null, Sender.remote("me"));
+        return new Message(Subject.of(subject), null, 0, Unpooled.wrappedBuffer(content), null, PublishingClient.remote("me"));
     }
 
     public boolean hasInterest(String subject) {

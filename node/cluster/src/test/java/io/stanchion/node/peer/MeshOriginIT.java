@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.AccountLink;
-import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.core.router.LinkPeer;
 import io.stanchion.proto.Login;
 import java.io.IOException;
@@ -76,7 +76,7 @@ class MeshOriginIT {
         private final AccountLink link;
 
         LeafNode(MeshNode hub, String cluster) {
-            link = hub.accounts.global().attach(Hop.LEAF, cluster, Login.ANONYMOUS, this);
+            link = hub.accounts.global().attach(HopKind.LEAF, cluster, Login.ANONYMOUS, this);
         }
 
         @Override

@@ -8,7 +8,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Term;
@@ -137,7 +137,7 @@ class PeerMeshIT {
         long before = a.mesh.statuses(there).sent().messages();
 
         Subject subject = Subject.of("$SYS.REQ.SERVER.PING");
-        Message request = new Message(subject, null, 0, Unpooled.EMPTY_BUFFER, null, Sender.remote("admin"));
+        Message request = new Message(subject, null, 0, Unpooled.EMPTY_BUFFER, null, PublishingClient.remote("admin"));
         assertThat(a.accounts.system().router().publish(request)).isTrue();
 
         awaitThat(() -> users.equals(List.of("admin")));

@@ -1,6 +1,6 @@
 package io.stanchion.node.peer;
 
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subscriber;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class Received implements Subscriber {
     private final Queue<String> texts = new ConcurrentLinkedQueue<>();
     private final AtomicInteger count = new AtomicInteger();
-    public volatile Interest interest;
+    public volatile SubscriptionHandle interest;
 
     @Override
     public boolean deliver(Message message) {

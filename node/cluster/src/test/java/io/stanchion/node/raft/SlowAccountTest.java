@@ -2,7 +2,7 @@ package io.stanchion.node.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.TickProto;
@@ -26,7 +26,7 @@ class SlowAccountTest extends LogFixture {
     }
 
     private static int messagesOf(CommandProto command) {
-        return Records.count(command.getAppend().getRecords());
+        return RunRecordCursor.count(command.getAppend().getRecords());
     }
 
     private int inFlightOf(String account) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.proto.JetStreamError;
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
@@ -128,7 +128,7 @@ class StreamAppendBuilderTest {
                 .isEqualTo(CommandProto.newBuilder()
                         .setStream(first.command().toBuilder()
                                 .setPublish(PublishProto.newBuilder()
-                                        .setRecords(Records.of(first.record).concat(Records.of(second.record)))
+                                        .setRecords(RunRecordCursor.of(first.record).concat(RunRecordCursor.of(second.record)))
                                         .addConditions(PublishConditions.newBuilder()
                                                 .setIndex(1)
                                                 .setWrongStream(true))))

@@ -1,6 +1,6 @@
 package io.stanchion.node.config;
 
-import io.stanchion.gateway.core.account.AccountRules;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import java.util.Map;
 import java.util.Set;
 
@@ -14,7 +14,7 @@ import java.util.Set;
  * @param resolver the source of account JWTs in operator mode
  */
 public record AccountsConfig(
-        Map<String, AccountRules> rules,
+        Map<String, AccountLimitsAndImports> rules,
         String system,
         String streaming,
         Set<String> moreStreaming,

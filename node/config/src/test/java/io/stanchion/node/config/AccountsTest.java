@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
-import io.stanchion.gateway.core.account.AccountRules;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.core.account.Import.Kind;
 import io.stanchion.gateway.core.account.Import.Responses;
@@ -98,9 +98,9 @@ class AccountsTest {
                 }
                 """;
         NodeConfig config = file.load(text);
-        AccountRules shop = config.accounts().rules().get("SHOP");
+        AccountLimitsAndImports shop = config.accounts().rules().get("SHOP");
 
-        assertThat(shop.limits()).isEqualTo(new AccountRules.Limits(5, Integer.MAX_VALUE, 1024));
+        assertThat(shop.limits()).isEqualTo(new AccountLimitsAndImports.Limits(5, Integer.MAX_VALUE, 1024));
         assertThat(shop.imports())
                 .containsExactly(
                         imported(Kind.STREAM, "news.*.new", "from.news.*.new", Responses.DEFAULT),

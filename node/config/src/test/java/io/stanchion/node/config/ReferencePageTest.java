@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.node.config.settings.Setting;
 import io.stanchion.node.config.settings.Setting.Section;
-import io.stanchion.node.config.settings.Settings;
+import io.stanchion.node.config.settings.SettingDefinitions;
 import io.stanchion.testkit.Documents;
 import io.stanchion.testkit.TestOperator;
 import java.io.IOException;
@@ -54,8 +54,8 @@ class ReferencePageTest {
     @Test
     void shouldListEverySettingWithItsFlags() {
         Map<String, Set<String>> expected = new TreeMap<>();
-        for (Setting<?> setting : Settings.ALL) {
-            if (!setting.names().isEmpty() && !setting.equals(Settings.ACK_WAIT_MILLIS)) { // for tests only
+        for (Setting<?> setting : SettingDefinitions.ALL) {
+            if (!setting.names().isEmpty() && !setting.equals(SettingDefinitions.ACK_WAIT_MILLIS)) { // for tests only
                 expected.put(setting.section().pathOf(setting.name()), new TreeSet<>(setting.flags()));
             }
         }

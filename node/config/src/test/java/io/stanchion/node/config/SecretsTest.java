@@ -6,7 +6,7 @@ import io.stanchion.gateway.external.ExternalNatsConfig;
 import io.stanchion.node.config.security.AccountsType;
 import io.stanchion.node.config.settings.Setting;
 import io.stanchion.node.config.settings.Setting.Section;
-import io.stanchion.node.config.settings.Settings;
+import io.stanchion.node.config.settings.SettingDefinitions;
 import io.stanchion.node.config.settings.UnsupportedSetting;
 import io.stanchion.node.config.settings.UnsupportedSettings;
 import java.io.IOException;
@@ -83,19 +83,19 @@ class SecretsTest {
 
     static Stream<Setting<?>> secrets() {
         return Stream.concat(
-                        Settings.ALL.stream(),
+                        SettingDefinitions.ALL.stream(),
                         UnsupportedSettings.all().stream().map(UnsupportedSetting::setting))
                 .filter(Setting::mayHoldSecret);
     }
 
     static Stream<Setting<?>> all() {
         return Stream.concat(
-                Settings.ALL.stream(), UnsupportedSettings.all().stream().map(UnsupportedSetting::setting));
+                SettingDefinitions.ALL.stream(), UnsupportedSettings.all().stream().map(UnsupportedSetting::setting));
     }
 
     @Test
     void shouldKnowWhichSettingsAreSecret() {
-        assertThat(Settings.ALL.stream().filter(Setting::isSecret).flatMap(setting -> setting.names().stream()))
+        assertThat(SettingDefinitions.ALL.stream().filter(Setting::isSecret).flatMap(setting -> setting.names().stream()))
                 .containsExactlyInAnyOrder(
                         "authorization",
                         "accounts",

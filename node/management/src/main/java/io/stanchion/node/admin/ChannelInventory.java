@@ -3,7 +3,7 @@ package io.stanchion.node.admin;
 import static java.util.Objects.requireNonNull;
 import static java.util.function.Function.identity;
 
-import io.stanchion.node.delivery.Leadership;
+import io.stanchion.node.delivery.LeaderTermLifecycle;
 import io.stanchion.proto.admin.ChannelInfo;
 import io.stanchion.proto.admin.ClientInfo;
 import io.stanchion.proto.admin.ConsumerInfo;
@@ -44,7 +44,7 @@ public final class ChannelInventory {
 
     private final ReplicaView replica;
     private final TimestampCache storedTimes;
-    private final Leadership leadership;
+    private final LeaderTermLifecycle leadership;
     private final ClientLocator clientLocator;
     private final LongSupplier logNanos;
 
@@ -52,7 +52,7 @@ public final class ChannelInventory {
     public ChannelInventory(
             ReplicaView replica,
             MessageReader messages,
-            Leadership leadership,
+            LeaderTermLifecycle leadership,
             ClientLocator clientLocator,
             LongSupplier logNanos) {
         this.replica = replica;

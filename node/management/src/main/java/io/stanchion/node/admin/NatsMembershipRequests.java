@@ -2,10 +2,10 @@ package io.stanchion.node.admin;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.SubscriptionScope;
@@ -56,7 +56,7 @@ public final class NatsMembershipRequests implements AutoCloseable {
     private final AdminCalls calls;
     private final BooleanSupplier needsLogin;
     private final ThreadPoolExecutor thread;
-    private final List<Interest> interests;
+    private final List<SubscriptionHandle> interests;
 
     private interface Change {
         ChangeRequest.Builder of(String nodeId) throws AdminException;
@@ -85,7 +85,7 @@ public final class NatsMembershipRequests implements AutoCloseable {
                         nodeId -> ChangeRequest.newBuilder().setRemove(nodeId)));
     }
 
-    private Interest serve(String subject, String verb, Change change) {
+    private SubscriptionHandle serve(String subject, String verb, Change change) {
         return bus.subscribe(Subject.of(subject), null, SubscriptionScope.NODE, message -> {
             if (message.recipient() != null) {
                 return false; // a streaming client has named this subject as its inbox
@@ -116,7 +116,7 @@ public final class NatsMembershipRequests implements AutoCloseable {
     }
 
     /** A user without permissions, or with a wildcard such as {@code _STAN.>}, is an ordinary client. */
-    private static boolean isPermitted(@Nullable Sender sender, Subject subject) {
+    private static boolean isPermitted(@Nullable PublishingClient sender, Subject subject) {
         SubjectRules rules =
                 sender == null ? SubjectRules.NONE : sender.permissions().publish();
         List<SubjectRules.Entry> allowed = rules.allow();
@@ -139,7 +139,7 @@ public final class NatsMembershipRequests implements AutoCloseable {
         return NODE_ID.matcher(payload).matches() ? payload : "";
     }
 
-    private static String who(@Nullable Sender sender) {
+    private static String who(@Nullable PublishingClient sender) {
         return (sender == null || sender.user().isEmpty() ? "a client" : sender.user()) + " over NATS";
     }
 
@@ -193,7 +193,7 @@ public final class NatsMembershipRequests implements AutoCloseable {
 
     @Override
     public void close() {
-        interests.forEach(Interest::close);
+        interests.forEach(SubscriptionHandle::close);
         thread.shutdownNow();
     }
 }

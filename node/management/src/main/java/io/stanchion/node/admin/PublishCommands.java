@@ -3,7 +3,7 @@ package io.stanchion.node.admin;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.LargeMessageUpload;
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.admin.MessagePart;
 import io.stanchion.proto.admin.PublishRequest;
 import io.stanchion.proto.admin.Refused;
@@ -76,7 +76,7 @@ record PublishCommands(List<CommandProto> commands, int messages) {
 
     private static CommandProto.Builder append(String channel, List<ByteString> payloads) {
         List<ByteString> records = payloads.stream()
-                .map(payload -> Records.of(
+                .map(payload -> RunRecordCursor.of(
                         MsgProto.newBuilder().setData(payload).build().toByteString()))
                 .toList();
         return CommandProto.newBuilder()

@@ -28,7 +28,7 @@ final class AccountPages {
     }
 
     /** The names of all accounts, or one account with its statistics. */
-    public Page accounts(QueryParameters query) throws BadQueryException {
+    public MonitorResponse accounts(QueryParameters query) throws BadQueryException {
         String name = query.text("acc");
         Accounts accounts = node.accounts();
         if (!name.isEmpty() && !accounts.contains(name)) {

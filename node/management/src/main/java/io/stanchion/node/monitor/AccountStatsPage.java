@@ -20,7 +20,7 @@ public final class AccountStatsPage {
     }
 
     /** Accounts without clients are left out, unless the query has {@code unused=1}. */
-    public Page accounts(QueryParameters query) throws BadQueryException {
+    public MonitorResponse accounts(QueryParameters query) throws BadQueryException {
         boolean withUnused = query.flag("unused");
         String name = query.text("acc");
         ServerLinksStatus network = node.network();

@@ -99,7 +99,7 @@ final class AdminApi {
         return path.length() <= ROOT.length() + 1 ? "" : path.substring(ROOT.length() + 1);
     }
 
-    Page answer(ApiRequest request) {
+    MonitorResponse answer(ApiRequest request) {
         try {
             access.checkOrigin(request);
             String word = word(request);
@@ -109,26 +109,26 @@ final class AdminApi {
                 default -> {
                     NamedAdminRequest named = NamedAdminRequest.of(word)
                             .orElseThrow(() -> new DeniedException(
-                                    Page.NOT_FOUND, "there is no request \"" + word + "\"; " + root + " lists them"));
+                                    MonitorResponse.NOT_FOUND, "there is no request \"" + word + "\"; " + root + " lists them"));
                     yield answer(named, request);
                 }
             };
         } catch (DeniedException e) {
             return refusal(e.status(), String.valueOf(e.getMessage()), "");
         } catch (BadParameterException e) {
-            return refusal(Page.BAD_REQUEST, String.valueOf(e.getMessage()), kind(Refused.INVALID));
+            return refusal(MonitorResponse.BAD_REQUEST, String.valueOf(e.getMessage()), kind(Refused.INVALID));
         } catch (IOException e) {
             throw new UncheckedIOException("writing to memory cannot fail", e);
         }
     }
 
-    private Page answer(NamedAdminRequest named, ApiRequest request) throws IOException, DeniedException {
+    private MonitorResponse answer(NamedAdminRequest named, ApiRequest request) throws IOException, DeniedException {
         boolean isChange = named.kind() == Kind.CHANGE;
         if (!hasMethodOf(named, request)) {
             String method = isChange ? "POST" : "GET";
             Map<String, String> headers = new HashMap<>(HEADERS);
             headers.put("allow", isChange ? method : "GET, HEAD");
-            return refusal(Page.METHOD_NOT_ALLOWED, named.word() + " needs the method " + method, "")
+            return refusal(MonitorResponse.METHOD_NOT_ALLOWED, named.word() + " needs the method " + method, "")
                     .with(headers);
         }
         String caller = named.kind() == Kind.QUERY ? "" : access.adminOf(request);
@@ -147,17 +147,17 @@ final class AdminApi {
         String type = request.header(HttpHeaderNames.CONTENT_TYPE).toLowerCase(Locale.ROOT);
         if (!type.equals(JSON) && !type.startsWith(JSON + ";")) {
             throw new DeniedException(
-                    Page.UNSUPPORTED_TYPE, "send the parameters as JSON, with the header Content-Type: " + JSON);
+                    MonitorResponse.UNSUPPORTED_TYPE, "send the parameters as JSON, with the header Content-Type: " + JSON);
         }
         return RequestJson.parameters(request.body());
     }
 
     private static int status(Refused kind) {
         return switch (kind) {
-            case INVALID -> Page.BAD_REQUEST;
-            case UNKNOWN -> Page.NOT_FOUND;
-            case UNAVAILABLE -> Page.UNAVAILABLE;
-            default -> Page.CONFLICT;
+            case INVALID -> MonitorResponse.BAD_REQUEST;
+            case UNKNOWN -> MonitorResponse.NOT_FOUND;
+            case UNAVAILABLE -> MonitorResponse.UNAVAILABLE;
+            default -> MonitorResponse.CONFLICT;
         };
     }
 
@@ -165,21 +165,21 @@ final class AdminApi {
         return refused.name().toLowerCase(Locale.ROOT);
     }
 
-    private static Page page(String json) {
-        return Page.json(Page.OK, json).with(HEADERS);
+    private static MonitorResponse page(String json) {
+        return MonitorResponse.json(MonitorResponse.OK, json).with(HEADERS);
     }
 
-    private static Page refusal(int status, String reason, String kind) {
+    private static MonitorResponse refusal(int status, String reason, String kind) {
         String body = RecordJsonWriter.compact(new Refusal(reason, kind));
         Map<String, String> headers = new HashMap<>(HEADERS);
-        if (status == Page.UNAUTHORIZED) {
+        if (status == MonitorResponse.UNAUTHORIZED) {
             headers.put("www-authenticate", "Basic realm=\"Stanchion\", charset=\"UTF-8\"");
         }
-        return Page.json(status, body).with(headers);
+        return MonitorResponse.json(status, body).with(headers);
     }
 
     /** Reports whether the user of the web UI may read messages and make changes, before the user tries. */
-    private Page whoAmI(ApiRequest request) throws DeniedException {
+    private MonitorResponse whoAmI(ApiRequest request) throws DeniedException {
         String operator = "";
         String reason = "";
         try {

@@ -67,7 +67,7 @@ final class AdminApiAuthorizer {
     void checkOrigin(ApiRequest request) throws DeniedException {
         if (isForeign(request)) {
             throw new DeniedException(
-                    Page.FORBIDDEN,
+                    MonitorResponse.FORBIDDEN,
                     "the pages of other servers may not use this API; a proxy in between must pass on the header Host");
         }
     }
@@ -116,7 +116,7 @@ final class AdminApiAuthorizer {
         }
         if (!present.httpAdmins().hasUsers()) {
             throw new DeniedException(
-                    Page.FORBIDDEN,
+                    MonitorResponse.FORBIDDEN,
                     "this node has logins, so messages and changes are only for the users in http_admins, and there"
                             + " are none; add one to the configuration, or use the command stanchion");
         }
@@ -126,17 +126,17 @@ final class AdminApiAuthorizer {
     private User logIn(ApiRequest request, Authenticator admins) throws DeniedException {
         Credentials shown = credentials(request);
         if (shown.isEmpty()) {
-            throw new DeniedException(Page.UNAUTHORIZED, "log in as a user from http_admins (HTTP Basic)");
+            throw new DeniedException(MonitorResponse.UNAUTHORIZED, "log in as a user from http_admins (HTTP Basic)");
         }
         if (loginThrottle.areTooMany(request.client())) {
             throw new DeniedException(
-                    Page.TOO_MANY_REQUESTS,
+                    MonitorResponse.TOO_MANY_REQUESTS,
                     "too many wrong logins from " + request.client().getHostAddress() + "; try again in a few seconds");
         }
         User user = admins.find(shown, "");
         if (user == null) {
             countFailedLogin(request);
-            throw new DeniedException(Page.UNAUTHORIZED, "wrong user or password; only the users in http_admins count");
+            throw new DeniedException(MonitorResponse.UNAUTHORIZED, "wrong user or password; only the users in http_admins count");
         }
         return user;
     }
@@ -155,13 +155,13 @@ final class AdminApiAuthorizer {
     private static void checkLocal(ApiRequest request) throws DeniedException {
         if (!request.client().isLoopbackAddress() || request.isOldHttp() || isForwarded(request)) {
             throw new DeniedException(
-                    Page.FORBIDDEN,
+                    MonitorResponse.FORBIDDEN,
                     "without logins, a node shows messages and takes changes only from its own machine; add a user to"
                             + " http_admins in the configuration");
         }
         if (!LOOPBACK.matcher(request.header(HttpHeaderNames.HOST)).matches()) {
             throw new DeniedException(
-                    Page.FORBIDDEN, "without logins, this works only under the address 127.0.0.1 or localhost");
+                    MonitorResponse.FORBIDDEN, "without logins, this works only under the address 127.0.0.1 or localhost");
         }
     }
 

@@ -61,7 +61,7 @@ final class ConnectionPages {
         this.clock = clock;
     }
 
-    Page connections(QueryParameters query) throws BadQueryException {
+    MonitorResponse connections(QueryParameters query) throws BadQueryException {
         State state = state(query.text("state"));
         Instant now = clock.instant();
         Comparator<ConnectionStatus> order = order(query.text("sort"), state, now);
@@ -174,8 +174,8 @@ final class ConnectionPages {
                 status.stop(),
                 status.stop() == null ? null : status.reason(),
                 status.roundTripNanos() > 0 ? GoDuration.print(Duration.ofNanos(status.roundTripNanos())) : null,
-                Uptime.print(uptime(status, now)),
-                Uptime.print(idle(status, now)),
+                UptimeFormat.print(uptime(status, now)),
+                UptimeFormat.print(idle(status, now)),
                 Usage.of(status),
                 login,
                 subjects.stream()
@@ -202,7 +202,7 @@ final class ConnectionPages {
                 status.connectionId());
     }
 
-    Page subscriptions(QueryParameters query) throws BadQueryException {
+    MonitorResponse subscriptions(QueryParameters query) throws BadQueryException {
         boolean listed = query.flag("subs");
         int offset = query.offset();
         int limit = query.limit();

@@ -23,13 +23,13 @@ public final class GoStyleJsonPrinter {
     private GoStyleJsonPrinter() {}
 
     /** A page that would be too large is refused with a text. */
-    static Page page(MemoryPlan memory, Json.Fields fields) {
+    static MonitorResponse page(MemoryPlan memory, Json.Fields fields) {
         BoundedPageWriter text = new BoundedPageWriter(memory);
         try {
-            return Page.json(Page.OK, Json.print(text, PRINTER.createInstance(), fields));
+            return MonitorResponse.json(MonitorResponse.OK, Json.print(text, PRINTER.createInstance(), fields));
         } catch (BoundedPageWriter.TooLargeException e) {
-            return Page.text(
-                    Page.BAD_REQUEST,
+            return MonitorResponse.text(
+                    MonitorResponse.BAD_REQUEST,
                     "text/plain",
                     "this page would be larger than " + (text.bytesMax() >> 20)
                             + " MB; ask for a part with limit and offset, leave out subs, or raise STANCHION_HEAP\n");

@@ -50,7 +50,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                     "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
-    private final Pages pages;
+    private final MonitorEndpoints pages;
     private final AdminApi api;
     private final PageThreads threads;
     private final IdleConnections idle;
@@ -69,7 +69,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private long arrivalNanos;
 
     HttpConnection(
-            Pages pages, AdminApi api, PageThreads threads, IdleConnections idle, HttpDecoderFlowControl throttle) {
+            MonitorEndpoints pages, AdminApi api, PageThreads threads, IdleConnections idle, HttpDecoderFlowControl throttle) {
         this.throttle = throttle;
         this.idle = idle;
         this.pages = pages;
@@ -122,7 +122,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         try {
             RequestTarget target = RequestTarget.parse(request.uri()).tryBelow(pages.basePath());
             if (target == null) {
-                send(ctx, response(Page.notFound()));
+                send(ctx, response(MonitorResponse.notFound()));
             } else if (AdminApi.isAt(target.path())) {
                 ApiRequest asked = ApiRequest.of(
                         request, target, (InetSocketAddress) ctx.channel().remoteAddress());
@@ -134,14 +134,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             } else if (!request.method().equals(HttpMethod.GET)
                     && !request.method().equals(HttpMethod.HEAD)) {
                 FullHttpResponse refusal =
-                        response(Page.text(Page.METHOD_NOT_ALLOWED, "text/plain", "only GET is understood\n"));
+                        response(MonitorResponse.text(MonitorResponse.METHOD_NOT_ALLOWED, "text/plain", "only GET is understood\n"));
                 refusal.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD");
                 send(ctx, refusal);
             } else {
                 threads.of(target).execute(() -> answer(ctx, target, () -> pages.get(target)));
             }
         } catch (BadQueryException e) {
-            send(ctx, response(Page.text(Page.BAD_REQUEST, "text/plain", e.reason())));
+            send(ctx, response(MonitorResponse.text(MonitorResponse.BAD_REQUEST, "text/plain", e.reason())));
         } catch (RejectedExecutionException e) {
             ctx.close(); // the server is being closed, or too many wait for this page
         }
@@ -165,7 +165,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private void refuse(ChannelHandlerContext ctx, HttpResponseStatus status) {
         isWaitingForRequest = false;
         isLastRequest = true;
-        FullHttpResponse refusal = response(Page.text(status.code(), "text/plain", status.toString()));
+        FullHttpResponse refusal = response(MonitorResponse.text(status.code(), "text/plain", status.toString()));
         refusal.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         send(ctx, refusal);
     }
@@ -176,12 +176,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
      *
      * <p>A login that has failed is answered late, like that of a client, so that the timing does not reveal which users exist.
      */
-    private void answer(ChannelHandlerContext ctx, RequestTarget target, Supplier<Page> maker) {
-        Page page = make(target, maker);
+    private void answer(ChannelHandlerContext ctx, RequestTarget target, Supplier<MonitorResponse> maker) {
+        MonitorResponse page = make(target, maker);
         FullHttpResponse response = response(page);
         int bytes = response.content().readableBytes();
         long passed = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - arrivalNanos);
-        long delay = page.status() == Page.UNAUTHORIZED ? Math.max(0, FAILED_LOGIN_MILLIS - passed) : 0;
+        long delay = page.status() == MonitorResponse.UNAUTHORIZED ? Math.max(0, FAILED_LOGIN_MILLIS - passed) : 0;
         try {
             Future<?> counted = ctx.executor().schedule(() -> send(ctx, response), delay, TimeUnit.MILLISECONDS);
             if (bytes > IdleConnections.SMALL_ANSWER_BYTES_MAX) {
@@ -194,16 +194,16 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
     }
 
-    private static Page make(RequestTarget target, Supplier<Page> maker) {
+    private static MonitorResponse make(RequestTarget target, Supplier<MonitorResponse> maker) {
         try {
             return maker.get();
         } catch (RuntimeException e) {
             log.warn("monitoring request failed path={}", target.path(), e);
-            return Page.text(Page.FAILED, "text/plain", "500 Internal Server Error\n");
+            return MonitorResponse.text(MonitorResponse.FAILED, "text/plain", "500 Internal Server Error\n");
         }
     }
 
-    private static FullHttpResponse response(Page page) {
+    private static FullHttpResponse response(MonitorResponse page) {
         FullHttpResponse response = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1,
                 HttpResponseStatus.valueOf(page.status()),

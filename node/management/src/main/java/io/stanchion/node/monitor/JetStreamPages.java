@@ -77,7 +77,7 @@ public final class JetStreamPages {
         return node.jetStream().map(inventory -> new JetStreamPages(nodeInfo, node, inventory));
     }
 
-    Page server(QueryParameters query, InstantSource clock) throws BadQueryException {
+    MonitorResponse server(QueryParameters query, InstantSource clock) throws BadQueryException {
         Options options = Options.of(query);
         if (query.flag("leader-only") && !isLeader()) {
             throw new BadQueryException(NOT_LEADER);
@@ -116,7 +116,7 @@ public final class JetStreamPages {
     }
 
     /** The details of the account {@code acc}, without the enclosing page. */
-    Page account(QueryParameters query) throws BadQueryException {
+    MonitorResponse account(QueryParameters query) throws BadQueryException {
         String account = query.text("acc");
         if (!view.accounts().containsKey(account)) {
             throw new BadQueryException("account \"" + account + "\" "

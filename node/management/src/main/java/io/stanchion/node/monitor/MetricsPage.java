@@ -264,13 +264,13 @@ final class MetricsPage {
                 .register(registry);
     }
 
-    Page render() {
+    MonitorResponse render() {
         ByteArrayOutputStream page = new ByteArrayOutputStream();
         try {
             writer.write(page, registry.scrape());
         } catch (IOException e) {
             throw new UncheckedIOException("writing to memory cannot fail", e);
         }
-        return new Page(Page.OK, PrometheusTextFormatWriter.CONTENT_TYPE, page.toString(StandardCharsets.UTF_8));
+        return new MonitorResponse(MonitorResponse.OK, PrometheusTextFormatWriter.CONTENT_TYPE, page.toString(StandardCharsets.UTF_8));
     }
 }

@@ -61,7 +61,7 @@ public final class MonitorServer implements AutoCloseable {
     private final Supplier<@Nullable ServerTls> tls;
 
     private final Channel listener;
-    private final Pages pages;
+    private final MonitorEndpoints pages;
     private final AdminApi api;
 
     /**
@@ -98,7 +98,7 @@ public final class MonitorServer implements AutoCloseable {
             close(loop);
             throw e;
         }
-        this.pages = new Pages(nodeInfo, monitor.at(port()), node, clock);
+        this.pages = new MonitorEndpoints(nodeInfo, monitor.at(port()), node, clock);
         listener.config().setAutoRead(true);
     }
 
@@ -153,7 +153,7 @@ public final class MonitorServer implements AutoCloseable {
         return ((InetSocketAddress) listener.localAddress()).getPort();
     }
 
-    public Pages pages() {
+    public MonitorEndpoints pages() {
         return pages;
     }
 

@@ -64,7 +64,7 @@ final class PageThreads implements AutoCloseable {
     }
 
     Executor of(RequestTarget target) {
-        if (target.path().equals(Pages.METRICS)) {
+        if (target.path().equals(MonitorEndpoints.METRICS)) {
             return metrics;
         }
         return target.isLong() ? longPages : shortPages;

@@ -30,7 +30,7 @@ public final class RecordJsonWriter {
     private RecordJsonWriter() {}
 
     /** A page that would be too large is refused with a text. */
-    static Page page(MemoryPlan memory, Record content) {
+    static MonitorResponse page(MemoryPlan memory, Record content) {
         return GoStyleJsonPrinter.page(memory, fields(content));
     }
 

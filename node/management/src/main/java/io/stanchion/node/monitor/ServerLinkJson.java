@@ -73,7 +73,7 @@ final class ServerLinkJson {
         }
 
         private static String since(Instant then, Instant now) {
-            return Uptime.print(then.isAfter(now) ? Duration.ZERO : Duration.between(then, now));
+            return UptimeFormat.print(then.isAfter(now) ? Duration.ZERO : Duration.between(then, now));
         }
     }
 

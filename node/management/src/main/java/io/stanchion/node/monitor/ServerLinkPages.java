@@ -47,7 +47,7 @@ public final class ServerLinkPages {
         this.clock = clock;
     }
 
-    Page leafs(QueryParameters query) throws BadQueryException {
+    MonitorResponse leafs(QueryParameters query) throws BadQueryException {
         boolean listsSubjects = listsSubjects(query);
         Predicate<String> account = nameFilter(query, "acc");
         List<LinkStatus> links = node.network().links(LinkProtocol.LEAF).stream()
@@ -78,7 +78,7 @@ public final class ServerLinkPages {
     }
 
     /** Shows the connections to the other nodes of this cluster as routes, too. */
-    public Page routes(QueryParameters query) throws BadQueryException {
+    public MonitorResponse routes(QueryParameters query) throws BadQueryException {
         boolean listsSubjects = listsSubjects(query);
         Instant now = clock.instant();
         List<LinkStatus> links = node.network().links(LinkProtocol.ROUTE);
@@ -138,7 +138,7 @@ public final class ServerLinkPages {
                         link.streaming()));
     }
 
-    public Page gateways(QueryParameters query) throws BadQueryException {
+    public MonitorResponse gateways(QueryParameters query) throws BadQueryException {
         boolean listsSubjects = listsSubjects(query);
         boolean listsAccounts = query.flag("accs") || !query.text("acc_name").isEmpty();
         Predicate<String> account = nameFilter(query, "acc_name").and(name -> listsAccounts);

@@ -65,40 +65,40 @@ final class ServerPages {
      * For liveness probes, which restart a process that does not answer. The state of the cluster has no influence, because a restart cannot
      * bring back a majority or free disk space.
      */
-    Page liveness() {
-        return Page.json(Page.OK, "{\"status\":\"ok\"}");
+    MonitorResponse liveness() {
+        return MonitorResponse.json(MonitorResponse.OK, "{\"status\":\"ok\"}");
     }
 
     /**
      * For readiness probes. While nothing can be published, consumers still need the node. Kubernetes continues a rolling update only when a pod
      * is ready, so its probe accepts the wait for an import.
      */
-    Page readiness(QueryParameters query) throws BadQueryException {
+    MonitorResponse readiness(QueryParameters query) throws BadQueryException {
         String reason = node.closedReason();
         if (query.flag("allow-import-wait") && reason.equals(ImportClientGate.REASON)) {
             return warning(reason);
         }
-        return reason.isEmpty() ? liveness() : unwell(Page.UNAVAILABLE, "unavailable", reason);
+        return reason.isEmpty() ? liveness() : unwell(MonitorResponse.UNAVAILABLE, "unavailable", reason);
     }
 
     /** For people, alerts and scripts. The Helm chart of NATS uses {@code js-enabled-only} for liveness, and {@code js-server-only} for readiness. */
-    Page health(QueryParameters query) throws BadQueryException {
+    MonitorResponse health(QueryParameters query) throws BadQueryException {
         for (String flag : List.of("js-enabled-only", "js-enabled", "js-server-only", "js-meta-only", "details")) {
             query.flag(flag);
         }
         boolean hasJetStream = node.jetStream().isPresent();
         if (query.flag("js-enabled-only") || query.flag("js-enabled")) {
-            return hasJetStream ? liveness() : unwell(Page.UNAVAILABLE, "unavailable", "JetStream not enabled");
+            return hasJetStream ? liveness() : unwell(MonitorResponse.UNAVAILABLE, "unavailable", "JetStream not enabled");
         } else if (hasJetStream && query.flag("js-server-only")) {
             return readiness(query);
         } else if (query.text("account").isEmpty() && !query.text("stream").isEmpty()) {
-            return unwell(Page.BAD_REQUEST, "error", "\"account\" must not be empty when checking stream health");
+            return unwell(MonitorResponse.BAD_REQUEST, "error", "\"account\" must not be empty when checking stream health");
         } else if (query.text("stream").isEmpty() && !query.text("consumer").isEmpty()) {
-            return unwell(Page.BAD_REQUEST, "error", "\"stream\" must not be empty when checking consumer health");
+            return unwell(MonitorResponse.BAD_REQUEST, "error", "\"stream\" must not be empty when checking consumer health");
         }
         String reason = node.notReadyReason();
         if (!reason.isEmpty()) {
-            return unwell(Page.UNAVAILABLE, "unavailable", reason);
+            return unwell(MonitorResponse.UNAVAILABLE, "unavailable", reason);
         }
         Optional<Missing> missing = JetStreamPages.of(nodeInfo, node)
                 .flatMap(pages ->
@@ -106,7 +106,7 @@ final class ServerPages {
         if (missing.isPresent()) {
             return query.flag("details")
                     ? detailed(missing.get(), query)
-                    : unwell(Page.NOT_FOUND, "unavailable", missing.get().error());
+                    : unwell(MonitorResponse.NOT_FOUND, "unavailable", missing.get().error());
         }
         String alarm = node.alarm();
         if (!alarm.isEmpty()) {
@@ -118,8 +118,8 @@ final class ServerPages {
         return problem.isEmpty() ? liveness() : warning(problem);
     }
 
-    private static Page detailed(Missing missing, QueryParameters query) {
-        return Page.json(Page.NOT_FOUND, Json.compact(json -> {
+    private static MonitorResponse detailed(Missing missing, QueryParameters query) {
+        return MonitorResponse.json(MonitorResponse.NOT_FOUND, Json.compact(json -> {
             json.writeStringField("status", "error");
             json.writeArrayFieldStart("errors");
             json.writeStartObject();
@@ -133,21 +133,21 @@ final class ServerPages {
         }));
     }
 
-    private static Page warning(String text) {
-        return Page.json(Page.OK, Json.compact(json -> {
+    private static MonitorResponse warning(String text) {
+        return MonitorResponse.json(MonitorResponse.OK, Json.compact(json -> {
             json.writeStringField("status", "ok");
             json.writeStringField("warning", text);
         }));
     }
 
-    private static Page unwell(int status, String word, String reason) {
-        return Page.json(status, Json.compact(json -> {
+    private static MonitorResponse unwell(int status, String word, String reason) {
+        return MonitorResponse.json(status, Json.compact(json -> {
             json.writeStringField("status", word);
             json.writeStringField("error", reason);
         }));
     }
 
-    Page server() {
+    MonitorResponse server() {
         Instant now = clock.instant();
         GatewayMetrics gateway = node.gateway();
         ServerLinksStatus network = node.network();
@@ -159,7 +159,7 @@ final class ServerPages {
                         features(network),
                         nodeInfo.start(),
                         now,
-                        Uptime.print(Duration.between(nodeInfo.start(), now)),
+                        UptimeFormat.print(Duration.between(nodeInfo.start(), now)),
                         Resources.ofThisProcess(),
                         Counters.of(gateway, node.connectedPeers(), network),
                         requests.get(),
@@ -247,7 +247,7 @@ final class ServerPages {
                 Remote.of(routes));
     }
 
-    Page jetStream(QueryParameters query) throws BadQueryException {
+    MonitorResponse jetStream(QueryParameters query) throws BadQueryException {
         Optional<JetStreamPages> pages = JetStreamPages.of(nodeInfo, node);
         if (pages.isPresent()) {
             return pages.get().server(query, clock);
@@ -259,7 +259,7 @@ final class ServerPages {
     }
 
     /** What {@code /jsz} reports about the account {@code acc}. */
-    Page jetStreamAccount(QueryParameters query) throws BadQueryException {
+    MonitorResponse jetStreamAccount(QueryParameters query) throws BadQueryException {
         return JetStreamPages.of(nodeInfo, node)
                 .orElseThrow(() -> new BadQueryException("jetstream not enabled"))
                 .account(query);

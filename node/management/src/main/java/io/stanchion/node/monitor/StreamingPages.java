@@ -62,17 +62,17 @@ final class StreamingPages {
         this.clock = clock;
     }
 
-    Page index() {
-        return Page.text(Page.OK, "text/html", INDEX);
+    MonitorResponse index() {
+        return MonitorResponse.text(MonitorResponse.OK, "text/html", INDEX);
     }
 
     /** Status 200 on the active server of a fault-tolerance group, and 204 on any other server. */
-    Page faultTolerance() {
-        return new Page(node.faultTolerance().isActive() ? Page.OK : Page.NO_CONTENT, "text/plain; charset=utf-8", "");
+    MonitorResponse faultTolerance() {
+        return new MonitorResponse(node.faultTolerance().isActive() ? MonitorResponse.OK : MonitorResponse.NO_CONTENT, "text/plain; charset=utf-8", "");
     }
 
     /** The readiness probes of existing deployments request this page, so it does not wait for {@link RecordJsonWriter} to load. */
-    Page server() {
+    MonitorResponse server() {
         return GoStyleJsonPrinter.page(nodeInfo.memory(), json -> {
             json.writeStringField("cluster_id", nodeInfo.names().clusterId());
             json.writeStringField("server_id", nodeInfo.names().streamingId());
@@ -87,7 +87,7 @@ final class StreamingPages {
             Instant now = clock.instant();
             json.writeStringField("now", now.toString());
             json.writeStringField("start_time", nodeInfo.start().toString());
-            json.writeStringField("uptime", Uptime.print(Duration.between(nodeInfo.start(), now)));
+            json.writeStringField("uptime", UptimeFormat.print(Duration.between(nodeInfo.start(), now)));
             writeHoldings(json);
             Json.writeIfSet(json, "open_fds", ProcessStats.openFiles());
             Json.writeIfSet(json, "max_fds", ProcessStats.openFilesMax());
@@ -118,7 +118,7 @@ final class StreamingPages {
         json.writeNumberField("out_bytes", counters.bytesOut());
     }
 
-    Page store() {
+    MonitorResponse store() {
         MachineTotals totals = node.replica().totals();
         StoreLimits limits = StoreLimits.of(node.replica().settings());
         return RecordJsonWriter.page(
@@ -126,7 +126,7 @@ final class StreamingPages {
     }
 
     /** Shows what uses the memory budget. nats-streaming-server has no such page. */
-    Page memory(QueryParameters query) {
+    MonitorResponse memory(QueryParameters query) {
         MemoryStatus memory = node.replica().memory(query.lenientLimit());
         long maxBytes = node.replica().settings().maxMemoryBytes();
         return RecordJsonWriter.page(
@@ -134,7 +134,7 @@ final class StreamingPages {
                 new Memoryz(head(), maxBytes, MemoryPart.of(memory.objects()), MemoryPart.of(memory.pending())));
     }
 
-    Page clients(QueryParameters query) {
+    MonitorResponse clients(QueryParameters query) {
         boolean withSubscriptions = query.lenientNumber("subs") == 1;
         String wanted = query.text("client");
         ReplicaView replica = node.replica();
@@ -163,7 +163,7 @@ final class StreamingPages {
         return new Client(session.clientId(), shown(session.heartbeatInbox()), session.subscriptions(), byChannel);
     }
 
-    Page channels(QueryParameters query) {
+    MonitorResponse channels(QueryParameters query) {
         boolean withSubscriptions = query.lenientNumber("subs") == 1;
         String wanted = query.text("channel");
         ReplicaView replica = node.replica();
@@ -232,7 +232,7 @@ final class StreamingPages {
                 query.lenientOffset(), query.lenientLimit(), listing.items().size(), listing.total());
     }
 
-    private static Page notFound(String what) {
-        return Page.text(Page.NOT_FOUND, "text/plain", what + " not found\n");
+    private static MonitorResponse notFound(String what) {
+        return MonitorResponse.text(MonitorResponse.NOT_FOUND, "text/plain", what + " not found\n");
     }
 }

@@ -38,19 +38,19 @@ final class UiFiles {
         return path.equals(ROOT) || path.startsWith(ROOT + "/");
     }
 
-    static Page get(String path) {
+    static MonitorResponse get(String path) {
         if (path.equals(ROOT + "/")) { // the page finds its files only without the slash
-            return new Page(Page.MOVED, "text/plain", "", Map.of("location", ".." + ROOT));
+            return new MonitorResponse(MonitorResponse.MOVED, "text/plain", "", Map.of("location", ".." + ROOT));
         }
         String name = path.equals(ROOT) ? INDEX : path.substring(ROOT.length() + 1);
         String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
         if (type == null || !name.matches("[a-z]+\\.[a-z]+")) {
-            return Page.notFound();
+            return MonitorResponse.notFound();
         }
         try (InputStream file = UiFiles.class.getResourceAsStream("ui/" + name)) {
             return file == null
-                    ? Page.notFound()
-                    : Page.text(Page.OK, type, new String(file.readAllBytes(), StandardCharsets.UTF_8))
+                    ? MonitorResponse.notFound()
+                    : MonitorResponse.text(MonitorResponse.OK, type, new String(file.readAllBytes(), StandardCharsets.UTF_8))
                             .with(HEADERS);
         } catch (IOException e) {
             throw new UncheckedIOException("the file belongs to this program", e);

@@ -1,6 +1,6 @@
 package io.stanchion.node.resolver;
 
-import io.stanchion.gateway.core.account.AccountRules;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import java.time.Instant;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class AccountImports {
     private static final Logger log = LoggerFactory.getLogger(AccountImports.class);
 
-    private final BiConsumer<String, AccountRules> gateway;
+    private final BiConsumer<String, AccountLimitsAndImports> gateway;
     private final Lock changing = new ReentrantLock();
 
     // Guarded by the lock
@@ -30,7 +30,7 @@ public final class AccountImports {
     private final Map<String, JwtAuthenticator.Imports> present = new HashMap<>();
 
     /** @param gateway applies the rules of an account */
-    public AccountImports(BiConsumer<String, AccountRules> gateway) {
+    public AccountImports(BiConsumer<String, AccountLimitsAndImports> gateway) {
         this.gateway = gateway;
     }
 
@@ -94,7 +94,7 @@ public final class AccountImports {
             log.error(
                     "the account {} imports nothing, because its JWT cannot be applied; push a corrected one", key, e);
             present.remove(key);
-            gateway.accept(key, AccountRules.NONE);
+            gateway.accept(key, AccountLimitsAndImports.NONE);
         }
     }
 
@@ -112,7 +112,7 @@ public final class AccountImports {
         }
         boolean hadSome = before != null && !before.allowed().isEmpty();
         if (hadSome || !changed.allowed().isEmpty()) {
-            gateway.accept(key, new AccountRules(AccountRules.Limits.NONE, changed.allowed()));
+            gateway.accept(key, new AccountLimitsAndImports(AccountLimitsAndImports.Limits.NONE, changed.allowed()));
         }
     }
 }

@@ -2,7 +2,7 @@ package io.stanchion.node.resolver;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
@@ -30,7 +30,7 @@ final class ClaimEndpoints implements AutoCloseable {
     private static final int WAITING_MAX = 256;
 
     private final Router system;
-    private final Queue<Interest> interests = new ConcurrentLinkedQueue<>();
+    private final Queue<SubscriptionHandle> interests = new ConcurrentLinkedQueue<>();
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
             1,
             1,
@@ -101,7 +101,7 @@ final class ClaimEndpoints implements AutoCloseable {
 
     @Override
     public void close() {
-        interests.forEach(Interest::close);
+        interests.forEach(SubscriptionHandle::close);
         thread.shutdown();
     }
 }

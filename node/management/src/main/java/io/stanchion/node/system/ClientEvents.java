@@ -13,12 +13,12 @@ import java.time.Instant;
 final class ClientEvents implements ConnectionListener {
     private static final String DISCONNECT = "client_disconnect";
 
-    private final Envelope envelope;
+    private final ServerEnvelopeWriter envelope;
     private final EventPublisher events;
     private final String serverId;
     private final ConnectionCountEvents accounts;
 
-    ClientEvents(Envelope envelope, EventPublisher events, String serverId, ConnectionCountEvents accounts) {
+    ClientEvents(ServerEnvelopeWriter envelope, EventPublisher events, String serverId, ConnectionCountEvents accounts) {
         this.envelope = envelope;
         this.events = events;
         this.serverId = serverId;

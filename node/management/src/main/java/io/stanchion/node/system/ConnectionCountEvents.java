@@ -21,7 +21,7 @@ final class ConnectionCountEvents {
 
     private static final long REPEAT_PERIODS = 30;
 
-    private final Envelope envelope;
+    private final ServerEnvelopeWriter envelope;
     private final EventPublisher events;
     private final Accounts accounts;
     private final ConnectionDirectory connections;
@@ -31,7 +31,7 @@ final class ConnectionCountEvents {
     /** Owned by the thread that calls {@link #report}. */
     private long periods;
 
-    ConnectionCountEvents(Envelope envelope, EventPublisher events, NodeView node) {
+    ConnectionCountEvents(ServerEnvelopeWriter envelope, EventPublisher events, NodeView node) {
         this.envelope = envelope;
         this.events = events;
         this.accounts = node.accounts();

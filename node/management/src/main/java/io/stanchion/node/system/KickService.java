@@ -6,7 +6,7 @@ import io.stanchion.node.audit.AuditLog;
 import io.stanchion.node.monitor.NodeView;
 
 /** Disconnects the client or the leaf link with the number {@code cid}. Spokes and most client libraries connect again. */
-record KickService(Envelope envelope, NodeView node) implements SystemService {
+record KickService(ServerEnvelopeWriter envelope, NodeView node) implements SystemService {
     @Override
     public String answer(SystemRequest request) throws FailedRequestException {
         long id = request.options().number("cid");

@@ -5,7 +5,7 @@ import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.node.audit.AuditLog;
 
 /** Tells the client with the number {@code cid} that this node is about to stop. What the client does then is up to its library. */
-record LameDuckService(Envelope envelope, ConnectionDirectory connections) implements SystemService {
+record LameDuckService(ServerEnvelopeWriter envelope, ConnectionDirectory connections) implements SystemService {
     @Override
     public String answer(SystemRequest request) throws FailedRequestException {
         ConnectionStatus client = connections.sendLameDuckInfo(request.options().number("cid"));

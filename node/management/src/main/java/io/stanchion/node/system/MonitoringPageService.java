@@ -2,8 +2,8 @@ package io.stanchion.node.system;
 
 import io.stanchion.node.monitor.GoStyleJsonPrinter;
 import io.stanchion.node.monitor.JetStreamPages;
-import io.stanchion.node.monitor.Page;
-import io.stanchion.node.monitor.Pages;
+import io.stanchion.node.monitor.MonitorResponse;
+import io.stanchion.node.monitor.MonitorEndpoints;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -46,10 +46,10 @@ final class MonitoringPageService implements SystemService {
 
     private static final Map<String, String> STATES = Map.of("0", "open", "1", "closed", "2", "any");
 
-    private final Envelope envelope;
-    private final Pages pages;
+    private final ServerEnvelopeWriter envelope;
+    private final MonitorEndpoints pages;
 
-    MonitoringPageService(Envelope envelope, Pages pages) {
+    MonitoringPageService(ServerEnvelopeWriter envelope, MonitorEndpoints pages) {
         this.envelope = envelope;
         this.pages = pages;
     }
@@ -58,7 +58,7 @@ final class MonitoringPageService implements SystemService {
     @Override
     public @Nullable String answer(SystemRequest request) throws FailedRequestException {
         String path = path(request);
-        Page page = pages.find(path, parameters(path, request.options()));
+        MonitorResponse page = pages.find(path, parameters(path, request.options()));
         return page.body().equals(JetStreamPages.NOT_LEADER) ? null : answer(path, page);
     }
 
@@ -73,7 +73,7 @@ final class MonitoringPageService implements SystemService {
         return answer(path, path.equals("/jsz") ? pages.jetStreamAccount(parameters) : pages.find(path, parameters));
     }
 
-    private String answer(String path, Page page) throws FailedRequestException {
+    private String answer(String path, MonitorResponse page) throws FailedRequestException {
         checkJson(page);
         return envelope.data(json -> {
             if (path.equals("/healthz")) {
@@ -84,7 +84,7 @@ final class MonitoringPageService implements SystemService {
         });
     }
 
-    private static void checkJson(Page page) throws FailedRequestException {
+    private static void checkJson(MonitorResponse page) throws FailedRequestException {
         if (!page.isJson()) {
             throw new FailedRequestException(FailedRequestException.FAILED, page.body());
         }
@@ -92,7 +92,7 @@ final class MonitoringPageService implements SystemService {
 
     /** The statistics of an account, without the enclosing page. */
     String accountInfo(String account) throws FailedRequestException {
-        Page page = pages.find("/accountz", Map.of("acc", account));
+        MonitorResponse page = pages.find("/accountz", Map.of("acc", account));
         checkJson(page);
         return envelope.with(json -> GoStyleJsonPrinter.copyField(page.body(), "account_detail", "data", json));
     }

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
  *
  * @param reload returns why nothing has changed; empty if the configuration is in effect
  */
-record ReloadService(Envelope envelope, Supplier<String> reload) implements SystemService {
+record ReloadService(ServerEnvelopeWriter envelope, Supplier<String> reload) implements SystemService {
     @Override
     public String answer(SystemRequest request) throws FailedRequestException {
         String problem = reload.get();

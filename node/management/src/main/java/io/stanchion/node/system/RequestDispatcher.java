@@ -3,9 +3,9 @@ package io.stanchion.node.system;
 import io.netty.buffer.ByteBuf;
 import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Account;
@@ -33,16 +33,16 @@ final class RequestDispatcher implements AutoCloseable {
 
     private static final int BODY_BYTES_MAX = 64 << 10;
 
-    private final Envelope envelope;
+    private final ServerEnvelopeWriter envelope;
     private final FairExecutor threads;
     private final BooleanSupplier open;
-    private final Queue<Interest> interests = new ConcurrentLinkedQueue<>();
+    private final Queue<SubscriptionHandle> interests = new ConcurrentLinkedQueue<>();
 
     /**
      * @param slots two or more, if a slow answer must not delay the others
      * @param open whether requests are accepted at present
      */
-    RequestDispatcher(Envelope envelope, String name, ConcurrencyLimits slots, BooleanSupplier open) {
+    RequestDispatcher(ServerEnvelopeWriter envelope, String name, ConcurrencyLimits slots, BooleanSupplier open) {
         this.envelope = envelope;
         this.open = open;
         this.threads = new FairExecutor(Threads.numberedDaemons(name), slots);
@@ -64,7 +64,7 @@ final class RequestDispatcher implements AutoCloseable {
      */
     private boolean accept(Account account, SystemService service, Message message) {
         Subject inbox = message.reply();
-        Sender sender = message.sender();
+        PublishingClient sender = message.sender();
         if (inbox == null || sender == null || !open.getAsBoolean()) {
             return false;
         }
@@ -111,7 +111,7 @@ final class RequestDispatcher implements AutoCloseable {
 
     @Override
     public void close() {
-        interests.forEach(Interest::close);
+        interests.forEach(SubscriptionHandle::close);
         threads.close();
     }
 }

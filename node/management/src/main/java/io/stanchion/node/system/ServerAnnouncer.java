@@ -13,11 +13,11 @@ import java.util.stream.Collectors;
 final class ServerAnnouncer {
     static final long PERIOD_SECONDS = 1;
 
-    private final Envelope envelope;
+    private final ServerEnvelopeWriter envelope;
     private final Runnable reportStatistics;
     private Set<Long> knownLinks = Set.of();
 
-    ServerAnnouncer(Envelope envelope, Runnable reportStatistics) {
+    ServerAnnouncer(ServerEnvelopeWriter envelope, Runnable reportStatistics) {
         this.envelope = envelope;
         this.reportStatistics = reportStatistics;
     }

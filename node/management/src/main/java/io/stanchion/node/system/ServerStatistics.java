@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The statistics that the node publishes every ten seconds, and in reply to the {@code PING} request that discovers servers. */
 final class ServerStatistics implements SystemService {
-    private final Envelope envelope;
+    private final ServerEnvelopeWriter envelope;
     private final NodeInfo nodeInfo;
     private final NodeView node;
 
-    ServerStatistics(Envelope envelope, NodeInfo nodeInfo, NodeView node) {
+    ServerStatistics(ServerEnvelopeWriter envelope, NodeInfo nodeInfo, NodeView node) {
         this.envelope = envelope;
         this.nodeInfo = nodeInfo;
         this.node = node;

@@ -7,7 +7,7 @@ import io.stanchion.gateway.core.account.Account;
 import io.stanchion.node.lifecycle.FailureLoggingTask;
 import io.stanchion.node.monitor.NodeInfo;
 import io.stanchion.node.monitor.NodeView;
-import io.stanchion.node.monitor.Pages;
+import io.stanchion.node.monitor.MonitorEndpoints;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +32,7 @@ public final class SystemServices implements AutoCloseable {
     private final NodeInfo nodeInfo;
     private final NodeView node;
     private final Account system;
-    private final Envelope envelope;
+    private final ServerEnvelopeWriter envelope;
     private final EventPublisher events;
     private final ServerStatistics statistics;
     private final MonitoringPageService pages;
@@ -48,12 +48,12 @@ public final class SystemServices implements AutoCloseable {
 
     private @Nullable AutoCloseable newAccounts;
 
-    public SystemServices(NodeInfo nodeInfo, NodeView node, Pages pages, InstantSource clock) {
+    public SystemServices(NodeInfo nodeInfo, NodeView node, MonitorEndpoints pages, InstantSource clock) {
         ConnectionDirectory connections = node.connections();
         this.nodeInfo = nodeInfo;
         this.node = node;
         this.system = node.accounts().system();
-        this.envelope = new Envelope(nodeInfo, clock);
+        this.envelope = new ServerEnvelopeWriter(nodeInfo, clock);
         this.events = new EventPublisher(system.router());
         this.statistics = new ServerStatistics(envelope, nodeInfo, node);
         this.pages = new MonitoringPageService(envelope, pages);

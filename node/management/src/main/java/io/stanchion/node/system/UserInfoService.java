@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.stanchion.gateway.core.ChannelPermissions;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.SubscriptionScope;
@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class UserInfoService {
     private static final Subject SUBJECT = Subject.of("$SYS.REQ.USER.INFO");
 
-    private final Envelope envelope;
+    private final ServerEnvelopeWriter envelope;
 
-    UserInfoService(Envelope envelope) {
+    UserInfoService(ServerEnvelopeWriter envelope) {
         this.envelope = envelope;
     }
 
@@ -34,7 +34,7 @@ final class UserInfoService {
 
     private boolean answer(Account account, Message message) {
         Subject inbox = message.reply();
-        Sender sender = message.sender();
+        PublishingClient sender = message.sender();
         if (inbox == null || sender == null) {
             return false;
         }
@@ -42,7 +42,7 @@ final class UserInfoService {
         return true;
     }
 
-    private static void write(JsonGenerator json, Account account, Sender sender) throws IOException {
+    private static void write(JsonGenerator json, Account account, PublishingClient sender) throws IOException {
         json.writeStringField("user", sender.user());
         json.writeStringField("account", account.name());
         json.writeStringField("account_name", account.name());

@@ -43,7 +43,7 @@ class AdminApiTest {
         return new AdminConfig(true, new Authenticator(List.of(users), "", Authenticator.TIMEOUT_MILLIS));
     }
 
-    private Page ask(AdminConfig admin, String client, HttpMethod method, String path, Map<String, String> headers)
+    private MonitorResponse ask(AdminConfig admin, String client, HttpMethod method, String path, Map<String, String> headers)
             throws Exception {
         return ask(newApi(admin), client, method, path, headers);
     }
@@ -55,7 +55,7 @@ class AdminApiTest {
         });
     }
 
-    private static Page ask(AdminApi api, String client, HttpMethod method, String path, Map<String, String> headers)
+    private static MonitorResponse ask(AdminApi api, String client, HttpMethod method, String path, Map<String, String> headers)
             throws Exception {
         HttpHeaders all = new DefaultHttpHeaders().add("Host", "localhost:8222");
         headers.forEach(all::set);
@@ -69,7 +69,7 @@ class AdminApiTest {
                 InetAddress.getByName(client)));
     }
 
-    private Page purge(AdminConfig admin, String client, Map<String, String> headers) throws Exception {
+    private MonitorResponse purge(AdminConfig admin, String client, Map<String, String> headers) throws Exception {
         Map<String, String> all = new TreeMap<>(Map.of("Content-Type", "application/json"));
         all.putAll(headers);
         return ask(admin, client, HttpMethod.POST, "purge", all);
@@ -82,7 +82,7 @@ class AdminApiTest {
 
     @Test
     void shouldPassAChangeOnWithTheNameOfTheOperator() throws Exception {
-        Page page = purge(USERS, ELSEWHERE, as("admin:secret"));
+        MonitorResponse page = purge(USERS, ELSEWHERE, as("admin:secret"));
 
         assertThat(page.status()).isEqualTo(200);
         assertThat(page.body()).contains("\"done\"");
@@ -108,7 +108,7 @@ class AdminApiTest {
                             .status())
                     .isEqualTo(401);
         }
-        Page refusal = ask(api, ELSEWHERE, HttpMethod.GET, "whoami", as("admin:secret"));
+        MonitorResponse refusal = ask(api, ELSEWHERE, HttpMethod.GET, "whoami", as("admin:secret"));
         assertThat(refusal.status()).isEqualTo(429);
         assertThat(refusal.body()).contains("too many wrong logins from 10.0.0.9; try again in a few seconds");
         assertThat(ask(api, HERE, HttpMethod.GET, "whoami", as("admin:secret")).status())
@@ -117,7 +117,7 @@ class AdminApiTest {
 
     @Test
     void shouldAskForALoginAlsoOnItsOwnMachineIfThereAreUsers() throws Exception {
-        Page page = purge(USERS, HERE, Map.of());
+        MonitorResponse page = purge(USERS, HERE, Map.of());
         assertThat(page.status()).isEqualTo(401);
         assertThat(page.headers()).containsKey("www-authenticate");
         assertThat(ask(USERS, HERE, HttpMethod.GET, "peek?channel=orders", Map.of())
@@ -128,7 +128,7 @@ class AdminApiTest {
     @Test
     void shouldLetNobodyInIfClientsLogInAndThereIsNoAdministrator() throws Exception {
         for (Map<String, String> login : List.of(Map.<String, String>of(), as("any:thing"))) {
-            Page page = purge(admins(), HERE, login);
+            MonitorResponse page = purge(admins(), HERE, login);
 
             assertThat(page.status()).isEqualTo(403);
             assertThat(page.body()).contains("http_admins");
@@ -204,7 +204,7 @@ class AdminApiTest {
         assertThat(purge(AdminConfig.OPEN, HERE, Map.of()).status()).isEqualTo(200);
         assertThat(purge(AdminConfig.OPEN, "::1", Map.of("Host", "[::1]:8222")).status())
                 .isEqualTo(200);
-        Page refused = purge(AdminConfig.OPEN, ELSEWHERE, Map.of());
+        MonitorResponse refused = purge(AdminConfig.OPEN, ELSEWHERE, Map.of());
         assertThat(refused.status()).isEqualTo(403);
         assertThat(refused.body()).contains("add a user to http_admins");
         assertThat(purge(AdminConfig.OPEN, HERE, Map.of("X-Forwarded-For", ELSEWHERE))
@@ -243,7 +243,7 @@ class AdminApiTest {
 
     @Test
     void shouldChangeNothingForAGet() throws Exception {
-        Page page = ask(AdminConfig.OPEN, HERE, HttpMethod.GET, "purge?channel=orders&all=true", Map.of());
+        MonitorResponse page = ask(AdminConfig.OPEN, HERE, HttpMethod.GET, "purge?channel=orders&all=true", Map.of());
         assertThat(page.status()).isEqualTo(405);
         assertThat(page.headers()).containsEntry("allow", "POST");
         assertThat(ask(AdminConfig.OPEN, HERE, HttpMethod.OPTIONS, "purge", Map.of())
@@ -256,7 +256,7 @@ class AdminApiTest {
     @EnumSource(names = "UNRECOGNIZED", mode = EnumSource.Mode.EXCLUDE)
     void shouldSayWhyTheClusterHasRefused(Refused kind) throws Exception {
         reply = AdminReply.newBuilder().setRefused(kind).setRefusal("no <b>").build();
-        Page page = purge(AdminConfig.OPEN, HERE, Map.of());
+        MonitorResponse page = purge(AdminConfig.OPEN, HERE, Map.of());
         assertThat(page.status())
                 .isEqualTo(
                         switch (kind) {

@@ -12,10 +12,10 @@ final class GoStyleJsonPrinterTest {
 
     @Test
     void shouldRefuseAPageThatIsLargerThanAnyHeap() {
-        Page page = RecordJsonWriter.page(
+        MonitorResponse page = RecordJsonWriter.page(
                 MemoryPlan.ofWholeHeap(), new Names(Collections.nCopies(Integer.MAX_VALUE, "é".repeat(1_000))));
 
-        assertThat(page.status()).isEqualTo(Page.BAD_REQUEST);
+        assertThat(page.status()).isEqualTo(MonitorResponse.BAD_REQUEST);
         assertThat(page.body()).contains("limit and offset");
     }
 }

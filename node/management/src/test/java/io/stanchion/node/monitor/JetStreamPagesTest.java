@@ -28,7 +28,7 @@ class JetStreamPagesTest {
 
     private final StoredStreams streams = new StoredStreams();
     private final PopulatedNode node = new PopulatedNode(gateway);
-    private Pages pages;
+    private MonitorEndpoints pages;
 
     @BeforeAll
     static void start() throws IOException {
@@ -57,11 +57,11 @@ class JetStreamPagesTest {
                 0,
                 Instant.EPOCH,
                 MemoryPlan.ofWholeHeap());
-        pages = new Pages(nodeInfo, new NodeInfo.Monitor(address, false, ""), node, InstantSource.system());
+        pages = new MonitorEndpoints(nodeInfo, new NodeInfo.Monitor(address, false, ""), node, InstantSource.system());
     }
 
     /** @param parameters each name, followed by its value */
-    private Page get(String path, String... parameters) {
+    private MonitorResponse get(String path, String... parameters) {
         Map<String, String> query = new HashMap<>();
         for (int i = 0; i < parameters.length; i += 2) {
             query.put(parameters[i], parameters[i + 1]);

@@ -61,7 +61,7 @@ class MetricsPageTest {
 
     @Test
     void shouldShowHowMuchMemoryIsUsedAndByWhom() {
-        Page users = new StreamingPages(nodeInfo(0), new PopulatedNode(gateway), InstantSource.system())
+        MonitorResponse users = new StreamingPages(nodeInfo(0), new PopulatedNode(gateway), InstantSource.system())
                 .memory(new QueryParameters(Map.of()));
 
         assertThat(scrape(0))

@@ -14,10 +14,10 @@ class RecordJsonWriterTest {
     void shouldStopReadingAndRefuseThePageAtTheSizeLimit() {
         String name = "x".repeat(10_000);
 
-        Page page = RecordJsonWriter.page(
+        MonitorResponse page = RecordJsonWriter.page(
                 MemoryPlan.ofWholeHeap(), new Names(Stream.generate(() -> name).iterator()));
 
-        assertThat(page.status()).isEqualTo(Page.BAD_REQUEST);
+        assertThat(page.status()).isEqualTo(MonitorResponse.BAD_REQUEST);
         assertThat(page.body()).startsWith("this page would be larger than");
     }
 }

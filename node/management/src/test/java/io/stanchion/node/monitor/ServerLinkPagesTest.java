@@ -36,7 +36,7 @@ class ServerLinkPagesTest {
     private static final LinkTraffic TRAFFIC = new LinkTraffic(1, 10, 0, 4, 2, 20, 3);
 
     private static NatsServer gateway;
-    private static Pages pages;
+    private static MonitorEndpoints pages;
 
     @BeforeAll
     static void start() throws IOException {
@@ -66,7 +66,7 @@ class ServerLinkPagesTest {
                 0,
                 START,
                 MemoryPlan.ofWholeHeap());
-        pages = new Pages(
+        pages = new MonitorEndpoints(
                 nodeInfo, new NodeInfo.Monitor(address, false, ""), node, InstantSource.fixed(START.plusSeconds(7)));
     }
 

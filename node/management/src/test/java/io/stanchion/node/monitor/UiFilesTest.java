@@ -31,7 +31,7 @@ class UiFilesTest {
     @Test
     void shouldServeEveryFileThatThePageLoads() {
         assertThat(files()).hasSizeGreaterThan(5).allSatisfy(path -> {
-            Page page = UiFiles.get(path);
+            MonitorResponse page = UiFiles.get(path);
             assertThat(page.status()).as(path).isEqualTo(200);
             assertThat(page.headers().get("content-security-policy"))
                     .contains("default-src 'none'", "frame-ancestors 'none'")

@@ -24,7 +24,7 @@ import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.monitor.NodeInfo;
-import io.stanchion.node.monitor.Pages;
+import io.stanchion.node.monitor.MonitorEndpoints;
 import io.stanchion.node.monitor.PopulatedNode;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -103,7 +103,7 @@ class SystemServicesTest {
         PopulatedNode node = new PopulatedNode(gateway);
         NodeInfo.Monitor monitor = new NodeInfo.Monitor(new NodeInfo.Address("127.0.0.1", 0), false, "");
         services = open(new SystemServices(
-                nodeInfo, node, new Pages(nodeInfo, monitor, node, Clock.systemUTC()), Clock.systemUTC()));
+                nodeInfo, node, new MonitorEndpoints(nodeInfo, monitor, node, Clock.systemUTC()), Clock.systemUTC()));
         ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();
         opened.push(timers::shutdownNow);
         services.start(this::reload, timers);

@@ -13,7 +13,7 @@ import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.cluster.FeatureLevelUpgrader;
 import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.delivery.Leadership;
+import io.stanchion.node.delivery.LeaderTermLifecycle;
 import io.stanchion.node.server.jetstream.JetStreamNode;
 import io.stanchion.node.server.jetstream.NodeJetStreamView;
 import io.stanchion.proto.LargeMessageReference;
@@ -37,7 +37,7 @@ final class AdminParts {
     AdminParts(
             NodeContext node,
             ClientTransport transport,
-            Leadership leadership,
+            LeaderTermLifecycle leadership,
             StanNode stan,
             @Nullable JetStreamNode jetStream) {
         this.config = node.config();

@@ -1,6 +1,6 @@
 package io.stanchion.node.server;
 
-import io.stanchion.gateway.core.account.AccountRules;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
@@ -60,7 +60,7 @@ final class ClientAccounts {
     }
 
     /** Applies new settings to the gateway and to its accounts. Accounts that were removed remain, without clients. Any thread. */
-    void reconfigure(GatewayConfig changed, Map<String, AccountRules> rules) throws IOException {
+    void reconfigure(GatewayConfig changed, Map<String, AccountLimitsAndImports> rules) throws IOException {
         JwtVerifier before = gateway.authenticator().jwtVerifier();
         readAccountsFor(changed.authenticator().jwtVerifier()); // before clients are checked against them
         try {
@@ -72,7 +72,7 @@ final class ClientAccounts {
         followOperators();
         configured.stream()
                 .filter(name -> !rules.containsKey(name))
-                .forEach(name -> gateway.change(name, AccountRules.NONE));
+                .forEach(name -> gateway.change(name, AccountLimitsAndImports.NONE));
         rules.forEach(gateway::change);
         configured = Set.copyOf(rules.keySet());
     }

@@ -8,8 +8,8 @@ import io.stanchion.node.admin.ImportClientGate;
 import io.stanchion.node.calls.LeaderCallContext;
 import io.stanchion.node.calls.ProbeResponder;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.delivery.Leadership;
-import io.stanchion.node.raft.Voters;
+import io.stanchion.node.delivery.LeaderTermLifecycle;
+import io.stanchion.node.raft.QuorumCounter;
 import io.stanchion.node.resolver.AccountResolver;
 import io.stanchion.node.server.jetstream.JetStreamNode;
 import io.stanchion.node.server.jetstream.JetStreamParts;
@@ -80,7 +80,7 @@ final class ClientServices {
                 node.peers(),
                 replica.raft()::leader,
                 replica.raft()::term,
-                new Voters(replica.raft())::areQuorum,
+                new QuorumCounter(replica.raft())::areQuorum,
                 replica.machine()::appliedIndex,
                 node.timers(),
                 System::nanoTime);
@@ -202,7 +202,7 @@ final class ClientServices {
         return accounts.resolver();
     }
 
-    Leadership leadership() {
+    LeaderTermLifecycle leadership() {
         return delivery.leadership();
     }
 

@@ -3,17 +3,17 @@ package io.stanchion.node.server;
 import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.node.delivery.AccountBuses;
 import io.stanchion.node.delivery.AckForwarder;
-import io.stanchion.node.delivery.Clocks;
+import io.stanchion.node.delivery.LeaderClocks;
 import io.stanchion.node.delivery.DeadLetterRules;
 import io.stanchion.node.delivery.LeaderContext;
 import io.stanchion.node.delivery.LeaderSettings;
-import io.stanchion.node.delivery.Leadership;
+import io.stanchion.node.delivery.LeaderTermLifecycle;
 import io.stanchion.node.delivery.UncommittedAcks;
 import io.stanchion.node.lifecycle.FailureLoggingTask;
 import java.util.function.LongConsumer;
 
 /**
- * Both ends of delivery on one node: the {@link Leadership}, which delivers while this node leads, and the {@link AckForwarder}, which takes
+ * Both ends of delivery on one node: the {@link LeaderTermLifecycle}, which delivers while this node leads, and the {@link AckForwarder}, which takes
  * acks to the leader. Each calls the other, so they are built together. Thread-safe.
  */
 final class DeliveryServices {
@@ -22,7 +22,7 @@ final class DeliveryServices {
     private final NodeContext node;
     private final ReplicaSubscriptionNames names;
     private final AckForwarder acks;
-    private final Leadership leadership;
+    private final LeaderTermLifecycle leadership;
 
     private volatile DeadLetterRules deadLetters;
 
@@ -49,11 +49,11 @@ final class DeliveryServices {
                 replica.raft()::isHeardByMajority,
                 replica.machine().messages(),
                 counters,
-                new Clocks(replica.machine()::logClockNanos, System::nanoTime, System::currentTimeMillis),
+                new LeaderClocks(replica.machine()::logClockNanos, System::nanoTime, System::currentTimeMillis),
                 names::clientOf,
                 node.member().reports()::onLeaderFault,
                 node.config().memory());
-        this.leadership = node.closeStack().add("leadership", new Leadership(settings, context));
+        this.leadership = node.closeStack().add("leadership", new LeaderTermLifecycle(settings, context));
         node.peers().onAcks(acks::onFrame);
     }
 
@@ -69,7 +69,7 @@ final class DeliveryServices {
         leadership.reconfigure(changed);
     }
 
-    Leadership leadership() {
+    LeaderTermLifecycle leadership() {
         return leadership;
     }
 

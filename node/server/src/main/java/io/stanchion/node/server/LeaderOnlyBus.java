@@ -1,16 +1,16 @@
 package io.stanchion.node.server;
 
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.Receiver;
+import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.core.StreamingAccessRules;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 record LeaderOnlyBus(MessageBus bus, BooleanSupplier admission) implements MessageBus {
     @Override
-    public Interest subscribe(
+    public SubscriptionHandle subscribe(
             Subject pattern, @Nullable Subject queueGroup, SubscriptionScope scope, Subscriber subscriber) {
         return bus.subscribe(pattern, queueGroup, scope, new Admitted(subscriber, admission));
     }
@@ -50,7 +50,7 @@ record LeaderOnlyBus(MessageBus bus, BooleanSupplier admission) implements Messa
         }
 
         @Override
-        public @Nullable Receiver receiver() {
+        public @Nullable SubscriptionOwner receiver() {
             return subscriber.receiver();
         }
     }
@@ -66,7 +66,7 @@ record LeaderOnlyBus(MessageBus bus, BooleanSupplier admission) implements Messa
     }
 
     @Override
-    public @Nullable Object destination(Subject subject, @Nullable Recipient recipient) {
+    public @Nullable Object destination(Subject subject, @Nullable AuthorizedRecipient recipient) {
         return bus.destination(subject, recipient);
     }
 

@@ -10,7 +10,7 @@ import io.stanchion.node.cluster.ConfiguredMembers;
 import io.stanchion.node.cluster.DiskAlarm;
 import io.stanchion.node.cluster.FeatureLevelUpgrader;
 import io.stanchion.node.cluster.HealthCheck;
-import io.stanchion.node.cluster.Membership;
+import io.stanchion.node.cluster.VoterAdmission;
 import io.stanchion.node.cluster.MembershipTask;
 import io.stanchion.node.cluster.OtherVoters;
 import io.stanchion.node.cluster.PeerRequestHandler;
@@ -62,7 +62,7 @@ final class MembershipServices {
     private final DiskSpaceMonitor disk;
     private final PeerWatermarks watermarks;
     private final Discovery discovery;
-    private final Membership membership;
+    private final VoterAdmission membership;
     private final Quarantine quarantine;
     private final ReplicaComparison comparison;
     private final FeatureLevelUpgrader level;
@@ -99,7 +99,7 @@ final class MembershipServices {
                         replica.raft(),
                         new Discovery.Links(new AdminCalls(links.tls()), links::isConnected, this::onDiscovered),
                         events));
-        this.membership = new Membership(
+        this.membership = new VoterAdmission(
                 data, ConfiguredMembers.self(config), links.peerAddresses(), links, closeStack::isClosing, discovery);
         this.quarantine = new Quarantine(
                 data, new OtherVoters(replica.raft(), links, data), new QuarantinedNode(), closeStack::isClosing);
@@ -314,7 +314,7 @@ final class MembershipServices {
         return discovery;
     }
 
-    Membership membership() {
+    VoterAdmission membership() {
         return membership;
     }
 

@@ -1,6 +1,6 @@
 package io.stanchion.node.server;
 
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
@@ -76,7 +76,7 @@ final class PartitionClaim implements AutoCloseable {
     private final ThreadOwner owner = new ThreadOwner();
     private final Subject checkSubject;
     private final OverlapCheck check;
-    private final Interest answers;
+    private final SubscriptionHandle answers;
     private final CountDownLatch firstDecision = new CountDownLatch(1);
 
     private volatile PartitionPatterns configured;

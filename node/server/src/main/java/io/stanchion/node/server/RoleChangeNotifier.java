@@ -1,7 +1,7 @@
 package io.stanchion.node.server;
 
 import io.stanchion.node.audit.AuditLog;
-import io.stanchion.node.delivery.Leadership;
+import io.stanchion.node.delivery.LeaderTermLifecycle;
 import io.stanchion.node.raft.BatchingProposer;
 import io.stanchion.raftsm.effect.Effect;
 import java.util.List;
@@ -18,7 +18,7 @@ final class RoleChangeNotifier implements ReplicaEventDispatcher.RoleObserver {
     private static final Logger log = LoggerFactory.getLogger(RoleChangeNotifier.class);
 
     private final StartupBanner lines;
-    private final Leadership leadership;
+    private final LeaderTermLifecycle leadership;
     private final BatchingProposer raftLog;
     private final NodeSqlDatabase database;
     private final StanFrontend access;
@@ -28,7 +28,7 @@ final class RoleChangeNotifier implements ReplicaEventDispatcher.RoleObserver {
     private final AtomicBoolean hasNotifiedReady = new AtomicBoolean();
     private final AtomicLong leaderChanges = new AtomicLong();
 
-    RoleChangeNotifier(StartupBanner lines, Leadership leadership, LocalReplica replica, StanFrontend access) {
+    RoleChangeNotifier(StartupBanner lines, LeaderTermLifecycle leadership, LocalReplica replica, StanFrontend access) {
         this.lines = lines;
         this.leadership = leadership;
         this.raftLog = replica.log();

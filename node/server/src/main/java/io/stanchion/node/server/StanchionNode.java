@@ -16,7 +16,7 @@ import io.stanchion.node.lifecycle.NodeEventListener;
 import io.stanchion.node.monitor.MonitorServer;
 import io.stanchion.node.monitor.NodeInfo;
 import io.stanchion.node.monitor.NodeView;
-import io.stanchion.node.monitor.Pages;
+import io.stanchion.node.monitor.MonitorEndpoints;
 import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DirectorySize;
@@ -148,7 +148,7 @@ public final class StanchionNode implements AutoCloseable {
                 new DirectorySize(storage.data().raft()),
                 () -> configLoaded);
         group.handOverTo(clients.gateway());
-        Pages pages = startMonitor(nodeInfo, view);
+        MonitorEndpoints pages = startMonitor(nodeInfo, view);
         this.monitorPort = pages.port();
         this.system = new SystemServices(nodeInfo, view, pages, Clock.systemUTC());
     }
@@ -165,10 +165,10 @@ public final class StanchionNode implements AutoCloseable {
     }
 
     /** Monitoring starts first, so that it can report why the node is not ready. Without a monitoring port, only the pages are created. */
-    private Pages startMonitor(NodeInfo nodeInfo, NodeView view) throws IOException {
+    private MonitorEndpoints startMonitor(NodeInfo nodeInfo, NodeView view) throws IOException {
         NodeInfo.Monitor monitor = ComponentConfigs.monitor(config);
         if (!config.monitor().isOn()) {
-            return new Pages(nodeInfo, monitor, view, Clock.systemUTC());
+            return new MonitorEndpoints(nodeInfo, monitor, view, Clock.systemUTC());
         }
         return closeStack
                 .add("monitor", MonitorServer.start(monitor, nodeInfo, view, Clock.systemUTC(), admin::answer))

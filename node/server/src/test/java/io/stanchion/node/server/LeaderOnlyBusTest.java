@@ -3,17 +3,17 @@ package io.stanchion.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.StreamingAccessRules;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -45,7 +45,7 @@ class LeaderOnlyBusTest {
     void shouldDropRequestsThatAreNotAdmitted() {
         List<Message> served = new ArrayList<>();
         bus.subscribe(SUBJECT, null, SubscriptionScope.SERVICE, served::add);
-        Message request = new Message(SUBJECT, null, 0, Unpooled.EMPTY_BUFFER, null, Sender.remote("ann"));
+        Message request = new Message(SUBJECT, null, 0, Unpooled.EMPTY_BUFFER, null, PublishingClient.remote("ann"));
 
         assertThat(bus.publish(request)).isTrue();
         admits.set(false);
@@ -57,7 +57,7 @@ class LeaderOnlyBusTest {
     /** Differs from the router of a node in every answer. */
     private record NatsElsewhere(Router router) implements MessageBus {
         @Override
-        public Interest subscribe(
+        public SubscriptionHandle subscribe(
                 Subject pattern, @Nullable Subject queueGroup, SubscriptionScope scope, Subscriber subscriber) {
             return router.subscribe(pattern, queueGroup, scope, subscriber);
         }
@@ -73,7 +73,7 @@ class LeaderOnlyBusTest {
         }
 
         @Override
-        public Object destination(Subject subject, @Nullable Recipient recipient) {
+        public Object destination(Subject subject, @Nullable AuthorizedRecipient recipient) {
             return this;
         }
 

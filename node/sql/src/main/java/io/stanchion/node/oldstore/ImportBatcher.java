@@ -5,7 +5,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.LargeMessageUpload;
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ImportMessagesProto;
 import io.stanchion.proto.command.ReplyProto;
@@ -67,7 +67,7 @@ public final class ImportBatcher implements AutoCloseable {
 
     /** Adds the chunks of a large message, and returns the command without the data. */
     private CommandProto upload(CommandProto command) throws IOException, InterruptedException {
-        ByteString record = Records.first(command.getImportMessages().getRecords());
+        ByteString record = RunRecordCursor.first(command.getImportMessages().getRecords());
         CodedInputStream in = record.newCodedInput();
         int dataField = 0;
         int tag = in.readTag();
@@ -87,7 +87,7 @@ public final class ImportBatcher implements AutoCloseable {
         }
         return CommandProto.newBuilder()
                 .setImportMessages(
-                        command.getImportMessages().toBuilder().setRecords(Records.of(record.substring(0, dataField))))
+                        command.getImportMessages().toBuilder().setRecords(RunRecordCursor.of(record.substring(0, dataField))))
                 .setUpload(upload.toProto())
                 .build();
     }

@@ -3,7 +3,7 @@ package io.stanchion.node.sql;
 import com.google.protobuf.ByteString;
 import io.stanchion.node.raft.StoreAdmissionPolicy;
 import io.stanchion.proto.LargeMessageReference;
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import java.util.function.BooleanSupplier;
@@ -60,7 +60,7 @@ public record SqlConstraints(ColumnLimits capacity, BooleanSupplier isDown) impl
 
     private static long largestOf(ByteString run) {
         long largest = 0;
-        for (Records records = new Records(run); records.next(); ) {
+        for (RunRecordCursor records = new RunRecordCursor(run); records.next(); ) {
             largest = Math.max(largest, records.end() - records.start());
         }
         return largest;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.LargeMessageUpload;
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.DeadLetterProto;
 import io.stanchion.proto.command.DeadLettersProto;
@@ -21,7 +21,7 @@ class SqlConstraintsTest {
     private static CommandProto.Builder importOf(int... recordBytes) {
         ByteString run = ByteString.EMPTY;
         for (int bytes : recordBytes) {
-            run = run.concat(Records.of(ByteString.copyFrom(new byte[bytes])));
+            run = run.concat(RunRecordCursor.of(ByteString.copyFrom(new byte[bytes])));
         }
         return CommandProto.newBuilder()
                 .setImportMessages(

@@ -1,6 +1,6 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.jetstream.ConsumerInfo;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import java.util.function.Supplier;
@@ -55,7 +55,7 @@ final class PushBinding implements Receivers {
                 state.account(),
                 state.config().getDeliverSubjectBytes(),
                 state.config().getDeliverGroup(),
-                Recipient.ofJetStream(state.record().getRequester()),
+                AuthorizedRecipient.ofJetStream(state.record().getRequester()),
                 0);
     }
 

@@ -1,6 +1,6 @@
 package io.stanchion.raftsm.delivery.state;
 
-import io.stanchion.proto.Recipient;
+import io.stanchion.proto.AuthorizedRecipient;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +22,7 @@ public record MemberState(
         long ackWaitNanos,
         boolean isStarted,
         boolean hasFailedHeartbeat,
-        @Nullable Recipient recipient) {
+        @Nullable AuthorizedRecipient recipient) {
     /** A member whose client did not have to log in. */
     public MemberState(
             long id,

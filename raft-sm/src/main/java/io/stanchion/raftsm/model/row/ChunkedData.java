@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.model.row;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.record.ChunkedDataRecord;
 import io.stanchion.raftsm.budget.BudgetCharge;
 import io.stanchion.raftsm.budget.BudgetOwner;
@@ -89,7 +89,7 @@ public final class ChunkedData extends StoredRow {
         bytes += chunk.size();
         chain = fingerprint().next(chain, chunks, 1, nowNanos, chunk);
         writtenNanos = nowNanos;
-        changeLog.list(new ChangeSet.PutRun(id, chunks, 1, nowNanos, Records.of(chunk)));
+        changeLog.list(new ChangeSet.PutRun(id, chunks, 1, nowNanos, RunRecordCursor.of(chunk)));
         changed();
     }
 

@@ -23,16 +23,16 @@ public final class DirtyRows {
     private final LargeMessages largeMessages = new LargeMessages(this);
     private final List<ChangeSet.PutRun> chunks = new ArrayList<>();
 
-    private final Index index;
+    private final StreamRowCache index;
     private final TreeMap<Long, SequenceRanges> deleted = new TreeMap<>();
     private Consumer<StoredRow> observer = row -> {};
 
     public DirtyRows(IndexStore store) {
-        index = new Index(store, fingerprint);
+        index = new StreamRowCache(store, fingerprint);
     }
 
     /** The rows of streams that are not on the heap. */
-    public Index index() {
+    public StreamRowCache index() {
         return index;
     }
 
@@ -98,7 +98,7 @@ public final class DirtyRows {
 
     public ChangeSet drain() {
         List<ChangeSet.PutRun> runs = drainRuns();
-        Index.Writes indexWrites = index.drain(); // first, because the rows of streams have the digests of the index
+        StreamRowCache.Writes indexWrites = index.drain(); // first, because the rows of streams have the digests of the index
         List<ChangeSet.Holes> holes = new ArrayList<>();
         shrunk.forEach(channel -> channel.drainHolesTo(holes));
         shrunk.clear();

@@ -1,8 +1,8 @@
 package io.stanchion.raftsm.model.row;
 
 /**
- * A decoded row of the {@link Index}. It may be used and changed until the next {@link Index#commit}; after that, it must be looked up again.
- * Each change needs a call of {@link Index#changed}.
+ * A decoded row of the {@link StreamRowCache}. It may be used and changed until the next {@link StreamRowCache#commit}; after that, it must be looked up again.
+ * Each change needs a call of {@link StreamRowCache#changed}.
  */
 public abstract class IndexRow {
     final IndexSpace space;

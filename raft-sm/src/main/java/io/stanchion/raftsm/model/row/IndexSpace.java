@@ -25,7 +25,7 @@ public final class IndexSpace {
         return id;
     }
 
-    /** The digest is up to date after {@link Index#commit}. */
+    /** The digest is up to date after {@link StreamRowCache#commit}. */
     public IndexSpaceRow toRow() {
         return IndexSpaceRow.newBuilder().setId(id).setDigest(digest).build();
     }

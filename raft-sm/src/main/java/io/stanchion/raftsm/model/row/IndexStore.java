@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The written rows of the index, as apply may read them. The store must have written the rows of one drain before it asks for the next: until
- * then, the {@link Index} keeps them itself.
+ * then, the {@link StreamRowCache} keeps them itself.
  */
 public interface IndexStore {
     /** For a machine that has no streams, or never drains its changes. */

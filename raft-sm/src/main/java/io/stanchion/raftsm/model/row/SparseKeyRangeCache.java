@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Caches which keys exist in the ranges that consist mostly of deleted rows. A deleted row leaves a tombstone until a compaction drops it, and a
  * scan steps over each one: after a purge of 100 000 subjects, finding that none is left takes 30 ms. Apply cannot count tombstones as work,
- * because each replica has others. With this cache, only the first scan steps over them. Owned by the owner of its {@link Index}.
+ * because each replica has others. With this cache, only the first scan steps over them. Owned by the owner of its {@link StreamRowCache}.
  */
 final class SparseKeyRangeCache {
     /** A range is sparse if it has more tombstones than this, besides those for its rows. */

@@ -118,7 +118,7 @@ final class AdminClient {
     }
 
     /** Makes a destructive change, if the operator agrees to its effect. */
-    int change(AdminRequest.Builder change, Confirmation confirmation) {
+    int change(AdminRequest.Builder change, ConfirmationOptions confirmation) {
         return run(() -> {
             AdminConnector connection = connection();
             if (confirmation.isGiven()) {

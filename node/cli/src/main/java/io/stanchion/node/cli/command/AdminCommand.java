@@ -185,7 +185,7 @@ public final class AdminCommand extends StreamAdminCommand {
     int limitChannel(
             @Parameters(paramLabel = CHANNEL) String channel,
             @Mixin ChannelLimitOptions limits,
-            @Mixin Confirmation confirmation) {
+            @Mixin ConfirmationOptions confirmation) {
         if (limits.areMissing()) {
             AdminRequest.Builder question = AdminRequest.newBuilder().setChannels(list(channel));
             boolean isPattern = QualifiedPattern.of(channel).isWildcard();
@@ -210,7 +210,7 @@ public final class AdminCommand extends StreamAdminCommand {
     int deleteChannel(
             @Parameters(paramLabel = CHANNEL) String channel,
             @Option(names = "--force", description = "Even if clients subscribe to it.") boolean isForced,
-            @Mixin Confirmation confirmation) {
+            @Mixin ConfirmationOptions confirmation) {
         return adminClient()
                 .change(
                         AdminRequest.newBuilder()
@@ -231,7 +231,7 @@ public final class AdminCommand extends StreamAdminCommand {
                             description = "Messages that are at least this old: 90s, 15m, 12h, 7d.")
                     @Nullable
                     String olderThan,
-            @Mixin Confirmation confirmation) {
+            @Mixin ConfirmationOptions confirmation) {
         if (!isAll && upTo <= 0 && olderThan == null) {
             throw usage("specify what to delete: --all, --up-to SEQUENCE or --older-than DURATION");
         }
@@ -260,7 +260,7 @@ public final class AdminCommand extends StreamAdminCommand {
                             defaultValue = "",
                             description = "Needed if several clients have a durable of that name.")
                     String clientId,
-            @Mixin Confirmation confirmation) {
+            @Mixin ConfirmationOptions confirmation) {
         MoveDurableRequest.Builder move = position.toRequest(commandLine())
                 .setChannel(channel)
                 .setName(name)
@@ -282,7 +282,7 @@ public final class AdminCommand extends StreamAdminCommand {
                             description = "Needed if several clients have a durable of that name.")
                     String clientId,
             @Option(names = "--force", description = "Even if a client uses it.") boolean isForced,
-            @Mixin Confirmation confirmation) {
+            @Mixin ConfirmationOptions confirmation) {
         return adminClient()
                 .change(
                         AdminRequest.newBuilder()
@@ -301,7 +301,7 @@ public final class AdminCommand extends StreamAdminCommand {
                 "The client notices it with its next ping, and may connect again."
             },
             mixinStandardHelpOptions = true)
-    int disconnect(@Parameters(paramLabel = "CLIENT") String clientId, @Mixin Confirmation confirmation) {
+    int disconnect(@Parameters(paramLabel = "CLIENT") String clientId, @Mixin ConfirmationOptions confirmation) {
         return adminClient()
                 .change(
                         AdminRequest.newBuilder()
@@ -315,7 +315,7 @@ public final class AdminCommand extends StreamAdminCommand {
                 "Only a cluster that was started with wait_for_import needs this."
             },
             mixinStandardHelpOptions = true)
-    int open(@Mixin Confirmation confirmation) {
+    int open(@Mixin ConfirmationOptions confirmation) {
         return adminClient().change(AdminRequest.newBuilder().setOpen(OpenRequest.getDefaultInstance()), confirmation);
     }
 

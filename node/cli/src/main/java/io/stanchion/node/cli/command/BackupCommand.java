@@ -154,7 +154,7 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
             @Parameters(paramLabel = DIRECTORY) Path backups,
             @Option(names = "--keep", required = true, paramLabel = "COUNT", description = "How many to keep.")
                     int count,
-            @Mixin Confirmation confirmation) {
+            @Mixin ConfirmationOptions confirmation) {
         return run(() -> {
             try (BackupDirectory dir = BackupDirectory.openToWrite(backups)) {
                 int remaining = Math.max(1, count);

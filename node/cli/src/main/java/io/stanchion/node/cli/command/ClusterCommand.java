@@ -55,7 +55,7 @@ public final class ClusterCommand extends BaseCommand {
     @Command(
             description = "Removes a member permanently. Refused if the others would have no majority.",
             mixinStandardHelpOptions = true)
-    int remove(@Parameters(paramLabel = "NAME") String node, @Mixin Confirmation confirmation) {
+    int remove(@Parameters(paramLabel = "NAME") String node, @Mixin ConfirmationOptions confirmation) {
         return changeIfConfirmed(node, ChangeRequest.newBuilder().setRemove(node), confirmation);
     }
 
@@ -65,7 +65,7 @@ public final class ClusterCommand extends BaseCommand {
     int replace(
             @Parameters(paramLabel = "OLD") String old,
             @Parameters(paramLabel = "NAME=HOST:PORT", description = "As in \"peers\".") String node,
-            @Mixin Confirmation confirmation) {
+            @Mixin ConfirmationOptions confirmation) {
         Replacement replacement =
                 Replacement.newBuilder().setOld(old).setBy(member(node)).build();
         return changeIfConfirmed(old, ChangeRequest.newBuilder().setReplace(replacement), confirmation);
@@ -114,7 +114,7 @@ public final class ClusterCommand extends BaseCommand {
     }
 
     /** Makes a change that removes a member, if the operator agrees. */
-    private int changeIfConfirmed(String nodeId, ChangeRequest.Builder change, Confirmation confirmation) {
+    private int changeIfConfirmed(String nodeId, ChangeRequest.Builder change, ConfirmationOptions confirmation) {
         return answer(() -> {
             AdminConnector connection = adminConnection();
             StatusReply seen = ask(connection);

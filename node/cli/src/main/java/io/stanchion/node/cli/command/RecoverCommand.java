@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.stanchion.gateway.wire.Json;
 import io.stanchion.node.cli.backup.DataDirectorySalvage;
 import io.stanchion.node.storage.DataDirectory;
-import io.stanchion.node.storage.Identity;
+import io.stanchion.node.storage.NodeIdentityFile;
 import io.stanchion.node.storage.LogSalvage;
 import io.stanchion.node.storage.RaftLogDirectory;
 import io.stanchion.raftsm.cipher.DecryptionException;
@@ -45,7 +45,7 @@ final class RecoverCommand extends BaseCommand {
         private @Nullable String configFile;
 
         Encryption encryption() throws IOException {
-            Path root = Files.exists(directory.resolve(Identity.FILE)) ? directory : directory.resolve("..");
+            Path root = Files.exists(directory.resolve(NodeIdentityFile.FILE)) ? directory : directory.resolve("..");
             return configFile == null
                     ? Encryption.off()
                     : BackupCommand.encryption(configFile, DataDirectory.clusterOf(root));

@@ -76,7 +76,7 @@ abstract class StreamAdminCommand extends BaseCommand {
     int limitStream(
             @Parameters(paramLabel = STREAM) String stream,
             @Mixin MessageLimitOptions limits,
-            @Mixin Confirmation confirmation) {
+            @Mixin ConfirmationOptions confirmation) {
         if (limits.areMissing()) {
             return adminClient().show(streamsCalled(stream), new OutputOptions(), "streams", StreamTables::printLimits);
         }
@@ -99,7 +99,7 @@ abstract class StreamAdminCommand extends BaseCommand {
             @Parameters(paramLabel = STREAM) String stream,
             @Parameters(paramLabel = CONSUMER) String name,
             @Mixin PositionOptions position,
-            @Mixin Confirmation confirmation) {
+            @Mixin ConfirmationOptions confirmation) {
         MoveDurableRequest.Builder to = position.toRequest(commandLine());
         MoveConsumerRequest.Builder move = MoveConsumerRequest.newBuilder()
                 .setStream(stream)
@@ -120,7 +120,7 @@ abstract class StreamAdminCommand extends BaseCommand {
             @Parameters(paramLabel = STREAM) String stream,
             @Option(names = "--all", description = "All messages.") boolean isAll,
             @Option(names = "--up-to", paramLabel = "SEQUENCE", description = "Messages up to this one.") long upTo,
-            @Mixin Confirmation confirmation) {
+            @Mixin ConfirmationOptions confirmation) {
         if (isAll == (upTo > 0)) {
             throw usage("specify what to delete: --all or --up-to SEQUENCE");
         }
@@ -133,7 +133,7 @@ abstract class StreamAdminCommand extends BaseCommand {
             name = "delete-stream",
             description = "Deletes a stream with its messages and consumers.",
             mixinStandardHelpOptions = true)
-    int deleteStream(@Parameters(paramLabel = STREAM) String stream, @Mixin Confirmation confirmation) {
+    int deleteStream(@Parameters(paramLabel = STREAM) String stream, @Mixin ConfirmationOptions confirmation) {
         DeleteStreamRequest.Builder delete = DeleteStreamRequest.newBuilder().setStream(stream);
         return adminClient().change(AdminRequest.newBuilder().setDeleteStream(delete), confirmation);
     }
@@ -145,7 +145,7 @@ abstract class StreamAdminCommand extends BaseCommand {
     int deleteConsumer(
             @Parameters(paramLabel = STREAM) String stream,
             @Parameters(paramLabel = CONSUMER) String name,
-            @Mixin Confirmation confirmation) {
+            @Mixin ConfirmationOptions confirmation) {
         DeleteConsumerRequest.Builder delete =
                 DeleteConsumerRequest.newBuilder().setStream(stream).setName(name);
         return adminClient().change(AdminRequest.newBuilder().setDeleteConsumer(delete), confirmation);

@@ -5,7 +5,7 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
@@ -202,7 +202,7 @@ final class SourceSession implements AutoCloseable {
         private final Subject subject = newInbox();
         private final BlockingQueue<Message> messages = new LinkedBlockingQueue<>();
         private final AtomicLong arrivedBytes = new AtomicLong();
-        private final Interest interest;
+        private final SubscriptionHandle interest;
         private long takenBytes;
 
         Inbox() throws SourceException {

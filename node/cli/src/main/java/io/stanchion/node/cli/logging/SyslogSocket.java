@@ -15,7 +15,7 @@ import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
-import io.stanchion.gateway.net.Transport;
+import io.stanchion.gateway.net.NettySocketTransport;
 import io.stanchion.gateway.security.tls.TlsErrors;
 import io.stanchion.node.config.SyslogConfig;
 import io.stanchion.platform.Platform;
@@ -40,7 +40,7 @@ final class SyslogSocket implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 2_000;
 
     private final SyslogConfig config;
-    private final Transport transport = Transport.best();
+    private final NettySocketTransport transport = NettySocketTransport.best();
     private final EventLoopGroup loop =
             new MultiThreadIoEventLoopGroup(1, Threads.numberedDaemons("syslog-io"), transport.newIoHandlers());
     private @Nullable Channel socket;
@@ -83,7 +83,7 @@ final class SyslogSocket implements AutoCloseable {
     }
 
     private Channel connect() throws IOException {
-        boolean isNative = transport == Transport.EPOLL;
+        boolean isNative = transport == NettySocketTransport.EPOLL;
         return switch (config.network()) {
             case LOCAL ->
                 connectUnix(LOCAL_PATHS.stream()
@@ -107,7 +107,7 @@ final class SyslogSocket implements AutoCloseable {
     private Channel connectUnix(String path) throws IOException {
         if (!Files.exists(Path.of(path))) {
             throw new IOException("there is no such socket");
-        } else if (transport != Transport.EPOLL) {
+        } else if (transport != NettySocketTransport.EPOLL) {
             return connect(NioDomainSocketChannel.class, UnixDomainSocketAddress.of(path));
         }
         try {

@@ -1,6 +1,6 @@
 package io.stanchion.node.cli.process;
 
-import io.stanchion.platform.Users;
+import io.stanchion.platform.OsUsers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -20,15 +20,15 @@ public final class TrustedFileOwners {
     /** Root and the user of this process. */
     static TrustedFileOwners ofNode() {
         TrustedFileOwners trusted = new TrustedFileOwners();
-        trusted.users.addAll(Users.administrators());
-        trusted.users.addAll(Users.current());
+        trusted.users.addAll(OsUsers.administrators());
+        trusted.users.addAll(OsUsers.current());
         return trusted;
     }
 
     /** Root, the user of this process, the user of the service, and the owner of the configuration file if one is named. */
     public static TrustedFileOwners ofCommand(@Nullable String configFile) {
         TrustedFileOwners trusted = ofNode();
-        Users.service().ifPresent(trusted.users::add);
+        OsUsers.service().ifPresent(trusted.users::add);
         if (configFile != null) {
             ownerOf(Path.of(configFile)).ifPresent(trusted.users::add);
         }

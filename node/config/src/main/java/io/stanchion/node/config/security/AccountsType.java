@@ -2,8 +2,8 @@ package io.stanchion.node.config.security;
 
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.account.AccountRules;
-import io.stanchion.gateway.core.account.AccountRules.Limits;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports.Limits;
 import io.stanchion.gateway.security.User;
 import io.stanchion.node.config.security.ConfiguredAccounts.ConfiguredAccount;
 import io.stanchion.node.config.syntax.ConfigMap.Entry;
@@ -158,7 +158,7 @@ public final class AccountsType extends NestedType<ConfiguredAccounts> {
         imports.checkCycles();
         List<ConfiguredAccount> accounts = new ArrayList<>();
         drafts.forEach((name, draft) -> accounts.add(new ConfiguredAccount(
-                name, draft.users, draft.exports, new AccountRules(draft.limits, imports.of(name)), draft.jetStream)));
+                name, draft.users, draft.exports, new AccountLimitsAndImports(draft.limits, imports.of(name)), draft.jetStream)));
         return new ConfiguredAccounts(List.copyOf(accounts));
     }
 

@@ -1,7 +1,7 @@
 package io.stanchion.node.config.security;
 
-import io.stanchion.gateway.core.account.AccountRules;
-import io.stanchion.gateway.core.account.AccountRules.Limits;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports.Limits;
 import io.stanchion.gateway.security.User;
 import io.stanchion.node.config.type.ValueTypes;
 import io.stanchion.proto.command.JetStreamAccountLimits;
@@ -23,7 +23,7 @@ public record ConfiguredAccounts(List<ConfiguredAccount> accounts) {
             String name,
             List<User> users,
             List<Export> exports,
-            AccountRules rules,
+            AccountLimitsAndImports rules,
             @Nullable JetStreamAccountLimits jetStream) {
         private String show() {
             List<String> parts = new ArrayList<>();

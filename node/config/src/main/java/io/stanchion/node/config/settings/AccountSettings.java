@@ -1,7 +1,7 @@
 package io.stanchion.node.config.settings;
 
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.account.AccountRules;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.security.User;
 import io.stanchion.node.config.AccountsConfig;
 import io.stanchion.node.config.ReloadScope;
@@ -111,22 +111,22 @@ final class AccountSettings {
     }
 
     private static void checkBesideAuthorization(SettingValues values, ConfigErrors errors) {
-        Authorization authorization = values.find(Settings.AUTHORIZATION);
+        Authorization authorization = values.find(SettingDefinitions.AUTHORIZATION);
         if (authorization == null || !haveUsers(values)) {
             return;
         }
-        SourceLocation location = values.locationOf(Settings.AUTHORIZATION);
+        SourceLocation location = values.locationOf(SettingDefinitions.AUTHORIZATION);
         List<String> names = values.get(ACCOUNTS).users().map(User::name).toList();
         if (authorization.isSingle()) {
             errors.add(
                     location,
-                    Settings.AUTHORIZATION.name(),
+                    SettingDefinitions.AUTHORIZATION.name(),
                     "a single user, password or token beside the users of accounts; write it into a list users, here or in"
                             + " an account");
         } else if (authorization.users().stream().map(User::name).anyMatch(names::contains)) {
             errors.add(
                     location,
-                    Settings.AUTHORIZATION.name(),
+                    SettingDefinitions.AUTHORIZATION.name(),
                     "a user here has the name of a user in accounts; rename or remove one of them");
         }
     }
@@ -149,14 +149,14 @@ final class AccountSettings {
 
     /** All users that can log in with a name. */
     static Stream<User> users(SettingValues values) {
-        Authorization authorization = values.find(Settings.AUTHORIZATION);
+        Authorization authorization = values.find(SettingDefinitions.AUTHORIZATION);
         return Stream.concat(
                 authorization == null ? Stream.empty() : authorization.users().stream(),
                 values.get(ACCOUNTS).users());
     }
 
     static AccountsConfig build(SettingValues values) {
-        Map<String, AccountRules> rules = new TreeMap<>();
+        Map<String, AccountLimitsAndImports> rules = new TreeMap<>();
         values.get(ACCOUNTS).accounts().forEach(account -> rules.put(account.name(), account.rules()));
         return new AccountsConfig(
                 Map.copyOf(rules),
@@ -179,7 +179,7 @@ final class AccountSettings {
         if (OperatorSettings.areOn(values)) {
             return OperatorSettings.streaming(values);
         }
-        String login = ofStreaming.isEmpty() ? values.get(Settings.NO_AUTH_USER) : ofStreaming;
+        String login = ofStreaming.isEmpty() ? values.get(SettingDefinitions.NO_AUTH_USER) : ofStreaming;
         return users(values)
                 .filter(user -> user.name().equals(login))
                 .findFirst()

@@ -126,8 +126,8 @@ record CommandLine(
                 case "h", "help", "help_tls" -> ask(Request.HELP);
                 case "v", "version" -> ask(Request.VERSION);
                 case "t" -> ask(Request.TEST_CONFIG);
-                case "DV", "DVV" -> addAll(flag, value, Settings.DEBUG, Settings.TRACE);
-                case "SDV" -> addAll(flag, value, Settings.SD, Settings.SV);
+                case "DV", "DVV" -> addAll(flag, value, SettingDefinitions.DEBUG, SettingDefinitions.TRACE);
+                case "SDV" -> addAll(flag, value, SettingDefinitions.SD, SettingDefinitions.SV);
                 case "c", "config" -> configFile = readText(flag, value, configFile);
                 case "sc", "stan_config" -> streamingFile = readText(flag, value, streamingFile);
                 case "sl", "signal" -> readSignal(flag, value);
@@ -168,7 +168,7 @@ record CommandLine(
         }
 
         private void readSetting(String flag, @Nullable String value) {
-            Optional<? extends Setting<?>> known = Settings.byFlag(flag);
+            Optional<? extends Setting<?>> known = SettingDefinitions.byFlag(flag);
             Setting<?> setting = known.isPresent()
                     ? known.get()
                     : UnsupportedSettings.byFlag(flag)

@@ -92,13 +92,13 @@ public final class ConfigLoader {
         SettingValues values = new SettingValues();
         CommandLine.parse(defaults).applyTo(values, errors);
         ConfigParser.Files files = path -> path.equals(file) ? text : Files.readString(path);
-        String defaultDirectory = values.get(Settings.DIR);
+        String defaultDirectory = values.get(SettingDefinitions.DIR);
         readFile(files, file.toString(), ConfigFileScope.BOTH, new FileSettingsReader(values, errors), errors);
         values.check(() -> {
             if (values.isSet(JetStreamBlock.STORE_DIR)
                     && JetStreamBlock.isOn(values)
-                    && values.get(Settings.DIR).equals(defaultDirectory)) {
-                values.forget(Settings.DIR);
+                    && values.get(SettingDefinitions.DIR).equals(defaultDirectory)) {
+                values.forget(SettingDefinitions.DIR);
             }
         });
         CommandLine.parse(overrides).applyTo(values, errors);
@@ -196,9 +196,9 @@ public final class ConfigLoader {
 
     /** Startup checks the directory only if the configuration is valid. This earlier check reports all problems of an old file at once. */
     private static void checkOldStore(SettingValues values, ConfigErrors errors) {
-        if (!values.get(Settings.DIR).isEmpty()) {
-            OldFileStoreDetector.refusal(new File(values.get(Settings.DIR)))
-                    .ifPresent(refusal -> errors.add(values.locationOf(Settings.DIR), "streaming.dir", refusal));
+        if (!values.get(SettingDefinitions.DIR).isEmpty()) {
+            OldFileStoreDetector.refusal(new File(values.get(SettingDefinitions.DIR)))
+                    .ifPresent(refusal -> errors.add(values.locationOf(SettingDefinitions.DIR), "streaming.dir", refusal));
         }
     }
 

@@ -49,9 +49,9 @@ final class ConfigValidator {
     }
 
     private void checkPayload() {
-        if (values.get(Settings.MAX_PAYLOAD) > values.get(Settings.MAX_PENDING)) {
+        if (values.get(SettingDefinitions.MAX_PAYLOAD) > values.get(SettingDefinitions.MAX_PENDING)) {
             errors.add(
-                    values.locationOf(values.isSet(Settings.MAX_PENDING) ? Settings.MAX_PENDING : Settings.MAX_PAYLOAD),
+                    values.locationOf(values.isSet(SettingDefinitions.MAX_PENDING) ? SettingDefinitions.MAX_PENDING : SettingDefinitions.MAX_PAYLOAD),
                     "max_pending",
                     "must not be less than max_payload; one message has to fit");
         }
@@ -70,11 +70,11 @@ final class ConfigValidator {
     }
 
     private void checkLameDuck() {
-        Duration all = values.get(Settings.LAME_DUCK_DURATION);
-        if (values.get(Settings.LAME_DUCK_GRACE_PERIOD).compareTo(all) >= 0) {
-            boolean graceGiven = values.isSet(Settings.LAME_DUCK_GRACE_PERIOD);
+        Duration all = values.get(SettingDefinitions.LAME_DUCK_DURATION);
+        if (values.get(SettingDefinitions.LAME_DUCK_GRACE_PERIOD).compareTo(all) >= 0) {
+            boolean graceGiven = values.isSet(SettingDefinitions.LAME_DUCK_GRACE_PERIOD);
             errors.add(
-                    values.locationOf(graceGiven ? Settings.LAME_DUCK_GRACE_PERIOD : Settings.LAME_DUCK_DURATION),
+                    values.locationOf(graceGiven ? SettingDefinitions.LAME_DUCK_GRACE_PERIOD : SettingDefinitions.LAME_DUCK_DURATION),
                     "lame_duck_grace_period",
                     "must be less than lame_duck_duration, which is " + GoDuration.print(all));
         }
@@ -82,7 +82,7 @@ final class ConfigValidator {
 
     private void checkOwnPorts() {
         Map<Integer, String> taken = new HashMap<>();
-        Settings.ports().forEach((setting, purpose) -> {
+        SettingDefinitions.ports().forEach((setting, purpose) -> {
             int port = values.get(setting);
             String earlier = port > 0 ? taken.putIfAbsent(port, purpose) : null;
             if (earlier != null && !earlier.equals(purpose)) { // two ports for monitoring have an error of their own
@@ -190,7 +190,7 @@ final class ConfigValidator {
     }
 
     private void checkOwnAddress(String key, Peers.Member self) {
-        Settings.ports()
+        SettingDefinitions.ports()
                 .forEach((setting, purpose) -> checkOwnPort(key, self, values.get(setting), "port for " + purpose));
     }
 

@@ -95,7 +95,7 @@ public final class DiscoveryConfigBuilder {
                     "streaming.cluster.raft_port",
                     "cannot be " + raftPort() + " with the peer port " + peerPort() + "; set it to a free port");
         }
-        for (Setting<Integer> other : Settings.ports().keySet()) {
+        for (Setting<Integer> other : SettingDefinitions.ports().keySet()) {
             int port = values.get(other);
             if (port == peerPort() || port == raftPort()) {
                 errors.add(
@@ -140,7 +140,7 @@ public final class DiscoveryConfigBuilder {
         return Stream.of(
                         values.get(ClusterSettings.CLUSTER_LISTEN),
                         block.listen().host(),
-                        values.get(Settings.HOST))
+                        values.get(SettingDefinitions.HOST))
                 .filter(host -> !host.isEmpty())
                 .findFirst()
                 .orElse("0.0.0.0");

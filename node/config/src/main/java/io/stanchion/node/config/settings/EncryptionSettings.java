@@ -32,40 +32,40 @@ final class EncryptionSettings {
 
     /** A key in a file or a flag turns encryption on. The key in the environment overrides it, but does not turn encryption on. */
     void resolve(ConfigErrors errors) {
-        if (!values.get(Settings.ENCRYPTION_KEY).isEmpty()) {
-            values.put(Settings.ENCRYPT, true, values.locationOf(Settings.ENCRYPTION_KEY));
+        if (!values.get(SettingDefinitions.ENCRYPTION_KEY).isEmpty()) {
+            values.put(SettingDefinitions.ENCRYPT, true, values.locationOf(SettingDefinitions.ENCRYPTION_KEY));
         }
         if (fromEnvironment != null) {
-            values.put(Settings.ENCRYPTION_KEY, new Secret(fromEnvironment), SourceLocation.unknown(VARIABLE));
+            values.put(SettingDefinitions.ENCRYPTION_KEY, new Secret(fromEnvironment), SourceLocation.unknown(VARIABLE));
         }
-        if (values.get(Settings.ENCRYPT) && values.get(Settings.ENCRYPTION_KEY).isEmpty()) {
+        if (values.get(SettingDefinitions.ENCRYPT) && values.get(SettingDefinitions.ENCRYPTION_KEY).isEmpty()) {
             errors.add(
-                    values.locationOf(Settings.ENCRYPT),
+                    values.locationOf(SettingDefinitions.ENCRYPT),
                     "streaming.encrypt",
                     "encryption key required; set it with the environment variable " + VARIABLE);
         }
     }
 
     EncryptionConfig config() {
-        String cipher = values.get(Settings.ENCRYPTION_CIPHER);
+        String cipher = values.get(SettingDefinitions.ENCRYPTION_CIPHER);
         boolean isAes = cipher.equals("AUTO")
                 ? WITH_AES.contains(System.getProperty("os.arch", ""))
                 : cipher.equals(Aead.AES.name());
         return new EncryptionConfig(
-                values.get(Settings.ENCRYPT),
+                values.get(SettingDefinitions.ENCRYPT),
                 isAes ? Aead.AES : Aead.CHACHA,
-                values.get(Settings.ENCRYPTION_KEY).value(),
+                values.get(SettingDefinitions.ENCRYPTION_KEY).value(),
                 warning());
     }
 
     private String warning() {
-        String location = values.locationOf(Settings.ENCRYPTION_KEY).toString();
+        String location = values.locationOf(SettingDefinitions.ENCRYPTION_KEY).toString();
         if (location.startsWith("-")) {
             return location
                     + ": every user of this machine can read a command line, and the key in it; give the key with"
                     + " the environment variable " + VARIABLE;
         }
-        if (fromEnvironment != null && !values.get(Settings.ENCRYPT)) {
+        if (fromEnvironment != null && !values.get(SettingDefinitions.ENCRYPT)) {
             return VARIABLE + " is set, but encrypt is not: data is not encrypted";
         }
         return "";

@@ -127,7 +127,7 @@ final class ExternalNatsSettings {
             return;
         }
         String key = "streaming." + setting.name();
-        if (values.isSet(Settings.AUTHORIZATION)) {
+        if (values.isSet(SettingDefinitions.AUTHORIZATION)) {
             errors.warn(
                     values.locationOf(setting),
                     key + ": no effect here: streaming is part of this server, and does not log in to it");

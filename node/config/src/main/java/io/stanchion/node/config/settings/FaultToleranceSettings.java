@@ -67,7 +67,7 @@ final class FaultToleranceSettings {
         if (group.isEmpty()) {
             return;
         }
-        if (values.get(Settings.STORE).equals(ServerModeValidator.MEMORY)) {
+        if (values.get(SettingDefinitions.STORE).equals(ServerModeValidator.MEMORY)) {
             errors.add(
                     values.locationOf(GROUP),
                     "ft: only FILE or SQL stores supported in FT mode; set store to FILE, and a dir that all members share");

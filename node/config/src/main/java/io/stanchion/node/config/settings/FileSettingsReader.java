@@ -54,8 +54,8 @@ final class FileSettingsReader {
     }
 
     private static boolean isKnown(Section section, String key) {
-        return Settings.blockIn(section, key) != null
-                || Settings.byName(section, key).isPresent()
+        return SettingDefinitions.blockIn(section, key) != null
+                || SettingDefinitions.byName(section, key).isPresent()
                 || UnsupportedSettings.byName(section, key).isPresent();
     }
 
@@ -79,10 +79,10 @@ final class FileSettingsReader {
         String key = entry.key().toLowerCase(Locale.ROOT);
         boolean isRoutes =
                 section == Section.TOP && key.equals(Section.ROUTES.path()) && RouteSettings.areAskedFor(entry.value());
-        Section inner = isRoutes ? Section.ROUTES : Settings.blockIn(section, key);
+        Section inner = isRoutes ? Section.ROUTES : SettingDefinitions.blockIn(section, key);
         boolean isStoreDir = section == Section.TOP
                 && key.equals(JetStreamBlock.STORE_DIR.name()); // also valid outside of its block
-        Optional<Setting<?>> setting = Settings.byName(isStoreDir ? Section.JETSTREAM : section, key);
+        Optional<Setting<?>> setting = SettingDefinitions.byName(isStoreDir ? Section.JETSTREAM : section, key);
         Optional<UnsupportedSetting<?>> unsupported = UnsupportedSettings.byName(section, key);
         if (entry.value() instanceof Unreadable) {
             setting.ifPresent(values::markUnusable);
@@ -165,14 +165,14 @@ final class FileSettingsReader {
             }
         } else {
             values.put(
-                    setting.equals(Settings.HTTPS) ? Settings.HTTPS_PORT : Settings.HTTP_PORT,
+                    setting.equals(SettingDefinitions.HTTPS) ? SettingDefinitions.HTTPS_PORT : SettingDefinitions.HTTP_PORT,
                     address.port(),
                     location);
         }
     }
 
     private void readPart(Section section, String key, String text, SourceLocation location) {
-        readSetting(Settings.byName(section, key).orElseThrow(), new Entry(key, location, new Scalar(location, text)));
+        readSetting(SettingDefinitions.byName(section, key).orElseThrow(), new Entry(key, location, new Scalar(location, text)));
     }
 
     private void reportUnknown(Section section, ConfigMap map, Entry entry) {
@@ -191,13 +191,13 @@ final class FileSettingsReader {
     private static boolean mayBePartOfASecret(Section section, ConfigMap map, Entry entry) {
         return map.entries().stream()
                 .filter(other -> other.location().isBeforeOnLine(entry.location()))
-                .anyMatch(before -> Settings.byName(section, before.key())
+                .anyMatch(before -> SettingDefinitions.byName(section, before.key())
                         .filter(setting -> !setting.isSecret())
                         .isEmpty());
     }
 
     private String advice(Section section, String key) {
-        Optional<Setting<?>> elsewhere = Settings.ALL.stream()
+        Optional<Setting<?>> elsewhere = SettingDefinitions.ALL.stream()
                 .filter(setting ->
                         setting.section() != section && setting.names().contains(key))
                 .findFirst();
@@ -211,7 +211,7 @@ final class FileSettingsReader {
         }
         return Suggestions.nearest(key, namesIn(section))
                 .map(name -> {
-                    Settings.byName(section, name).ifPresent(values::markUnusable);
+                    SettingDefinitions.byName(section, name).ifPresent(values::markUnusable);
                     return "did you mean " + name + "?";
                 })
                 .orElse("remove it, or correct its name");
@@ -219,7 +219,7 @@ final class FileSettingsReader {
 
     private static List<String> namesIn(Section section) {
         return Stream.concat(
-                        Settings.ALL.stream(),
+                        SettingDefinitions.ALL.stream(),
                         UnsupportedSettings.all().stream().map(UnsupportedSetting::setting))
                 .filter(setting -> setting.section() == section)
                 .flatMap(setting -> setting.names().stream())

@@ -60,7 +60,7 @@ public final class FlagHelp {
             }
         }
         text.append("\nOther:\n");
-        Settings.ALL.stream()
+        SettingDefinitions.ALL.stream()
                 .filter(setting -> !setting.flags().isEmpty() && !shown.contains(setting))
                 .forEach(setting -> append(text, setting.flags().get(0), shown, program));
         text.append(line(
@@ -72,7 +72,7 @@ public final class FlagHelp {
     }
 
     private static void append(StringBuilder text, String flag, Set<Setting<?>> shown, ProgramName program) {
-        Settings.byFlag(flag).filter(shown::add).ifPresent(setting -> {
+        SettingDefinitions.byFlag(flag).filter(shown::add).ifPresent(setting -> {
             String names = setting.flags().stream()
                     .map(name -> (name.length() <= SHORT ? "-" : "--") + name)
                     .collect(Collectors.joining(", "));
@@ -103,7 +103,7 @@ public final class FlagHelp {
     private static <T> String about(Setting<T> setting, ProgramName program) {
         T preset = setting.defaultValue();
         String shown = preset == null ? "" : setting.type().show(preset);
-        if (setting.equals(Settings.STORE)) {
+        if (setting.equals(SettingDefinitions.STORE)) {
             shown = ServerModeValidator.defaultStore(program);
         }
         return setting.isBoolean() || shown.isEmpty() || shown.equals("\"\"")

@@ -105,11 +105,11 @@ final class JetStreamBlock {
             return;
         }
         SourceLocation location = values.locationOf(STORE_DIR);
-        if (!values.get(Settings.DIR).isEmpty()) {
+        if (!values.get(SettingDefinitions.DIR).isEmpty()) {
             errors.warn(location, "store_dir: no effect here: streams are stored with the channels, in streaming.dir");
             return;
         }
-        values.put(Settings.DIR, new File(parent, SUBDIRECTORY).getPath(), location);
+        values.put(SettingDefinitions.DIR, new File(parent, SUBDIRECTORY).getPath(), location);
         if (new File(parent, "jetstream").isDirectory()) {
             errors.warn(
                     location,
@@ -133,7 +133,7 @@ final class JetStreamBlock {
         String conflict = conflict(values);
         if (!conflict.isEmpty()) {
             errors.add(location, "JetStream " + conflict);
-        } else if (values.get(Settings.STORE).equals(ServerModeValidator.MEMORY)) {
+        } else if (values.get(SettingDefinitions.STORE).equals(ServerModeValidator.MEMORY)) {
             errors.warn(
                     location,
                     "the store is MEMORY, so all streams end with this process, also those with storage file");

@@ -94,7 +94,7 @@ final class LinkSettings {
         if (!areOn(values)) {
             return;
         }
-        for (Setting<String> name : List.of(Settings.SERVER_NAME, SuperClusterSettings.NAME, RouteSettings.NAME)) {
+        for (Setting<String> name : List.of(SettingDefinitions.SERVER_NAME, SuperClusterSettings.NAME, RouteSettings.NAME)) {
             if (!NAME.matcher(values.get(name)).matches()) {
                 errors.add(
                         values.locationOf(name),
@@ -152,7 +152,7 @@ final class LinkSettings {
                 || !tls.pinnedKeys().isEmpty();
         if (block.isOpen(values)
                 && !hasLogin
-                && (AdminSettings.haveLogins(values) || LeafSettings.haveLogins(values))) {
+                && (AdminAuthSettings.haveLogins(values) || LeafSettings.haveLogins(values))) {
             errors.add(
                     values.locationOf(block.port),
                     block.block(),

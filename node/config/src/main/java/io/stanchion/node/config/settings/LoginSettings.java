@@ -35,7 +35,7 @@ final class LoginSettings {
         String user = values.get(ExternalNatsSettings.USERNAME);
         String password = values.get(ExternalNatsSettings.PASSWORD).value();
         String token = values.get(ExternalNatsSettings.TOKEN).value();
-        Authorization inFile = values.find(Settings.AUTHORIZATION);
+        Authorization inFile = values.find(SettingDefinitions.AUTHORIZATION);
         if (inFile != null && inFile.users().size() > 1) {
             errors.add(location, "the file has several users; write this one into their list");
         } else if (user.isEmpty() != password.isEmpty()) {
@@ -50,12 +50,12 @@ final class LoginSettings {
 
     private static void adopt(
             String user, String secret, SourceLocation location, SettingValues values, ConfigErrors errors) {
-        Authorization inFile = values.find(Settings.AUTHORIZATION);
+        Authorization inFile = values.find(SettingDefinitions.AUTHORIZATION);
         Duration timeout = inFile == null ? Duration.ofMillis(Authenticator.TIMEOUT_MILLIS) : inFile.timeout();
         try {
             Password password = Password.of(secret);
             User single = user.isEmpty() ? User.withToken(password) : User.withPassword(user, password);
-            values.put(Settings.AUTHORIZATION, new Authorization(List.of(single), true, timeout), location);
+            values.put(SettingDefinitions.AUTHORIZATION, new Authorization(List.of(single), true, timeout), location);
         } catch (IllegalArgumentException e) {
             errors.add(location, "the password " + e.getMessage());
         }
@@ -65,9 +65,9 @@ final class LoginSettings {
         if (OperatorSettings.areOn(values)) {
             return; // there are no users
         }
-        boolean byCertificate = values.get(Settings.TLS).clientCertificate() == ClientCertificate.IS_LOGIN;
+        boolean byCertificate = values.get(SettingDefinitions.TLS).clientCertificate() == ClientCertificate.IS_LOGIN;
         boolean webByCertificate = values.get(WebSocketSettings.TLS).clientCertificate() == ClientCertificate.IS_LOGIN;
-        checkUsers(Settings.AUTHORIZATION, byCertificate || webByCertificate, values, errors);
+        checkUsers(SettingDefinitions.AUTHORIZATION, byCertificate || webByCertificate, values, errors);
         checkUsers(WebSocketSettings.AUTHORIZATION, webByCertificate, values, errors);
         if (!byCertificate && !webByCertificate) {
             checkLogins(
@@ -78,7 +78,7 @@ final class LoginSettings {
         }
         List<User> common = AccountSettings.users(values).toList();
         Authorization web = values.find(WebSocketSettings.AUTHORIZATION);
-        checkNoAuthUser(Settings.NO_AUTH_USER, common, values, errors);
+        checkNoAuthUser(SettingDefinitions.NO_AUTH_USER, common, values, errors);
         checkNoAuthUser(
                 WebSocketSettings.NO_AUTH_USER,
                 web == null || web.users().isEmpty() ? common : web.users(),
@@ -95,7 +95,7 @@ final class LoginSettings {
     }
 
     private static void checkLogins(Setting<?> setting, Stream<User> users, SettingValues values, ConfigErrors errors) {
-        List<String> guests = List.of(values.get(Settings.NO_AUTH_USER), values.get(WebSocketSettings.NO_AUTH_USER));
+        List<String> guests = List.of(values.get(SettingDefinitions.NO_AUTH_USER), values.get(WebSocketSettings.NO_AUTH_USER));
         if (users.anyMatch(user -> user.password() == null
                 && user.nkey() == null
                 && (user.name().isEmpty() || !guests.contains(user.name())))) {
@@ -120,13 +120,13 @@ final class LoginSettings {
     }
 
     static Authenticator build(SettingValues values) {
-        Authorization authorization = values.find(Settings.AUTHORIZATION);
+        Authorization authorization = values.find(SettingDefinitions.AUTHORIZATION);
         long timeoutMillis = authorization == null
                 ? Authenticator.TIMEOUT_MILLIS
                 : authorization.timeout().toMillis();
         return OperatorSettings.areOn(values)
                 ? OperatorSettings.authenticator(values, timeoutMillis)
-                : new Authenticator(users(values), values.get(Settings.NO_AUTH_USER), timeoutMillis);
+                : new Authenticator(users(values), values.get(SettingDefinitions.NO_AUTH_USER), timeoutMillis);
     }
 
     /**
@@ -137,8 +137,8 @@ final class LoginSettings {
         List<User> users = new ArrayList<>(AccountSettings.users(values).toList());
         List<String> accounts = values.get(AccountSettings.ACCOUNTS).names();
         boolean isForOperators = accounts.equals(List.of(values.get(AccountSettings.SYSTEM)))
-                && values.find(Settings.AUTHORIZATION) == null
-                && values.get(Settings.NO_AUTH_USER).isEmpty();
+                && values.find(SettingDefinitions.AUTHORIZATION) == null
+                && values.get(SettingDefinitions.NO_AUTH_USER).isEmpty();
         if (isForOperators && !users.isEmpty()) {
             users.add(User.ANONYMOUS);
         }

@@ -71,7 +71,7 @@ final class NodeConfigBuilder {
                 LinkSettings.build(values),
                 LinkSettings.clusterName(values),
                 AccountSettings.build(values),
-                AdminSettings.build(values),
+                AdminAuthSettings.build(values),
                 monitor(),
                 log(),
                 files(),
@@ -87,15 +87,15 @@ final class NodeConfigBuilder {
     }
 
     private GatewayConfig gateway() {
-        int port = values.get(Settings.PORT);
+        int port = values.get(SettingDefinitions.PORT);
         return GatewayConfig.builder()
                 .address(
-                        values.get(Settings.HOST),
+                        values.get(SettingDefinitions.HOST),
                         port == 0 ? GatewayConfig.defaults().port() : port)
-                .clientAdvertise(values.get(Settings.CLIENT_ADVERTISE))
+                .clientAdvertise(values.get(SettingDefinitions.CLIENT_ADVERTISE))
                 .names(serverName(), clusterNameForClients())
-                .connectionsMax(values.get(Settings.MAX_CONNECTIONS))
-                .tracedBytesMax(values.get(Settings.MAX_TRACED_MSG_LEN))
+                .connectionsMax(values.get(SettingDefinitions.MAX_CONNECTIONS))
+                .tracedBytesMax(values.get(SettingDefinitions.MAX_TRACED_MSG_LEN))
                 .limits(limits())
                 .authenticator(LoginSettings.build(values))
                 .tls(ServerTlsSettings.build(values))
@@ -109,7 +109,7 @@ final class NodeConfigBuilder {
 
     private String clusterNameForClients() {
         String ofLinks = LinkSettings.clusterName(values);
-        return ofLinks.isEmpty() && isClustered() ? values.get(Settings.CLUSTER_ID) : ofLinks;
+        return ofLinks.isEmpty() && isClustered() ? values.get(SettingDefinitions.CLUSTER_ID) : ofLinks;
     }
 
     /**
@@ -117,100 +117,100 @@ final class NodeConfigBuilder {
      * often have the same IDs.
      */
     private String serverName() {
-        String given = values.get(Settings.SERVER_NAME);
+        String given = values.get(SettingDefinitions.SERVER_NAME);
         return given.isEmpty() && isClustered() && !LinkSettings.needUniqueName(values) ? nodeId() : given;
     }
 
     private ConnectionLimits limits() {
         return new ConnectionLimits(
-                values.get(Settings.MAX_CONTROL_LINE).intValue(),
-                values.get(Settings.MAX_PAYLOAD).intValue(),
-                values.get(Settings.MAX_PENDING),
-                values.get(Settings.MAX_SUBSCRIPTIONS),
-                values.get(Settings.MAX_SUB_TOKENS),
-                values.get(Settings.PING_INTERVAL).toMillis(),
-                values.get(Settings.PING_MAX),
-                values.get(Settings.WRITE_DEADLINE).toMillis());
+                values.get(SettingDefinitions.MAX_CONTROL_LINE).intValue(),
+                values.get(SettingDefinitions.MAX_PAYLOAD).intValue(),
+                values.get(SettingDefinitions.MAX_PENDING),
+                values.get(SettingDefinitions.MAX_SUBSCRIPTIONS),
+                values.get(SettingDefinitions.MAX_SUB_TOKENS),
+                values.get(SettingDefinitions.PING_INTERVAL).toMillis(),
+                values.get(SettingDefinitions.PING_MAX),
+                values.get(SettingDefinitions.WRITE_DEADLINE).toMillis());
     }
 
     private MonitorConfig monitor() {
-        boolean secure = values.get(Settings.HTTPS_PORT) != 0;
-        HostPort http = values.find(secure ? Settings.HTTPS : Settings.HTTP);
-        String host = http == null || http.host().isEmpty() ? values.get(Settings.HOST) : http.host();
+        boolean secure = values.get(SettingDefinitions.HTTPS_PORT) != 0;
+        HostPort http = values.find(secure ? SettingDefinitions.HTTPS : SettingDefinitions.HTTP);
+        String host = http == null || http.host().isEmpty() ? values.get(SettingDefinitions.HOST) : http.host();
         return new MonitorConfig(
                 host,
-                values.get(secure ? Settings.HTTPS_PORT : Settings.HTTP_PORT),
+                values.get(secure ? SettingDefinitions.HTTPS_PORT : SettingDefinitions.HTTP_PORT),
                 secure,
-                values.get(Settings.HTTP_BASE_PATH),
-                values.get(Settings.METRICS_MAX));
+                values.get(SettingDefinitions.HTTP_BASE_PATH),
+                values.get(SettingDefinitions.METRICS_MAX));
     }
 
     private LogConfig log() {
-        LogTime local = values.get(Settings.LOG_TIME_UTC) ? LogTime.UTC : LogTime.LOCAL;
+        LogTime local = values.get(SettingDefinitions.LOG_TIME_UTC) ? LogTime.UTC : LogTime.LOCAL;
         return new LogConfig(
-                values.get(Settings.DEBUG),
-                values.get(Settings.TRACE),
-                values.get(Settings.SD),
-                values.get(Settings.SV),
+                values.get(SettingDefinitions.DEBUG),
+                values.get(SettingDefinitions.TRACE),
+                values.get(SettingDefinitions.SD),
+                values.get(SettingDefinitions.SV),
                 values.get(ClusterSettings.RAFT_LOGGING),
-                values.get(Settings.LOG_TIME) ? local : LogTime.NONE,
+                values.get(SettingDefinitions.LOG_TIME) ? local : LogTime.NONE,
                 new LogFile(
-                        values.get(Settings.LOG_FILE),
-                        values.get(Settings.LOG_SIZE_LIMIT),
-                        values.get(Settings.LOG_FILES_MAX)),
+                        values.get(SettingDefinitions.LOG_FILE),
+                        values.get(SettingDefinitions.LOG_SIZE_LIMIT),
+                        values.get(SettingDefinitions.LOG_FILES_MAX)),
                 SyslogSettings.build(values));
     }
 
     private Store store() {
-        return Store.valueOf(values.get(Settings.STORE));
+        return Store.valueOf(values.get(SettingDefinitions.STORE));
     }
 
     private RunFiles files() {
-        return new RunFiles(values.get(Settings.PID_FILE), values.get(Settings.PORTS_FILE_DIR));
+        return new RunFiles(values.get(SettingDefinitions.PID_FILE), values.get(SettingDefinitions.PORTS_FILE_DIR));
     }
 
     private LameDuck lameDuck() {
-        long grace = millis(Settings.LAME_DUCK_GRACE_PERIOD);
-        return new LameDuck(grace, millis(Settings.LAME_DUCK_DURATION) - grace);
+        long grace = millis(SettingDefinitions.LAME_DUCK_GRACE_PERIOD);
+        return new LameDuck(grace, millis(SettingDefinitions.LAME_DUCK_DURATION) - grace);
     }
 
     private StreamingConfig streaming() {
         return new StreamingConfig(
-                values.get(Settings.CLUSTER_ID),
+                values.get(SettingDefinitions.CLUSTER_ID),
                 directory,
                 directoryLocation(),
-                values.get(Settings.DISCOVER_PREFIX),
-                values.get(Settings.WAIT_FOR_IMPORT),
-                values.get(Settings.REPLACE_DURABLE),
-                values.get(Settings.QUEUE_GROUP_PREFETCH),
-                Boolean.TRUE.equals(values.find(Settings.ACK_WAIT_MILLIS)),
+                values.get(SettingDefinitions.DISCOVER_PREFIX),
+                values.get(SettingDefinitions.WAIT_FOR_IMPORT),
+                values.get(SettingDefinitions.REPLACE_DURABLE),
+                values.get(SettingDefinitions.QUEUE_GROUP_PREFETCH),
+                Boolean.TRUE.equals(values.find(SettingDefinitions.ACK_WAIT_MILLIS)),
                 new Heartbeats(
-                        millis(Settings.HB_INTERVAL), millis(Settings.HB_TIMEOUT), values.get(Settings.HB_FAIL_COUNT)),
+                        millis(SettingDefinitions.HB_INTERVAL), millis(SettingDefinitions.HB_TIMEOUT), values.get(SettingDefinitions.HB_FAIL_COUNT)),
                 values.get(PartitionSettings.PARTITIONING),
                 storeLimits(values),
-                values.isSet(Settings.MAX_MEMORY) ? values.get(Settings.MAX_MEMORY) : 0,
-                values.get(Settings.DEAD_LETTERS),
+                values.isSet(SettingDefinitions.MAX_MEMORY) ? values.get(SettingDefinitions.MAX_MEMORY) : 0,
+                values.get(SettingDefinitions.DEAD_LETTERS),
                 new LogBudget(
-                        values.get(Settings.BATCH_BYTES),
-                        values.get(Settings.BATCH_COMMANDS),
-                        values.get(Settings.BATCHES_IN_FLIGHT),
-                        values.get(Settings.PARKED_BYTES),
-                        values.get(Settings.RAFT_LOG_BUDGET)),
+                        values.get(SettingDefinitions.BATCH_BYTES),
+                        values.get(SettingDefinitions.BATCH_COMMANDS),
+                        values.get(SettingDefinitions.BATCHES_IN_FLIGHT),
+                        values.get(SettingDefinitions.PARKED_BYTES),
+                        values.get(SettingDefinitions.RAFT_LOG_BUDGET)),
                 new Disk(
-                        values.get(Settings.DISK_FREE_MIN),
-                        new ScrubConfig(millis(Settings.SCRUB_INTERVAL), values.get(Settings.SCRUB_RATE)),
-                        values.get(Settings.TRUNCATE_BAD_EOF)),
+                        values.get(SettingDefinitions.DISK_FREE_MIN),
+                        new ScrubConfig(millis(SettingDefinitions.SCRUB_INTERVAL), values.get(SettingDefinitions.SCRUB_RATE)),
+                        values.get(SettingDefinitions.TRUNCATE_BAD_EOF)),
                 encryption,
                 ExternalNatsSettings.build(values));
     }
 
     /** A flag names the setting already. */
     private String directoryLocation() {
-        SourceLocation location = values.locationOf(Settings.DIR);
+        SourceLocation location = values.locationOf(SettingDefinitions.DIR);
         boolean isInFile = location.line() > 0;
         return isInFile
                 ? location + ": streaming.dir"
-                : values.isSet(Settings.DIR) ? location.toString() : "streaming.dir";
+                : values.isSet(SettingDefinitions.DIR) ? location.toString() : "streaming.dir";
     }
 
     static Limits storeLimits(SettingValues values) {
@@ -229,11 +229,11 @@ final class NodeConfigBuilder {
      * The default is named after cluster and node, so that two nodes started in the same working directory use different data directories.
      */
     static Path directory(SettingValues values) {
-        String given = values.get(Settings.DIR);
+        String given = values.get(SettingDefinitions.DIR);
         if (!given.isEmpty() && SqlSettings.isStore(values)) {
             return Path.of(given, SQL_CACHE).toAbsolutePath().normalize();
         }
-        Path path = given.isEmpty() ? Path.of(DIRECTORY, values.get(Settings.CLUSTER_ID)) : Path.of(given);
+        Path path = given.isEmpty() ? Path.of(DIRECTORY, values.get(SettingDefinitions.CLUSTER_ID)) : Path.of(given);
         if (given.isEmpty() && values.get(ClusterSettings.CLUSTERED)) {
             String nodeId = values.get(ClusterSettings.NODE_ID);
             path = path.resolve(nodeId.isEmpty() ? UNNAMED_NODE : nodeId);
@@ -306,7 +306,7 @@ final class NodeConfigBuilder {
 
     private Report report(List<String> configFiles) {
         Map<String, EffectiveSetting> byKey = new TreeMap<>();
-        for (Setting<?> setting : Settings.ALL) {
+        for (Setting<?> setting : SettingDefinitions.ALL) {
             if (isShown(setting)) {
                 byKey.put(setting.path(), effectiveSetting(setting));
             }
@@ -376,7 +376,7 @@ final class NodeConfigBuilder {
     }
 
     private void addSection(Section section, String indent, List<String> lines) {
-        for (Setting<?> setting : Settings.ALL) {
+        for (Setting<?> setting : SettingDefinitions.ALL) {
             if (setting.section() == section && isShown(setting)) {
                 lines.add(indent + setting.name() + ": " + values.show(setting));
             }

@@ -157,7 +157,7 @@ final class OperatorSettings {
 
     /** In operator mode, only the accounts define users. */
     private static void checkConflicts(SettingValues values, ConfigErrors errors) {
-        Authorization common = values.find(Settings.AUTHORIZATION);
+        Authorization common = values.find(SettingDefinitions.AUTHORIZATION);
         Authorization web = values.find(WebSocketSettings.AUTHORIZATION);
         boolean hasUsers = common != null && !common.users().isEmpty();
         boolean hasWebUsers = web != null && !web.users().isEmpty();
@@ -166,9 +166,9 @@ final class OperatorSettings {
                 !values.get(AccountSettings.ACCOUNTS).names().isEmpty(),
                 values,
                 errors);
-        refuse(Settings.AUTHORIZATION, hasUsers, values, errors);
+        refuse(SettingDefinitions.AUTHORIZATION, hasUsers, values, errors);
         refuse(WebSocketSettings.AUTHORIZATION, hasWebUsers, values, errors);
-        refuse(Settings.NO_AUTH_USER, !values.get(Settings.NO_AUTH_USER).isEmpty(), values, errors);
+        refuse(SettingDefinitions.NO_AUTH_USER, !values.get(SettingDefinitions.NO_AUTH_USER).isEmpty(), values, errors);
         refuse(
                 WebSocketSettings.NO_AUTH_USER,
                 !values.get(WebSocketSettings.NO_AUTH_USER).isEmpty(),

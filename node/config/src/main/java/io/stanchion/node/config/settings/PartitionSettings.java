@@ -63,7 +63,7 @@ final class PartitionSettings {
 
     /** A dead letter is stored in the same entry that settles its message, so both channels must be in one partition. */
     private static void checkDeadLetters(PartitionPatterns own, SettingValues values, ConfigErrors errors) {
-        List<DeadLetterRule> rules = values.get(Settings.DEAD_LETTERS);
+        List<DeadLetterRule> rules = values.get(SettingDefinitions.DEAD_LETTERS);
         List<String> exempt = new ArrayList<>(); // channels that the next rule cannot match
         rules.stream()
                 .map(DeadLetterRule::target)
@@ -77,7 +77,7 @@ final class PartitionSettings {
                     .filter(target -> !own.covers(Subject.of(target)))
                     .distinct()
                     .forEach(target -> errors.add(
-                            values.locationOf(Settings.DEAD_LETTERS),
+                            values.locationOf(SettingDefinitions.DEAD_LETTERS),
                             "dead_letters: channel \"" + target + "\" is not in this partition; add it to"
                                     + " store_limits.channels, or name another channel with \"to\""));
             if (rule.durable().isEmpty() && rule.queue().isEmpty()) {

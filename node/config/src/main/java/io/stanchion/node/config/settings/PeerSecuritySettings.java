@@ -42,7 +42,7 @@ final class PeerSecuritySettings {
         if (!values.get(ClusterSettings.CLUSTERED)) {
             return PeerSecurity.NONE;
         }
-        String clusterId = values.get(Settings.CLUSTER_ID);
+        String clusterId = values.get(SettingDefinitions.CLUSTER_ID);
         return values.get(ClusterSettings.PEER_CERT_FILE).isEmpty()
                 ? new PeerSecurity(clusterId, values.get(ClusterSettings.PEER_SECRET), null)
                 : new PeerSecurity(
@@ -58,7 +58,7 @@ final class PeerSecuritySettings {
     static boolean areComplete(SettingValues values) {
         AtomicBoolean areComplete = new AtomicBoolean();
         values.check(() -> areComplete.set(build(values).isOn()
-                && values.isSet(Settings.CLUSTER_ID)
+                && values.isSet(SettingDefinitions.CLUSTER_ID)
                 && (values.isSet(ClusterSettings.PEER_SECRET) || FILES.stream().allMatch(values::isSet))));
         return areComplete.get();
     }
@@ -113,7 +113,7 @@ final class PeerSecuritySettings {
                             + " can be reached from other machines: anybody could join this cluster or remove its members",
                     values,
                     errors);
-        } else if (values.get(ClusterSettings.PEERS).members().size() > 1 && AdminSettings.haveLogins(values)) {
+        } else if (values.get(ClusterSettings.PEERS).members().size() > 1 && AdminAuthSettings.haveLogins(values)) {
             reportMissing(
                     "the configuration has logins: any user of this machine could bypass them at the peer port",
                     values,

@@ -53,21 +53,21 @@ final class ServerModeValidator {
     void addDefaults() {
         values.check(() -> {
             JetStreamBlock.chooseDirectory(values, errors);
-            if (!values.isSet(Settings.STORE)) {
+            if (!values.isSet(SettingDefinitions.STORE)) {
                 values.put(
-                        Settings.STORE,
+                        SettingDefinitions.STORE,
                         JetStreamBlock.isOn(values) ? FILE : defaultStore(program),
                         SourceLocation.unknown("store"));
             }
-            if (!isFile() && !values.isSet(Settings.RAFT_LOG_BUDGET)) {
-                values.put(Settings.RAFT_LOG_BUDGET, MEMORY_LOG_BYTES, SourceLocation.unknown("store"));
+            if (!isFile() && !values.isSet(SettingDefinitions.RAFT_LOG_BUDGET)) {
+                values.put(SettingDefinitions.RAFT_LOG_BUDGET, MEMORY_LOG_BYTES, SourceLocation.unknown("store"));
             }
         });
         values.check(this::addElectionTimeouts);
         values.check(() -> {
-            Integer together = values.find(Settings.IO_BATCH_SIZE);
-            if (together != null && !values.isSet(Settings.BATCH_COMMANDS)) {
-                values.put(Settings.BATCH_COMMANDS, together, values.locationOf(Settings.IO_BATCH_SIZE));
+            Integer together = values.find(SettingDefinitions.IO_BATCH_SIZE);
+            if (together != null && !values.isSet(SettingDefinitions.BATCH_COMMANDS)) {
+                values.put(SettingDefinitions.BATCH_COMMANDS, together, values.locationOf(SettingDefinitions.IO_BATCH_SIZE));
             }
         });
     }
@@ -101,18 +101,18 @@ final class ServerModeValidator {
     }
 
     private boolean isFile() {
-        return values.get(Settings.STORE).equals(FILE);
+        return values.get(SettingDefinitions.STORE).equals(FILE);
     }
 
     private void checkStore() {
-        SourceLocation location = values.locationOf(Settings.STORE);
-        if (isClustered() && values.get(Settings.STORE).equals(MEMORY)) {
+        SourceLocation location = values.locationOf(SettingDefinitions.STORE);
+        if (isClustered() && values.get(SettingDefinitions.STORE).equals(MEMORY)) {
             errors.add(
                     location,
                     "stan: clustering mode not supported with MEMORY store type; set store to FILE, and a dir");
         } else if (program == ProgramName.NATS_STREAMING_SERVER
                 && isFile()
-                && values.get(Settings.DIR).isEmpty()) {
+                && values.get(SettingDefinitions.DIR).isEmpty()) {
             errors.add(location, "for FILE stores, root directory must be specified; name it with dir");
         }
     }

@@ -11,14 +11,14 @@ final class ServerTlsSettings {
     private ServerTlsSettings() {}
 
     static TlsSettings build(SettingValues values) {
-        TlsSettings block = values.get(Settings.TLS);
-        String certificate = values.get(Settings.TLS_CERT);
-        String authority = values.get(Settings.TLS_CA);
-        boolean mustVerify = values.get(Settings.TLS_VERIFY) && block.clientCertificate() == ClientCertificate.NONE;
+        TlsSettings block = values.get(SettingDefinitions.TLS);
+        String certificate = values.get(SettingDefinitions.TLS_CERT);
+        String authority = values.get(SettingDefinitions.TLS_CA);
+        boolean mustVerify = values.get(SettingDefinitions.TLS_VERIFY) && block.clientCertificate() == ClientCertificate.NONE;
         return new TlsSettings(
                 certificate.isEmpty()
                         ? block.certificates()
-                        : List.of(new Files(certificate, values.get(Settings.TLS_KEY))),
+                        : List.of(new Files(certificate, values.get(SettingDefinitions.TLS_KEY))),
                 authority.isEmpty() ? block.authorityFile() : authority,
                 mustVerify ? ClientCertificate.REQUIRED : block.clientCertificate(),
                 block.minVersion(),
@@ -27,27 +27,27 @@ final class ServerTlsSettings {
                 block.pinnedKeys(),
                 block.timeoutMillis(),
                 block.firstMillis(),
-                values.get(Settings.ALLOW_NON_TLS));
+                values.get(SettingDefinitions.ALLOW_NON_TLS));
     }
 
     static void check(SettingValues values, ConfigErrors errors) {
-        if (values.get(Settings.TLS_CERT).isEmpty()
-                != values.get(Settings.TLS_KEY).isEmpty()) {
+        if (values.get(SettingDefinitions.TLS_CERT).isEmpty()
+                != values.get(SettingDefinitions.TLS_KEY).isEmpty()) {
             errors.add(
-                    values.locationOf(values.isSet(Settings.TLS_CERT) ? Settings.TLS_CERT : Settings.TLS_KEY),
+                    values.locationOf(values.isSet(SettingDefinitions.TLS_CERT) ? SettingDefinitions.TLS_CERT : SettingDefinitions.TLS_KEY),
                     "-tlscert and -tlskey must be set together");
             return;
         }
-        if (values.get(Settings.HTTP_PORT) != 0 && values.get(Settings.HTTPS_PORT) != 0) {
+        if (values.get(SettingDefinitions.HTTP_PORT) != 0 && values.get(SettingDefinitions.HTTPS_PORT) != 0) {
             errors.add(
-                    values.locationOf(Settings.HTTPS_PORT),
+                    values.locationOf(SettingDefinitions.HTTPS_PORT),
                     "https_port",
                     "there is one port for monitoring, and http_port is set; remove one of them");
         }
         if (build(values).isOn()) {
             return;
         }
-        for (Setting<?> setting : List.of(Settings.TLS_ON, Settings.TLS_VERIFY)) {
+        for (Setting<?> setting : List.of(SettingDefinitions.TLS_ON, SettingDefinitions.TLS_VERIFY)) {
             if (Boolean.TRUE.equals(values.get(setting))) {
                 errors.add(
                         values.locationOf(setting),
@@ -55,9 +55,9 @@ final class ServerTlsSettings {
                 return;
             }
         }
-        if (values.get(Settings.HTTPS_PORT) != 0) {
+        if (values.get(SettingDefinitions.HTTPS_PORT) != 0) {
             errors.add(
-                    values.locationOf(Settings.HTTPS_PORT),
+                    values.locationOf(SettingDefinitions.HTTPS_PORT),
                     "https_port",
                     "needs the certificate of this server; add tls { cert_file: ..., key_file: ... }");
         }

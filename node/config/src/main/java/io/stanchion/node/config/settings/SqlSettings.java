@@ -38,7 +38,7 @@ final class SqlSettings {
 
     /** Whether the database is the store. */
     static boolean isStore(SettingValues values) {
-        return values.get(Settings.STORE).equals(ServerModeValidator.SQL);
+        return values.get(SettingDefinitions.STORE).equals(ServerModeValidator.SQL);
     }
 
     static void check(SettingValues values, ConfigErrors errors) {
@@ -59,7 +59,7 @@ final class SqlSettings {
     }
 
     private static void checkStore(SettingValues values, ConfigErrors errors) {
-        SourceLocation store = values.locationOf(Settings.STORE);
+        SourceLocation store = values.locationOf(SettingDefinitions.STORE);
         checkDatabase(DRIVER, SOURCE, store, values, errors);
         if (values.get(ClusterSettings.CLUSTERED)) {
             errors.add(
@@ -80,7 +80,7 @@ final class SqlSettings {
     private static void checkMirror(SettingValues values, ConfigErrors errors) {
         SourceLocation mirror = values.locationOf(values.isSet(MIRROR_SOURCE) ? MIRROR_SOURCE : MIRROR_DRIVER);
         checkDatabase(MIRROR_DRIVER, MIRROR_SOURCE, mirror, values, errors);
-        if (values.get(Settings.STORE).equals(ServerModeValidator.MEMORY)) {
+        if (values.get(SettingDefinitions.STORE).equals(ServerModeValidator.MEMORY)) {
             errors.add(mirror, "a memory store cannot have a mirror; set store to FILE or SQL");
         }
         if (!values.get(AccountSettings.MORE_STREAMING).isEmpty()) {
@@ -112,6 +112,6 @@ final class SqlSettings {
                 values.get(isStore(values) ? DRIVER : MIRROR_DRIVER),
                 values.get(source),
                 location.line() > 0 ? location + ": " + source.path() : location.toString(),
-                !values.get(Settings.DIR).isEmpty());
+                !values.get(SettingDefinitions.DIR).isEmpty());
     }
 }

@@ -71,7 +71,7 @@ final class SyslogSettings {
                     REMOTE.name(),
                     "must be a URL like \"udp://localhost:514\", \"tcp://localhost:514\" or \"unix:///dev/log\"");
         }
-        if (areOn(values) && !values.get(Settings.LOG_FILE).isEmpty()) {
+        if (areOn(values) && !values.get(SettingDefinitions.LOG_FILE).isEmpty()) {
             Setting<?> ignored = url.isEmpty() ? LOCAL : REMOTE;
             errors.warn(values.locationOf(ignored), ignored.name() + ": no effect here: the log goes to log_file");
         }
@@ -79,7 +79,7 @@ final class SyslogSettings {
 
     /** Null if the log goes to a file or to the terminal. */
     static @Nullable SyslogConfig build(SettingValues values) {
-        if (!areOn(values) || !values.get(Settings.LOG_FILE).isEmpty()) {
+        if (!areOn(values) || !values.get(SettingDefinitions.LOG_FILE).isEmpty()) {
             return null;
         }
         String tag = values.get(NAME).replaceAll("[^!-~]|[:\\[\\]]", "-"); // these characters would end the tag

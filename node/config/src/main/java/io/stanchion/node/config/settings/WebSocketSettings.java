@@ -116,13 +116,13 @@ final class WebSocketSettings {
         if (OperatorSettings.areOn(values) || (own == null && noAuthUser.isEmpty())) {
             return null; // with an operator, a block "authorization" can only have a timeout
         }
-        Authorization common = values.find(Settings.AUTHORIZATION);
+        Authorization common = values.find(SettingDefinitions.AUTHORIZATION);
         List<User> ownUsers = own == null ? List.of() : own.users();
         boolean hasUsers = !ownUsers.isEmpty();
         Authorization timed = own == null ? common : own;
         return new Authenticator(
                 hasUsers ? ownUsers : LoginSettings.users(values),
-                hasUsers || !noAuthUser.isEmpty() ? noAuthUser : values.get(Settings.NO_AUTH_USER),
+                hasUsers || !noAuthUser.isEmpty() ? noAuthUser : values.get(SettingDefinitions.NO_AUTH_USER),
                 timed == null ? Authenticator.TIMEOUT_MILLIS : timed.timeout().toMillis(),
                 ConnectionType.WEBSOCKET);
     }

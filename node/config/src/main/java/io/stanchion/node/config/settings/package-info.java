@@ -1,5 +1,5 @@
 /**
- * The table of all settings ({@code Settings}), the rules between settings, and the unsupported settings.
+ * The table of all settings ({@code SettingDefinitions}), the rules between settings, and the unsupported settings.
  * {@code ConfigLoader} builds a configuration from the command line, files and the environment.
  */
 @NullMarked

@@ -34,7 +34,7 @@ public final class ConfigParser {
                     + "; of a size: " + Sizes.UNITS + ")";
 
     private final Files files;
-    private final Variables variables;
+    private final VariableResolver variables;
     private final ConfigErrors errors;
     private final Deque<Path> beingRead = new ArrayDeque<>();
     private int depth;
@@ -47,7 +47,7 @@ public final class ConfigParser {
 
     public ConfigParser(Files files, Function<String, @Nullable String> environment, ConfigErrors errors) {
         this.files = files;
-        this.variables = new Variables(environment);
+        this.variables = new VariableResolver(environment);
         this.errors = errors;
     }
 
@@ -100,8 +100,8 @@ public final class ConfigParser {
 
     private void readEntry(TextCursor in, Path file, ConfigMap into, int closing) {
         SourceLocation location = in.location();
-        boolean quoted = Scalars.atQuote(in);
-        String key = quoted ? Scalars.readQuoted(in) : readBareKey(in);
+        boolean quoted = ScalarParser.atQuote(in);
+        String key = quoted ? ScalarParser.readQuoted(in) : readBareKey(in);
         if (key == null) {
             return;
         }
@@ -183,7 +183,7 @@ public final class ConfigParser {
 
     /** The path is joined to the directory of the including file, even if it looks absolute. */
     private void include(TextCursor in, SourceLocation location, Path file, ConfigMap into) {
-        String name = Scalars.atQuote(in) ? Scalars.readQuoted(in) : Scalars.readBare(in);
+        String name = ScalarParser.atQuote(in) ? ScalarParser.readQuoted(in) : ScalarParser.readBare(in);
         if (name == null) {
             return;
         }
@@ -220,8 +220,8 @@ public final class ConfigParser {
         ConfigValue value = switch (in.peek()) {
             case '{' -> readBlock(in, file, location);
             case '[' -> readListing(in, file, location);
-            case '"', '\'' -> scalar(location, Scalars.readQuoted(in));
-            case '(' -> scalar(location, Scalars.readRawBlock(in));
+            case '"', '\'' -> scalar(location, ScalarParser.readQuoted(in));
+            case '(' -> scalar(location, ScalarParser.readRawBlock(in));
             default -> readBare(in, location);
         };
         depth--;
@@ -233,13 +233,13 @@ public final class ConfigParser {
     }
 
     private ConfigValue readBare(TextCursor in, SourceLocation location) {
-        String word = Scalars.readBare(in);
+        String word = ScalarParser.readBare(in);
         if (word.isEmpty()) {
             in.report(location, "a value must stand here");
             in.next();
             return new Unreadable(location);
         }
-        boolean isVariable = word.startsWith("$") && word.length() > 1 && !Scalars.isPasswordHash(word);
+        boolean isVariable = word.startsWith("$") && word.length() > 1 && !ScalarParser.isPasswordHash(word);
         return isVariable ? variables.valueOf(location, word.substring(1)) : new Scalar(location, word);
     }
 

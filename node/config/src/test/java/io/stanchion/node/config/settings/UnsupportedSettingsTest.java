@@ -389,7 +389,7 @@ class UnsupportedSettingsTest {
         ConfigLoader.Action action = loader(ProgramName.NATS_STREAMING_SERVER).load("-help");
         String help = ((ConfigLoader.ShowHelp) action).text();
         assertThat(help).startsWith("Usage: nats-streaming-server [options]").doesNotContain("bench");
-        Settings.ALL.stream()
+        SettingDefinitions.ALL.stream()
                 .flatMap(setting -> setting.flags().stream())
                 .forEach(flag -> assertThat(help).contains("-" + flag));
         assertThatCode(() -> loader(ProgramName.STANCHION).load("-sl", "reload=1"))

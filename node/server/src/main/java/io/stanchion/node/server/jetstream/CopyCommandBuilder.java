@@ -3,11 +3,11 @@ package io.stanchion.node.server.jetstream;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.jetstream.Headers;
+import io.stanchion.gateway.jetstream.NatsHeaderCursor;
 import io.stanchion.gateway.jetstream.StoredHeaders;
 import io.stanchion.gateway.jetstream.StreamSubjectTransform;
 import io.stanchion.proto.LargeMessageReference;
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.command.CommandProto;
@@ -105,13 +105,13 @@ final class CopyCommandBuilder implements MessageReader.ReferenceSink {
         Subject stored = ofStream.applyToCopy(transforms.get(match).applyToCopy(subject));
         ByteString headers = message.headers();
         if (!headers.isEmpty()) {
-            addConditions(new Headers(headers));
+            addConditions(new NatsHeaderCursor(headers));
         }
         if (!step.config().hasMirror()) {
             headers = StoredHeaders.withSource(
                     headers, step.source().getName(), sequence, configured.get(match), original);
         }
-        ByteString record = Records.of(
+        ByteString record = RunRecordCursor.of(
                 StreamRecordCursor.of(UnsafeByteOperations.unsafeWrap(stored.array()), headers, message.data()));
         records.add(record);
         bytes += record.size();
@@ -119,7 +119,7 @@ final class CopyCommandBuilder implements MessageReader.ReferenceSink {
     }
 
     /** The origin has checked the expectations. A mirror takes duplicates too, because it must not differ from its origin. */
-    private void addConditions(Headers header) {
+    private void addConditions(NatsHeaderCursor header) {
         PublishConditions.Builder conditions = PublishConditions.newBuilder();
         while (header.next()) {
             if (header.name().equals("Msg-Id") && !step.config().hasMirror()) {

@@ -6,7 +6,7 @@ import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.node.calls.LeaderCallContext;
 import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.cluster.RaftAdmin;
-import io.stanchion.node.delivery.Leadership;
+import io.stanchion.node.delivery.LeaderTermLifecycle;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
 import java.util.function.BiConsumer;
@@ -24,6 +24,6 @@ public record JetStreamParts(
         RaftNode raft,
         RaftAdmin group,
         StreamLog log,
-        Leadership leadership,
+        LeaderTermLifecycle leadership,
         LeaderCallContext calls,
         BiConsumer<String, Throwable> onLeaderFault) {}

@@ -1,7 +1,7 @@
 package io.stanchion.node.server.jetstream;
 
 import io.stanchion.node.calls.LeaderRequestHandler;
-import io.stanchion.node.delivery.Leadership;
+import io.stanchion.node.delivery.LeaderTermLifecycle;
 import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.SubjectFilter;
@@ -35,7 +35,7 @@ final class LeaderQueryHandler implements LeaderRequestHandler {
     private static final long STEP_DOWN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final StanchionStateMachine machine;
-    private final Leadership leadership;
+    private final LeaderTermLifecycle leadership;
     private final StreamCatalog catalog;
     private final RaftGroupInfo group;
     private final ConfiguredJetStream configured;

@@ -7,13 +7,13 @@ import io.stanchion.fair.FairExecutor;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.jetstream.JetStreamService;
-import io.stanchion.gateway.jetstream.Republication;
+import io.stanchion.gateway.jetstream.RepublishSender;
 import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.proto.LargeMessageReference;
-import io.stanchion.proto.Records;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.raftsm.model.ReplicaEvent.MessagesToRepublish;
@@ -90,7 +90,7 @@ final class Republisher implements AutoCloseable {
 
     private void publish(MessagesToRepublish stored, JetStreamService service) {
         try {
-            Republication republication = service.newRepublication(stored.config());
+            RepublishSender republication = service.newRepublication(stored.config());
             for (MessagesToRepublish.Message message : stored.messages()) {
                 if (!tryPublish(message, republication)) {
                     onDropped(stored);
@@ -108,8 +108,8 @@ final class Republisher implements AutoCloseable {
         }
     }
 
-    private boolean tryPublish(MessagesToRepublish.Message message, Republication republication) {
-        ByteString record = Records.first(message.run());
+    private boolean tryPublish(MessagesToRepublish.Message message, RepublishSender republication) {
+        ByteString record = RunRecordCursor.first(message.run());
         LargeMessageReference large = LargeMessageReference.tryParse(record);
         StreamRecordCursor.Fields fields = StreamRecordCursor.parse(large == null ? record : large.reply());
         StoredMessage head = StoredMessage.newBuilder()

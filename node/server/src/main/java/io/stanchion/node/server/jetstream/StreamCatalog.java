@@ -1,7 +1,7 @@
 package io.stanchion.node.server.jetstream;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Import;
@@ -41,7 +41,7 @@ final class StreamCatalog implements AutoCloseable {
 
     // Guarded by this.
     private final Map<String, Account> accounts = new HashMap<>();
-    private final Map<String, Interest> refusals = new HashMap<>();
+    private final Map<String, SubscriptionHandle> refusals = new HashMap<>();
     private boolean isServing;
     private boolean isClosed;
 
@@ -170,7 +170,7 @@ final class StreamCatalog implements AutoCloseable {
         if (isServing && !hasService && !importsApi(account)) {
             refusals.computeIfAbsent(name, added -> JetStreamService.refuse(account.router()));
         } else {
-            Optional.ofNullable(refusals.remove(name)).ifPresent(Interest::close);
+            Optional.ofNullable(refusals.remove(name)).ifPresent(SubscriptionHandle::close);
         }
     }
 

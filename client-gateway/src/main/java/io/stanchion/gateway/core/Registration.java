@@ -1,9 +1,0 @@
-package io.stanchion.gateway.core;
-
-/** A listener that was added somewhere. */
-@FunctionalInterface
-public interface Registration extends AutoCloseable {
-    /** Removes the listener. */
-    @Override
-    void close();
-}

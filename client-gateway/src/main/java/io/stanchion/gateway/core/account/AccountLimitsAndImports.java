@@ -1,0 +1,31 @@
+package io.stanchion.gateway.core.account;
+
+import java.util.List;
+
+/**
+ * The limits and imports that apply to all clients of one account.
+ *
+ * @param limits enforced by each node for its own clients
+ */
+public record AccountLimitsAndImports(Limits limits, List<Import> imports) {
+    public static final AccountLimitsAndImports NONE = new AccountLimitsAndImports(Limits.NONE, List.of());
+
+    /**
+     * @param connectionsMax per account, in the whole cluster
+     * @param subscriptionsMax per connection
+     * @param payloadMaxBytes including headers
+     * @param leafLinksMax accepted leaf links per account, in the whole cluster
+     */
+    public record Limits(int connectionsMax, int subscriptionsMax, int payloadMaxBytes, int leafLinksMax) {
+        public static final Limits NONE = new Limits(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
+
+        /** Limits for clients only. */
+        public Limits(int connectionsMax, int subscriptionsMax, int payloadMaxBytes) {
+            this(connectionsMax, subscriptionsMax, payloadMaxBytes, Integer.MAX_VALUE);
+        }
+    }
+
+    List<Import> imports(Import.Kind kind) {
+        return imports.stream().filter(each -> each.kind() == kind).toList();
+    }
+}

@@ -1,0 +1,20 @@
+package io.stanchion.gateway.core.flow;
+
+/** Queued output that slows down the {@link ResumableJob}s that add to it. Thread-safe. */
+public interface OutputBacklog {
+    /** Whether heavy publishers must wait. */
+    boolean isCongested();
+
+    /** Whether light publishers must wait too, because they are many. Implies {@link #isCongested}. */
+    boolean isFull();
+
+    /** Whether its receiver has been behind for so long that only heavy clients still wait for it. It is not {@link #isFull full} then. */
+    default boolean isOverdue() {
+        return false;
+    }
+
+    /** If true, one account decides how fast it is read. */
+    default boolean isOfLeafLink() {
+        return false;
+    }
+}

@@ -1,0 +1,42 @@
+package io.stanchion.gateway.core.router;
+
+/**
+ * Where a message or a subscription has entered this cluster.
+ *
+ * @param kind the kind of link; {@link HopKind#LOCAL} for a client or service
+ * @param link identifies the link on the node that has it; 0 if there is none
+ * @param spokeCluster the cluster name of the leaf node that the message or subscription comes from; empty if there is none
+ * @param isRelayed whether it has entered at another node, and has reached this node through the mesh
+ */
+public record IngressOrigin(HopKind kind, long link, String spokeCluster, boolean isRelayed) {
+    /** A client or service of this node. */
+    public static final IngressOrigin LOCAL = new IngressOrigin(HopKind.LOCAL, 0, "", false);
+
+    /** A client or service of another node. */
+    public static final IngressOrigin MESH = new IngressOrigin(HopKind.LOCAL, 0, "", true);
+
+    /** The way by which it has reached this node. */
+    public HopKind hop() {
+        return isRelayed ? HopKind.MESH : kind;
+    }
+
+    /** Whether no link is involved. */
+    public boolean isClient() {
+        return kind == HopKind.LOCAL && link == 0 && spokeCluster.isEmpty();
+    }
+
+    /** Whether it comes from a leaf node of this node, of another node, or of a server behind a route. */
+    boolean isFromLeaf() {
+        return kind == HopKind.LEAF || !spokeCluster.isEmpty();
+    }
+
+    /** The same link with the spoke cluster that a route has named. An empty name changes nothing. */
+    IngressOrigin withSpokeCluster(String named) {
+        return named.isEmpty() ? this : new IngressOrigin(kind, link, named, isRelayed);
+    }
+
+    /** The origin of a message that this node publishes again. It may go everywhere, but not back to a leaf node that has sent it. */
+    IngressOrigin republished() {
+        return new IngressOrigin(HopKind.LOCAL, hop() == HopKind.LEAF ? link : 0, spokeCluster, false);
+    }
+}
