@@ -21,10 +21,20 @@ public final class RaftConfigurationFile {
 
     private static final int CHECKSUM_FIELD = 1000;
 
-    private RaftConfigurationFile() {}
+    private final Path directory;
+    private long writtenIndex;
 
-    /** Replaces the file in the directory of a group atomically, but does not sync the directory. Blocks; one thread at a time. */
-    public static void write(Path directory, LogEntryProto entry) throws IOException {
+    /** @param directory has the log segments of the group */
+    public RaftConfigurationFile(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Replaces the file atomically, but does not sync the directory. Skips an entry that a later one has overtaken. Blocks; thread-safe. */
+    public synchronized void write(LogEntryProto entry) throws IOException {
+        if (entry.getIndex() < writtenIndex) {
+            return;
+        }
+        writtenIndex = entry.getIndex();
         Path next = Files.write(directory.resolve(NAME + ".new"), withChecksum(entry));
         FileOperations.syncFile(next);
         FileOperations.rename(next, directory.resolve(NAME));
@@ -40,6 +50,19 @@ public final class RaftConfigurationFile {
         } catch (InvalidProtocolBufferException e) {
             return Optional.empty();
         }
+    }
+
+    /** Returns the entry if the content has a checksum and exactly one wrong bit. */
+    public static Optional<LogEntryProto> repair(byte[] content) {
+        for (int bit = 0; bit < content.length * Byte.SIZE; bit++) {
+            byte[] candidate = content.clone();
+            candidate[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
+            Optional<LogEntryProto> entry = parse(candidate);
+            if (entry.isPresent() && Arrays.equals(candidate, withChecksum(entry.get()))) {
+                return entry;
+            }
+        }
+        return Optional.empty();
     }
 
     private static byte[] withChecksum(LogEntryProto entry) {

@@ -73,8 +73,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
 
     private volatile @Nullable SnapshotInfo latestSnapshot;
     private volatile @Nullable RaftGroupMemberId memberId;
-    private volatile @Nullable Path logDirectory;
-    private final Object configurationFileLock = new Object();
+    private volatile @Nullable RaftConfigurationFile configurationFile;
 
     private final DurationMeter applyDurations = new DurationMeter();
     private volatile long leadingTerm = NOT_LEADING;
@@ -107,7 +106,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
         super.initialize(server, groupId, storage);
         memberId = RaftGroupMemberId.valueOf(server.getId(), groupId);
         Path current = storage.getStorageDir().getCurrentDir().toPath();
- logDirectory = current;
+ configurationFile = new RaftConfigurationFile(current);
  purged.start(current);
         getLifeCycle().startAndTransition(this::open, IOException.class);
     }
@@ -386,13 +385,12 @@ public final class StanchionStateMachine extends BaseStateMachine {
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
         LogEntryProto entry = LogEntryProto.newBuilder().setTerm(term).setIndex(index).setConfigurationEntry(configuration).build();
-        synchronized (configurationFileLock) {
+        
             try {
-                RaftConfigurationFile.write(Objects.requireNonNull(logDirectory), entry);
+                Objects.requireNonNull(configurationFile).write(entry);
             } catch (IOException e) {
                 log.warn("could not add a checksum to {}: {}", RaftConfigurationFile.NAME, e.toString());
             }
-        }
         setup.role().onMembersChanged();
     }
 

@@ -30,7 +30,7 @@ class RaftConfigurationFileTest {
 
     @BeforeEach
     void writeFile(@TempDir Path directory) throws IOException {
-        RaftConfigurationFile.write(directory, ENTRY);
+        new RaftConfigurationFile(directory).write(ENTRY);
         content = Files.readAllBytes(directory.resolve(RaftConfigurationFile.NAME));
     }
 
@@ -46,11 +46,12 @@ class RaftConfigurationFileTest {
     }
 
     @Test
-    void shouldNoticeEveryFlippedBit() {
+    void shouldNoticeAndRepairEveryFlippedBit() {
         for (int bit = 0; bit < content.length * Byte.SIZE; bit++) {
             byte[] damaged = content.clone();
             damaged[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
             assertThat(RaftConfigurationFile.parse(damaged)).as("bit %d", bit).isEmpty();
+assertThat(RaftConfigurationFile.repair(damaged)).as("bit %d", bit).contains(ENTRY);
         }
     }
 

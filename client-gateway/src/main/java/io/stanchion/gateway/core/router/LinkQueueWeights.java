@@ -37,14 +37,14 @@ final class LinkQueueWeights {
         return members.isEmpty() ? NONE : new LinkQueueWeights(members);
     }
 
-    /** The weight of the members to which {@link ForwardingTable#allows(Origin, Origin)} a message of this link to go. */
+    /** The weight of the members to which {@link ForwardingTable#allows(IngressOrigin, Origin)} a message of this link to go. */
     long reachableFrom(IngressOrigin link) {
         long[] own = link.spokeCluster().isEmpty() ? byLink.get(link.link()) : bySpokeCluster.get(link.spokeCluster());
         return sum(link, total) - sum(link, own);
     }
 
     /**
-     * The part of {@link #reachableFrom(Origin)} that is in one spoke cluster.
+     * The part of {@link #reachableFrom(IngressOrigin)} that is in one spoke cluster.
      *
      * @param spokeCluster empty for the members without one
      */

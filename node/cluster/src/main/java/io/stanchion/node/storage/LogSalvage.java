@@ -1,5 +1,6 @@
 package io.stanchion.node.storage;
 
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import io.stanchion.raftsm.ratis.RaftConfigurationFile;
 import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.cipher.Encryption;
@@ -119,10 +120,10 @@ public final class LogSalvage {
                 : LogEntryProto.newBuilder()
                         .setTerm(database.term())
                         .setIndex(database.index())
-                        .setConfigurationEntry(RaftLogStartupCheck.readConfiguration(old))
+                        .setConfigurationEntry(membersIn(old))
                         .build();
         if (members.getConfigurationEntry().getPeersCount() > 0) {
-            RaftConfigurationFile.write(target, members);
+            new RaftConfigurationFile(target).write(members);
         }
         Directories.sync(target);
     }
@@ -141,6 +142,17 @@ public final class LogSalvage {
         LogEntryProto parsed = bytes.parse(entry);
         if (parsed.hasConfigurationEntry()) {
             configuration = parsed;
+        }
+    }
+
+    private RaftConfigurationProto membersIn(Path directory) throws IOException {
+        try {
+            return RaftLogStartupCheck.readConfiguration(directory);
+        } catch (CorruptDataException e) {
+            byte[] content = RaftLogStartupCheck.readAll(directory.resolve(RaftConfigurationFile.NAME));
+            LogEntryProto entry = RaftConfigurationFile.repair(content).orElseThrow(() -> e);
+            repaired++;
+            return entry.getConfigurationEntry();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.stanchion.node.cluster;
 
+import java.nio.charset.StandardCharsets;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -23,6 +24,7 @@ enum DiskCorruption {
     VOTE_GONE(DiskCorruption.VOTE, Blow.DELETE),
     VOTE_OF_AN_EARLIER_TERM(DiskCorruption.VOTE, Blow.TERM_ZERO),
     GROUP_GARBLED("raft-meta\\.conf", Blow.ZERO),
+    GROUP_BIT_FLIPPED("raft-meta\\.conf", Blow.FLIP_ADDRESS),
     TABLE_TRUNCATED(DiskCorruption.TABLE, Blow.HALVE),
     TABLE_BIT_FLIPPED(DiskCorruption.TABLE, Blow.FLIP_FIRST_BLOCK),
     TABLE_GONE(DiskCorruption.TABLE, Blow.DELETE),
@@ -51,6 +53,7 @@ enum DiskCorruption {
         FLIP,
         FLIP_FIRST_ENTRY,
         FLIP_FIRST_BLOCK,
+        FLIP_ADDRESS,
         HALVE,
         ZERO,
         EMPTY,
@@ -62,7 +65,8 @@ enum DiskCorruption {
                 case FLIP -> flip(file, Files.size(file) / 2);
                 case FLIP_FIRST_ENTRY -> flip(file, 20);
                 case FLIP_FIRST_BLOCK -> flip(file, 10);
-                case HALVE -> halve(file);
+                case FLIP_ADDRESS -> flip(file, Files.readString(file, StandardCharsets.ISO_8859_1).lastIndexOf("127.0.0."));
+case HALVE -> halve(file);
                 case ZERO -> Files.write(file, new byte[(int) Files.size(file)]);
                 case EMPTY -> Files.write(file, new byte[0]);
                 case TERM_ZERO -> Files.writeString(file, "votedFor=a\nterm=0\n");

@@ -1,5 +1,6 @@
 package io.stanchion.node.storage;
 
+import io.stanchion.raftsm.ratis.RaftConfigurationFile;
 import io.stanchion.platform.Platform;
 import io.stanchion.raftsm.ratis.GroupMember;
 import io.stanchion.raftsm.store.LogPosition;
@@ -55,7 +56,7 @@ public final class LogFiles {
         members.forEach(id ->
                 group.addPeers(new GroupMember(id, id, 4300, 4301).toRaft().getRaftPeerProto()));
         Files.write(
-                current.resolve(RaftLogStartupCheck.CONFIGURATION),
+                current.resolve(RaftConfigurationFile.NAME),
                 LogEntryProto.newBuilder().setConfigurationEntry(group).build().toByteArray());
         data.log().skipToTerm(1);
         data.enter(DataDirectory.Stage.MEMBER);

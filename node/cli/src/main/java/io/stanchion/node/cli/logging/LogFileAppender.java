@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.logging;
 
+import java.util.Objects;
 import io.stanchion.node.config.NodeConfig.LogFile;
 import io.stanchion.platform.FileOperations;
 import io.stanchion.platform.PrivateFiles;
@@ -131,7 +132,7 @@ final class LogFileAppender extends AbstractAppender {
             return;
         }
         String prefix = path.getFileName() + ".";
-        List<Path> backups = FileOperations.list(path.toAbsolutePath().getParent()).stream().filter(
+        List<Path> backups = FileOperations.list(Objects.requireNonNull(path.toAbsolutePath().getParent())).stream().filter(
                         file -> String.valueOf(file.getFileName()).startsWith(prefix) && isBackup(file, prefix))
                 .sorted()
                 .toList();
