@@ -29,7 +29,9 @@ public final class FileOperations {
 
     /** The names of these entries. */
     public static List<String> listNames(Path directory) throws IOException {
-        return list(directory).stream().map(entry -> String.valueOf(entry.getFileName())).toList();
+        return list(directory).stream()
+                .map(entry -> String.valueOf(entry.getFileName()))
+                .toList();
     }
 
     /** Makes the content of a file survive a crash. */

@@ -22,7 +22,8 @@ public record AuthorizedRecipient(Kind kind, Login login, String channel, String
         JETSTREAM_EXCLUSIVE
     }
 
-    private static final AuthorizedRecipient ANONYMOUS_JETSTREAM = new AuthorizedRecipient(Kind.JETSTREAM, Login.ANONYMOUS, "", "", "");
+    private static final AuthorizedRecipient ANONYMOUS_JETSTREAM =
+            new AuthorizedRecipient(Kind.JETSTREAM, Login.ANONYMOUS, "", "", "");
 
     /** The recipient of a streaming delivery. */
     public AuthorizedRecipient(Login login, String channel, String queueGroup, String ackInbox) {

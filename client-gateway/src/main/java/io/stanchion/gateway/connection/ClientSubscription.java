@@ -1,18 +1,18 @@
 package io.stanchion.gateway.connection;
 
 import io.stanchion.gateway.connection.status.ClientSubscriptionStatus;
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.NoResponders;
-import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionHandle;
+import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
-import io.stanchion.proto.Login;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

@@ -3,12 +3,12 @@ package io.stanchion.gateway.connection;
 import io.stanchion.gateway.connection.status.ClientSubscriptionStatus;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.ImporterResubscribeLimit;
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionHandle;
+import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.flow.AccountTimeShares;
 import io.stanchion.gateway.core.flow.Backpressure;
@@ -169,7 +169,8 @@ final class SubscriptionTable implements SubscriptionOwner {
         lastReserved = null;
         writer.loopContext().traffic().subscriptionsTotal.add(1);
         count(1);
-        SubscriptionHandle interest = authorizer.router().subscribe(pattern, group, SubscriptionScope.CLUSTER, subscription);
+        SubscriptionHandle interest =
+                authorizer.router().subscribe(pattern, group, SubscriptionScope.CLUSTER, subscription);
         subscription.open(interest);
         subscription.subscribeToImports();
         return true;

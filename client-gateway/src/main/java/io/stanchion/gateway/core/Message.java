@@ -1,8 +1,8 @@
 package io.stanchion.gateway.core;
 
 import io.netty.buffer.ByteBuf;
-import io.stanchion.proto.Login;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import org.jspecify.annotations.Nullable;
 
 /**

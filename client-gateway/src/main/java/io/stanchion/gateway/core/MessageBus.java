@@ -13,7 +13,8 @@ public interface MessageBus {
      *
      * @throws IllegalArgumentException if {@code pattern} is not a {@link Subject#isPattern() valid pattern}
      */
-    SubscriptionHandle subscribe(Subject pattern, @Nullable Subject queueGroup, SubscriptionScope scope, Subscriber subscriber);
+    SubscriptionHandle subscribe(
+            Subject pattern, @Nullable Subject queueGroup, SubscriptionScope scope, Subscriber subscriber);
 
     /**
      * Sends a message to the subscribers of its subject.

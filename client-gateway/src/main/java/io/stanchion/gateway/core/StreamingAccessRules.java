@@ -1,7 +1,7 @@
 package io.stanchion.gateway.core;
 
-import io.stanchion.proto.Login;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

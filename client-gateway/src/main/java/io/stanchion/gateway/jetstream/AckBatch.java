@@ -53,7 +53,12 @@ final class AckBatch {
 
     private record Answer(ReplyAddress replyTo, Subject ackSubject, long sequence) {}
 
-    private AckBatch(JetStreamContext context, ApiResponseSender responses, String stream, String consumer, PublishingClient sender) {
+    private AckBatch(
+            JetStreamContext context,
+            ApiResponseSender responses,
+            String stream,
+            String consumer,
+            PublishingClient sender) {
         this.context = context;
         this.responses = responses;
         this.stream = stream;
@@ -67,7 +72,12 @@ final class AckBatch {
 
     /** The open batch of this thread. The caller adds one ack, and then calls {@link #sendAllSoon}. */
     @SuppressWarnings("ReferenceEquality") // each account has one context, and each user one set of permissions
-    static AckBatch of(JetStreamContext context, ApiResponseSender responses, String stream, String consumer, PublishingClient sender) {
+    static AckBatch of(
+            JetStreamContext context,
+            ApiResponseSender responses,
+            String stream,
+            String consumer,
+            PublishingClient sender) {
         List<AckBatch> open = OPEN.get();
         Login login = sender.login();
         for (int i = open.size() - 1; i >= 0; i--) {

@@ -31,18 +31,18 @@ final class ConsumerConfigValidator {
         checkName(config.getName());
         checkName(config.getDurableName());
         refuseIf(
-                JetStreamNames.bytes(config.getDescription()) > JetStreamNames.DESCRIPTION_BYTES_MAX,
+                JetStreamFieldRules.bytes(config.getDescription()) > JetStreamFieldRules.DESCRIPTION_BYTES_MAX,
                 JetStreamError.CONSUMER_DESCRIPTION_TOO_LONG,
-                Integer.toString(JetStreamNames.DESCRIPTION_BYTES_MAX));
+                Integer.toString(JetStreamFieldRules.DESCRIPTION_BYTES_MAX));
         refuseIf(
-                JetStreamNames.bytes(config.getMetadataList()) > JetStreamNames.METADATA_BYTES_MAX,
+                JetStreamFieldRules.bytes(config.getMetadataList()) > JetStreamFieldRules.METADATA_BYTES_MAX,
                 JetStreamError.CONSUMER_METADATA_TOO_LARGE,
-                (JetStreamNames.METADATA_BYTES_MAX >> 10) + "KB");
+                (JetStreamFieldRules.METADATA_BYTES_MAX >> 10) + "KB");
         completeRedelivery(config);
         config.setMaxAckPending(Math.max(-1, config.getMaxAckPending()))
                 .setMaxBytes(Math.max(0, config.getMaxBytes()))
-                .setIdleHeartbeatNanos(JetStreamNames.duration(config.getIdleHeartbeatNanos()))
-                .setInactiveThresholdNanos(JetStreamNames.duration(config.getInactiveThresholdNanos()));
+                .setIdleHeartbeatNanos(JetStreamFieldRules.duration(config.getIdleHeartbeatNanos()))
+                .setInactiveThresholdNanos(JetStreamFieldRules.duration(config.getInactiveThresholdNanos()));
         if (config.getDeliverSubject().isEmpty()) {
             completePull(config, settings.getMaxRequestBatch());
         } else {
@@ -59,15 +59,15 @@ final class ConsumerConfigValidator {
     }
 
     private static void checkName(String name) throws ApiException {
-        refuseIf(JetStreamNames.hasPathSeparator(name), JetStreamError.CONSUMER_NAME_HAS_PATH_SEPARATORS);
+        refuseIf(JetStreamFieldRules.hasPathSeparator(name), JetStreamError.CONSUMER_NAME_HAS_PATH_SEPARATORS);
         refuseIf(
-                !name.isEmpty() && !JetStreamNames.isName(name),
+                !name.isEmpty() && !JetStreamFieldRules.isName(name),
                 JetStreamError.INVALID_CONFIG,
                 "consumer name can not contain '.', '*', '>', '\\', '/'");
         refuseIf(
-                JetStreamNames.bytes(name) > JetStreamNames.NAME_BYTES_MAX,
+                JetStreamFieldRules.bytes(name) > JetStreamFieldRules.NAME_BYTES_MAX,
                 JetStreamError.CONSUMER_NAME_TOO_LONG,
-                Integer.toString(JetStreamNames.NAME_BYTES_MAX));
+                Integer.toString(JetStreamFieldRules.NAME_BYTES_MAX));
     }
 
     private static void completeRedelivery(ConsumerConfig.Builder config) throws ApiException {
@@ -85,9 +85,10 @@ final class ConsumerConfigValidator {
                 "consumer has too many backoff values, maximum allowed is " + BACKOFFS_MAX);
         for (int i = 0; i < backoffs; i++) {
             refuseIf(config.getBackoffNanos(i) < 0, JetStreamError.NEGATIVE_BACKOFF);
-            config.setBackoffNanos(i, JetStreamNames.duration(config.getBackoffNanos(i)));
+            config.setBackoffNanos(i, JetStreamFieldRules.duration(config.getBackoffNanos(i)));
         }
-        long ackWait = backoffs > 0 ? config.getBackoffNanos(0) : JetStreamNames.duration(config.getAckWaitNanos());
+        long ackWait =
+                backoffs > 0 ? config.getBackoffNanos(0) : JetStreamFieldRules.duration(config.getAckWaitNanos());
         config.setAckWaitNanos(ackWait == 0 && config.getAckPolicy() != AckPolicy.ACK_NONE ? ACK_WAIT_NANOS : ackWait);
     }
 
@@ -115,7 +116,7 @@ final class ConsumerConfigValidator {
 
     private static void checkPush(ConsumerConfig.Builder config) throws ApiException {
         Subject subject = Subject.of(config.getDeliverSubject());
-        refuseIf(!JetStreamNames.isPattern(config.getDeliverSubject()), JetStreamError.INVALID_DELIVER_SUBJECT);
+        refuseIf(!JetStreamFieldRules.isPattern(config.getDeliverSubject()), JetStreamError.INVALID_DELIVER_SUBJECT);
         refuseIf(!subject.isLiteral(), JetStreamError.DELIVER_SUBJECT_HAS_WILDCARDS);
         refuseIf(!SubjectAuthorizer.isDeliverable(subject), JetStreamError.INVALID_DELIVER_SUBJECT);
         refuseIf(config.getMaxWaiting() != 0, JetStreamError.PUSH_WITH_MAX_WAITING);
@@ -132,15 +133,15 @@ final class ConsumerConfigValidator {
         refuseIf(hasSingle && config.getFilterSubjectsCount() > 0, JetStreamError.BOTH_FILTER_FIELDS);
         List<String> filters = hasSingle ? List.of(config.getFilterSubject()) : config.getFilterSubjectsList();
         refuseIf(
-                JetStreamNames.areTooMany(filters),
+                JetStreamFieldRules.areTooMany(filters),
                 JetStreamError.CONSUMER_CREATE_FAILED,
-                "consumer has too many subject filters, " + JetStreamNames.SUBJECTS_LIMIT);
+                "consumer has too many subject filters, " + JetStreamFieldRules.SUBJECTS_LIMIT);
         refuseIf(filters.contains(""), JetStreamError.EMPTY_FILTER);
         refuseIf(
-                !filters.stream().allMatch(JetStreamNames::isPattern),
+                !filters.stream().allMatch(JetStreamFieldRules::isPattern),
                 JetStreamError.INVALID_CONFIG,
                 "invalid subject");
-        refuseIf(!JetStreamNames.findOverlap(filters).isEmpty(), JetStreamError.FILTERS_OVERLAP);
+        refuseIf(!JetStreamFieldRules.findOverlap(filters).isEmpty(), JetStreamError.FILTERS_OVERLAP);
     }
 
     private static void checkStart(ConsumerConfig.Builder config) throws ApiException {

@@ -51,7 +51,8 @@ final class DirectGetHandler {
             return;
         }
         try {
-            MessageSelection selection = select(NatsHeaderCursor.smallBodyOf(request), dot < 0 ? "" : path.substring(dot + 1));
+            MessageSelection selection =
+                    select(NatsHeaderCursor.smallBodyOf(request), dot < 0 ? "" : path.substring(dot + 1));
             if (selection.isEmpty()) {
                 responses.sendStatus(replyTo, "408 Empty Request");
                 return;

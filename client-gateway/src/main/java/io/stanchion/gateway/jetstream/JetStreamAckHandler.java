@@ -36,7 +36,8 @@ final class JetStreamAckHandler {
     private final DecodedNameCache<String> names =
             new DecodedNameCache<>(CACHED_NAMES, bytes -> new String(bytes, StandardCharsets.UTF_8));
 
-    JetStreamAckHandler(JetStreamContext context, ApiResponseSender responses, PullRequestHandler pulls, String stream) {
+    JetStreamAckHandler(
+            JetStreamContext context, ApiResponseSender responses, PullRequestHandler pulls, String stream) {
         this.context = context;
         this.responses = responses;
         this.pulls = pulls;
@@ -109,7 +110,7 @@ final class JetStreamAckHandler {
         ConsumerAck.Builder ack = ConsumerAck.newBuilder();
         if (body.startsWith(NAK)) {
             return ack.setKind(ConsumerAck.Kind.NAK)
-                    .setDelayNanos(JetStreamNames.duration(
+                    .setDelayNanos(JetStreamFieldRules.duration(
                             delayOf(body.substring(NAK.length()).strip())));
         }
         if (body.startsWith(TERM)) {

@@ -17,7 +17,7 @@ final class ListApi {
 
     static void streams(ApiCall call) throws ApiException {
         ListQuery.Builder page = pageOf(call, call.endpoint() == ApiEndpoint.STREAM_NAMES)
-                .setSubject(JetStreamNames.filterOf(call.options(), "subject"));
+                .setSubject(JetStreamFieldRules.filterOf(call.options(), "subject"));
         call.query(Query.newBuilder().setStreams(page), reply -> {
             List<?> infos = reply.getStreamsList().stream()
                     .map(info -> StreamInfoJson.of(

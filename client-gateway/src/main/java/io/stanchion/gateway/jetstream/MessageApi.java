@@ -48,7 +48,7 @@ final class MessageApi {
     static void purge(ApiCall call) throws ApiException {
         JsonFieldTypeValidator options = call.options();
         PurgeProto.Builder purge = PurgeProto.newBuilder()
-                .setFilter(JetStreamNames.filterOf(options, "filter"))
+                .setFilter(JetStreamFieldRules.filterOf(options, "filter"))
                 .setSequence(options.unsigned("seq"))
                 .setKeep(options.unsigned("keep"));
         ApiException.refuseIf(purge.getSequence() > 0 && purge.getKeep() > 0, JetStreamError.BAD_REQUEST);

@@ -32,7 +32,7 @@ record MessageSelection(MessageQuery query, boolean withHeaders) {
     /** No message has a malformed subject. Clients build such a subject from an empty key, and expect "not found". */
     static String patternOf(String subject) throws ApiException {
         ApiException.refuseIf(
-                !subject.isEmpty() && !JetStreamNames.isPattern(subject), JetStreamError.NO_MESSAGE_FOUND);
+                !subject.isEmpty() && !JetStreamFieldRules.isPattern(subject), JetStreamError.NO_MESSAGE_FOUND);
         return subject;
     }
 

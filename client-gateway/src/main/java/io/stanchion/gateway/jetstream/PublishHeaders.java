@@ -38,11 +38,12 @@ final class PublishHeaders {
             case "Expected-Stream" -> {
                 return conditions.setWrongStream(!header.text().equals(stream)).getWrongStream();
             }
-            case "Expected-Last-Sequence" -> conditions.setExpectedLastSequence(NatsHeaderCursor.parseNumber(header.text()));
+            case "Expected-Last-Sequence" ->
+                conditions.setExpectedLastSequence(NatsHeaderCursor.parseNumber(header.text()));
             case "Expected-Last-Subject-Sequence" ->
                 conditions.setExpectedLastSubjectSequence(NatsHeaderCursor.parseNumber(header.text()));
             case "Expected-Last-Subject-Sequence-Subject" -> {
-                ApiException.refuseIf(!JetStreamNames.isPattern(header.text()), JetStreamError.BAD_REQUEST);
+                ApiException.refuseIf(!JetStreamFieldRules.isPattern(header.text()), JetStreamError.BAD_REQUEST);
                 conditions.setExpectedSubject(header.text());
             }
             case "Expected-Last-Msg-Id" -> conditions.setExpectedLastMessageId(header.value());

@@ -45,7 +45,12 @@ final class PullRequestHandler {
         } else if (NatsHeaderCursor.requireLaterApi(request)) {
             responses.sendStatus(inbox, ApiResponseSender.API_LEVEL_REQUIRED);
         } else {
-            pull(request, inbox, path.substring(0, dot), path.substring(dot + 1), NatsHeaderCursor.smallBodyOf(request));
+            pull(
+                    request,
+                    inbox,
+                    path.substring(0, dot),
+                    path.substring(dot + 1),
+                    NatsHeaderCursor.smallBodyOf(request));
         }
     }
 
@@ -99,9 +104,9 @@ final class PullRequestHandler {
         options.refuseUnsupported(OF_PRIORITY_GROUPS);
         return pull.setBatch(Math.max(1, options.number("batch")))
                 .setMaxBytes(Math.max(0, options.number("max_bytes")))
-                .setExpiresNanos(JetStreamNames.duration(options.number("expires")))
+                .setExpiresNanos(JetStreamFieldRules.duration(options.number("expires")))
                 .setNoWait(options.flag("no_wait"))
-                .setIdleHeartbeatNanos(JetStreamNames.duration(options.number("idle_heartbeat")));
+                .setIdleHeartbeatNanos(JetStreamFieldRules.duration(options.number("idle_heartbeat")));
     }
 
     /**

@@ -2,8 +2,8 @@ package io.stanchion.gateway.jetstream;
 
 import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairQueue;
-import io.stanchion.gateway.core.flow.OutputBacklog;
 import io.stanchion.gateway.core.flow.Backpressure;
+import io.stanchion.gateway.core.flow.OutputBacklog;
 import io.stanchion.gateway.core.router.NextHop;
 import java.util.ArrayList;
 import java.util.List;

@@ -96,7 +96,7 @@ final class StreamApi {
 
     static void info(ApiCall call) throws ApiException {
         JsonFieldTypeValidator options = call.options();
-        String filter = JetStreamNames.filterOf(options, "subjects_filter");
+        String filter = JetStreamFieldRules.filterOf(options, "subjects_filter");
         StreamQuery.Builder query = StreamQuery.newBuilder().setDeletedDetails(options.flag("deleted_details"));
         if (!filter.isEmpty()) {
             query.setSubjectsFilter(filter).setOffset(Paging.offsetOf(options)).setLimit(Paging.SUBJECTS_MAX);

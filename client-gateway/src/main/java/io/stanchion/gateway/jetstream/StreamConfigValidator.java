@@ -70,20 +70,22 @@ final class StreamConfigValidator {
 
     private static void checkName(String name, StreamConfig.Builder config) throws ApiException {
         refuseIf(!name.equals(config.getName()), JetStreamError.STREAM_NAME_MISMATCH);
-        refuseIf(JetStreamNames.hasPathSeparator(name), JetStreamError.STREAM_NAME_HAS_PATH_SEPARATORS);
-        invalidIf(!JetStreamNames.isName(name), "stream name is required and can not contain '.', '*', '>', '\\', '/'");
+        refuseIf(JetStreamFieldRules.hasPathSeparator(name), JetStreamError.STREAM_NAME_HAS_PATH_SEPARATORS);
         invalidIf(
-                JetStreamNames.bytes(name) > JetStreamNames.NAME_BYTES_MAX,
-                "stream name is too long, maximum allowed is " + JetStreamNames.NAME_BYTES_MAX);
+                !JetStreamFieldRules.isName(name),
+                "stream name is required and can not contain '.', '*', '>', '\\', '/'");
+        invalidIf(
+                JetStreamFieldRules.bytes(name) > JetStreamFieldRules.NAME_BYTES_MAX,
+                "stream name is too long, maximum allowed is " + JetStreamFieldRules.NAME_BYTES_MAX);
     }
 
     private StreamConfig complete(StreamConfig.Builder config) throws ApiException {
         invalidIf(
-                JetStreamNames.bytes(config.getDescription()) > JetStreamNames.DESCRIPTION_BYTES_MAX,
-                "stream description is too long, maximum allowed is " + JetStreamNames.DESCRIPTION_BYTES_MAX);
+                JetStreamFieldRules.bytes(config.getDescription()) > JetStreamFieldRules.DESCRIPTION_BYTES_MAX,
+                "stream description is too long, maximum allowed is " + JetStreamFieldRules.DESCRIPTION_BYTES_MAX);
         invalidIf(
-                JetStreamNames.bytes(config.getMetadataList()) > JetStreamNames.METADATA_BYTES_MAX,
-                "stream metadata exceeds maximum size of " + JetStreamNames.METADATA_BYTES_MAX + " bytes");
+                JetStreamFieldRules.bytes(config.getMetadataList()) > JetStreamFieldRules.METADATA_BYTES_MAX,
+                "stream metadata exceeds maximum size of " + JetStreamFieldRules.METADATA_BYTES_MAX + " bytes");
         completeLimits(config);
         completeDurations(config);
         checkPolicies(config);
@@ -123,7 +125,7 @@ final class StreamConfigValidator {
                 .setMaxMsgSize((int) limit(config.getMaxMsgSize()));
         ConsumerLimits consumers = config.getConsumerLimits();
         config.setConsumerLimits(ConsumerLimits.newBuilder()
-                .setInactiveThresholdNanos(JetStreamNames.duration(consumers.getInactiveThresholdNanos()))
+                .setInactiveThresholdNanos(JetStreamFieldRules.duration(consumers.getInactiveThresholdNanos()))
                 .setMaxAckPending(Math.max(0, consumers.getMaxAckPending())));
     }
 
@@ -147,7 +149,8 @@ final class StreamConfigValidator {
                 "duplicates window can not be larger then server limit of "
                         + GoDuration.print(Duration.ofNanos(windowMax)));
         invalidIf(window > 0 && window < DURATION_NANOS_MIN, "duplicates window needs to be >= 100ms");
-        config.setMaxAgeNanos(JetStreamNames.duration(maxAge)).setDuplicateWindowNanos(JetStreamNames.duration(window));
+        config.setMaxAgeNanos(JetStreamFieldRules.duration(maxAge))
+                .setDuplicateWindowNanos(JetStreamFieldRules.duration(window));
     }
 
     /** @param limit 0 for none */
@@ -170,13 +173,13 @@ final class StreamConfigValidator {
             config.addSubjects(config.getName());
         }
         invalidIf(
-                JetStreamNames.areTooMany(config.getSubjectsList()),
-                "stream has too many subjects, " + JetStreamNames.SUBJECTS_LIMIT);
+                JetStreamFieldRules.areTooMany(config.getSubjectsList()),
+                "stream has too many subjects, " + JetStreamFieldRules.SUBJECTS_LIMIT);
         for (String subject : config.getSubjectsList()) {
-            invalidIf(!JetStreamNames.isPattern(subject), "invalid subject");
+            invalidIf(!JetStreamFieldRules.isPattern(subject), "invalid subject");
             checkSubject(subject, config);
         }
-        List<String> overlap = JetStreamNames.findOverlap(config.getSubjectsList());
+        List<String> overlap = JetStreamFieldRules.findOverlap(config.getSubjectsList());
         if (!overlap.isEmpty()) {
             throw new ApiException(
                     JetStreamError.INVALID_CONFIG,

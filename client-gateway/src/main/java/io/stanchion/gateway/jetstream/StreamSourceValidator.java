@@ -54,11 +54,11 @@ final class StreamSourceValidator {
         }
         List<StreamSource> sources = StreamSources.of(config);
         refuseIf(
-                JetStreamNames.areTooMany(sources.stream()
+                JetStreamFieldRules.areTooMany(sources.stream()
                         .flatMap(source -> StreamSources.filtersOf(source).stream())
                         .toList()),
                 JetStreamError.INVALID_CONFIG,
-                "stream has too many sources and filters, " + JetStreamNames.SUBJECTS_LIMIT);
+                "stream has too many sources and filters, " + JetStreamFieldRules.SUBJECTS_LIMIT);
         for (StreamSource source : sources) {
             checkSource(source, config.hasMirror() ? OF_MIRROR : OF_SOURCE);
             checkAccess(source, config, user);
@@ -79,14 +79,17 @@ final class StreamSourceValidator {
 
     private static void checkSource(StreamSource source, Errors errors) throws ApiException {
         refuseIf(
-                !JetStreamNames.isName(source.getName())
-                        || JetStreamNames.bytes(source.getName()) > JetStreamNames.NAME_BYTES_MAX,
+                !JetStreamFieldRules.isName(source.getName())
+                        || JetStreamFieldRules.bytes(source.getName()) > JetStreamFieldRules.NAME_BYTES_MAX,
                 errors.name);
         refuseIf(!source.getFilterSubject().isEmpty() && source.getSubjectTransformsCount() > 0, errors.bothFilters);
         for (SubjectTransform transform : StreamSources.transformsOf(source)) {
             checkTransform(transform.getSrc(), transform.getDest(), errors.filter, errors.transform);
         }
-        refuseIf(!JetStreamNames.findOverlap(StreamSources.filtersOf(source)).isEmpty(), errors.overlap);
+        refuseIf(
+                !JetStreamFieldRules.findOverlap(StreamSources.filtersOf(source))
+                        .isEmpty(),
+                errors.overlap);
     }
 
     /** A deny list knows a message by its subject, so a user may not give a denied message another one. */
@@ -108,7 +111,7 @@ final class StreamSourceValidator {
 
     private static StreamSubjectTransform checkTransform(
             String src, String dest, JetStreamError ofSource, JetStreamError ofDestination) throws ApiException {
-        refuseIf(!src.isEmpty() && !JetStreamNames.isPattern(src), ofSource, "invalid subject " + src);
+        refuseIf(!src.isEmpty() && !JetStreamFieldRules.isPattern(src), ofSource, "invalid subject " + src);
         String invalid = "invalid mapping destination: ";
         refuseIf(
                 dest.length() > DESTINATION_CHARS_MAX
@@ -126,7 +129,7 @@ final class StreamSourceValidator {
                 !dest.isEmpty() && target.contains("{{"),
                 JetStreamError.NOT_SUPPORTED,
                 "a mapping function other than wildcard");
-        refuseIf(!JetStreamNames.isPattern(target), ofDestination, invalid + "invalid subject");
+        refuseIf(!JetStreamFieldRules.isPattern(target), ofDestination, invalid + "invalid subject");
         return transform;
     }
 

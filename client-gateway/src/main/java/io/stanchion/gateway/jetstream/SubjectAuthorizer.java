@@ -4,8 +4,8 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
-import io.stanchion.proto.Login;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import java.util.List;
 import java.util.stream.Stream;
 

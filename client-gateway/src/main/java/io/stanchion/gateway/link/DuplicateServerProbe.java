@@ -1,11 +1,11 @@
 package io.stanchion.gateway.link;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.NoResponders;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.router.HopKind;

@@ -74,7 +74,7 @@ public final class Link {
     private final LinkInput input;
     private final LinkOutput output;
     private final LinkTls tls;
-    private final LinkLogin login;
+    private final LinkHandshakeGuard login;
     private final LinkPings pings;
     private final LinkMemory memory;
     private final Map<Subject, LinkAccountBinding> bindings = new ConcurrentHashMap<>();
@@ -100,7 +100,7 @@ public final class Link {
         this.input = new LinkInput(this, socket, gateway, limits);
         this.output = new LinkOutput(this, socket, limits, gateway::nanoTime);
         this.tls = new LinkTls(this, socket, endpoint);
-        this.login = new LinkLogin(this, gateway, endpoint);
+        this.login = new LinkHandshakeGuard(this, gateway, endpoint);
         this.pings = new LinkPings(this, gateway, socket.eventLoop(), endpoint.timeouts());
     }
 
@@ -470,7 +470,7 @@ public final class Link {
         return output;
     }
 
-    LinkLogin login() {
+    LinkHandshakeGuard login() {
         return login;
     }
 

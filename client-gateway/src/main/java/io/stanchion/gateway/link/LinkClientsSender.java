@@ -25,7 +25,8 @@ final class LinkClientsSender implements LinkAsSender {
         this.link = link;
         this.attachment = attachment;
         this.login = login;
-        this.permissions = link.kind() == HopKind.LEAF || permissions.areAll() ? permissions : withChannels(permissions);
+        this.permissions =
+                link.kind() == HopKind.LEAF || permissions.areAll() ? permissions : withChannels(permissions);
         this.serverKey = Objects.hash(attachment.key, link.serverName());
     }
 

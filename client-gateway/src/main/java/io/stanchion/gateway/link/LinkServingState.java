@@ -93,7 +93,8 @@ public final class LinkServingState {
      * @param login anonymous unless the link is a leaf node that has logged in here
      */
     public LinkAsSender attach(AccountLink accountLink, Login login, Permissions permissions) {
-        String clients = kind == HopKind.HUB ? serverName : accountLink.account().name() + "\n" + login.user();
+        String clients =
+                kind == HopKind.HUB ? serverName : accountLink.account().name() + "\n" + login.user();
         String key = group.name() + "\n" + LinkGroup.shortened(clients);
         Attachment attachment = attachments.compute(
                 accountLink.account(),

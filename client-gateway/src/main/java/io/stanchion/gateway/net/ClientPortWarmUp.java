@@ -105,7 +105,17 @@ public final class ClientPortWarmUp {
             log.debug("warm-up without TLS", e);
             return TlsSettings.OFF;
         }
-        return new TlsSettings(List.of(own), own.certificate(), acceptsClient(trust, chain) ? tls.clientCertificate() : TlsSettings.ClientCertificate.NONE, tls.minVersion(), tls.cipherSuites(), List.of(), Set.of(), TIMEOUT_MILLIS, TlsSettings.ALWAYS, false);
+        return new TlsSettings(
+                List.of(own),
+                own.certificate(),
+                acceptsClient(trust, chain) ? tls.clientCertificate() : TlsSettings.ClientCertificate.NONE,
+                tls.minVersion(),
+                tls.cipherSuites(),
+                List.of(),
+                Set.of(),
+                TIMEOUT_MILLIS,
+                TlsSettings.ALWAYS,
+                false);
     }
 
     /** The extended key usage of many certificates is for servers only. */

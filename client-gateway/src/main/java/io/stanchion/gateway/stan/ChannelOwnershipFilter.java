@@ -1,7 +1,7 @@
 package io.stanchion.gateway.stan;
 
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import java.util.List;
 
 /** Selects the requests that are meant for one streaming service. Several partitions with one cluster ID receive the same subjects. Thread-safe. */

@@ -2,8 +2,8 @@ package io.stanchion.gateway.stan;
 
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.service.ProtobufFieldReader;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.stan.ConnectRequest;

@@ -84,8 +84,8 @@ public final class WebSocketUpgradeHandler extends ChannelInboundHandlerAdapter 
             Function<UpgradeClientInfo, ChannelHandler> newClient) {
         pipeline.addLast(new UpgradeRequestDecoder(LARGE_REQUESTS));
         pipeline.addLast(new HttpResponseEncoder());
-        pipeline.addLast(
-                new WebSocketUpgradeHandler(rules, tlsMillis > 0, tlsMillis + rules.timeoutMillis(), clientErrors, newClient));
+        pipeline.addLast(new WebSocketUpgradeHandler(
+                rules, tlsMillis > 0, tlsMillis + rules.timeoutMillis(), clientErrors, newClient));
     }
 
     @Override

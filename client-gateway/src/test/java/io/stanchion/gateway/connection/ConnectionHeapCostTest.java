@@ -70,7 +70,17 @@ class ConnectionHeapCostTest {
             throws Exception {
         int count = isTls ? 2_000 : 3_000; // enough that the heap of the server itself does not matter
         TestKeys keys = TestKeys.generate(directory, "server", "localhost");
-        TlsSettings tls = new TlsSettings(List.of(new TlsSettings.Files(keys.certificateFile(), keys.keyFile())), keys.certificateFile(), TlsSettings.ClientCertificate.NONE, "TLSv1.2", List.of(), List.of(), Set.of(), Timeouts.TIMEOUT_MILLIS, TlsSettings.ALWAYS, false);
+        TlsSettings tls = new TlsSettings(
+                List.of(new TlsSettings.Files(keys.certificateFile(), keys.keyFile())),
+                keys.certificateFile(),
+                TlsSettings.ClientCertificate.NONE,
+                "TLSv1.2",
+                List.of(),
+                List.of(),
+                Set.of(),
+                Timeouts.TIMEOUT_MILLIS,
+                TlsSettings.ALWAYS,
+                false);
         GatewayConfig config =
                 GatewayConfig.builder().address("127.0.0.1", 0).threads(1).build();
         SocketFactory sockets = isTls ? keys.serverFor(keys).getSocketFactory() : SocketFactory.getDefault();

@@ -262,7 +262,9 @@ class FlowControlTest {
     @ValueSource(strings = {"PING", "SUB a 1", "PUB far.a 0\r\n"})
     void shouldCountAClientWithoutConnectAgainstItsAccount(String operation) {
         accounts.change(
-                "eve", new AccountLimitsAndImports(new AccountLimitsAndImports.Limits(1, Integer.MAX_VALUE, Integer.MAX_VALUE), List.of()));
+                "eve",
+                new AccountLimitsAndImports(
+                        new AccountLimitsAndImports.Limits(1, Integer.MAX_VALUE, Integer.MAX_VALUE), List.of()));
         EmbeddedChannel first = open();
         write(first, "PING\r\n");
         EmbeddedChannel second = open();

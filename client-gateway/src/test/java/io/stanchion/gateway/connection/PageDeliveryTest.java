@@ -8,8 +8,8 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.security.Authenticator;
-import io.stanchion.proto.Login;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -88,7 +88,11 @@ class PageDeliveryTest {
         accounts.global()
                 .router()
                 .publish(new MessagePage(
-                        Subject.of("inbox"), bytes, ends, Term.of(1), AuthorizedRecipient.ofJetStream(Login.ANONYMOUS, false)));
+                        Subject.of("inbox"),
+                        bytes,
+                        ends,
+                        Term.of(1),
+                        AuthorizedRecipient.ofJetStream(Login.ANONYMOUS, false)));
     }
 
     private static int write(byte[] page, int start, String subject, String headers, String data) {

@@ -284,7 +284,12 @@ class SubscriptionMemoryTest {
                 accounts.global()
                         .router()
                         .publish(new Message(
-                                Subject.of("requests"), reply, 0, Unpooled.EMPTY_BUFFER, null, PublishingClient.remote("bob")));
+                                Subject.of("requests"),
+                                reply,
+                                0,
+                                Unpooled.EMPTY_BUFFER,
+                                null,
+                                PublishingClient.remote("bob")));
                 client.write("PUB " + i + "d".repeat(400) + " 0\r\n\r\n");
             }
 

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.core;
 
-import io.stanchion.proto.Login;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import java.util.List;
 
 /** A streaming service with these requests, without sessions, that permits all deliveries but those of the channel "revoked". */

@@ -5,15 +5,15 @@ import static io.stanchion.gateway.jetstream.JetStreamFixture.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.StubSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
-import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.ConsumerCommandReply;
@@ -151,7 +151,8 @@ class ApiRequestsTest {
                 "",
                 "{'stream_name':'S','config':{'deliver_subject':'" + subject + "'}}");
 
-        assertThat(AuthorizedRecipient.ofJetStream(js.commands.get(0).getPutConsumer().getRequester()))
+        assertThat(AuthorizedRecipient.ofJetStream(
+                        js.commands.get(0).getPutConsumer().getRequester()))
                 .isEqualTo(AuthorizedRecipient.ofJetStream(ann.login(), isExclusive));
     }
 

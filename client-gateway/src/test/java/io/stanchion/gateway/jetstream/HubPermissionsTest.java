@@ -7,8 +7,8 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.StubSender;
 import io.stanchion.gateway.core.SubjectRules;
-import io.stanchion.proto.Login;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -61,7 +61,17 @@ class LinkDiallerTest {
 
     private static ServerTls mutual(long firstMillis) throws Exception {
         return ServerTls.load(
-                new TlsSettings(List.of(new TlsSettings.Files(trusted.certificateFile(), trusted.keyFile())), trusted.certificateFile(), TlsSettings.ClientCertificate.REQUIRED, "TLSv1.2", List.of(), List.of(), Set.of(), TIMEOUT_MILLIS, firstMillis, false),
+                new TlsSettings(
+                        List.of(new TlsSettings.Files(trusted.certificateFile(), trusted.keyFile())),
+                        trusted.certificateFile(),
+                        TlsSettings.ClientCertificate.REQUIRED,
+                        "TLSv1.2",
+                        List.of(),
+                        List.of(),
+                        Set.of(),
+                        TIMEOUT_MILLIS,
+                        firstMillis,
+                        false),
                 "tls");
     }
 

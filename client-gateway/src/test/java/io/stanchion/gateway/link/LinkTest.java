@@ -272,7 +272,9 @@ class LinkTest {
     void shouldDropAServerThatDoesNotRead(long pendingMaxBytes, long deadlineMillis, CloseReason reason)
             throws Exception {
         long deadline = deadlineMillis > 0 ? deadlineMillis : NO_TIMEOUTS.writeDeadlineMillis();
-        start(TestLimits.withPendingMaxBytes(LIMITS, pendingMaxBytes), new LinkTimeouts(NO_TIMEOUTS.loginMillis(), 0, 0, deadline));
+        start(
+                TestLimits.withPendingMaxBytes(LIMITS, pendingMaxBytes),
+                new LinkTimeouts(NO_TIMEOUTS.loginMillis(), 0, 0, deadline));
         subscriber("{}", "a");
         MinimalDialect dialect = node.nextAccepted();
         Message message = message("a", "x".repeat(100_000));

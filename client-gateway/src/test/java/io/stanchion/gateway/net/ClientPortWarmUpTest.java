@@ -31,7 +31,17 @@ class ClientPortWarmUpTest {
     @EnumSource
     void shouldGetEveryKindOfAnswerWithTls(ClientCertificate certificate, @TempDir Path directory) throws Exception {
         TestKeys own = TestKeys.generate(directory, "server", "localhost");
-        TlsSettings tls = new TlsSettings(List.of(new TlsSettings.Files(own.certificateFile(), own.keyFile())), "", certificate, "TLSv1.2", List.of(), List.of(), Set.of("the sum of another key"), 2_000, 0, false);
+        TlsSettings tls = new TlsSettings(
+                List.of(new TlsSettings.Files(own.certificateFile(), own.keyFile())),
+                "",
+                certificate,
+                "TLSv1.2",
+                List.of(),
+                List.of(),
+                Set.of("the sum of another key"),
+                2_000,
+                0,
+                false);
 
         assertComplete(ClientPortWarmUp.runSession(tls));
     }
@@ -58,7 +68,17 @@ class ClientPortWarmUpTest {
     }
 
     private static TlsSettings verifying(String file) {
-        return new TlsSettings(List.of(new TlsSettings.Files(file, file)), "", ClientCertificate.REQUIRED, "TLSv1.2", List.of(), List.of(), Set.of(), 2_000, 0, false);
+        return new TlsSettings(
+                List.of(new TlsSettings.Files(file, file)),
+                "",
+                ClientCertificate.REQUIRED,
+                "TLSv1.2",
+                List.of(),
+                List.of(),
+                Set.of(),
+                2_000,
+                0,
+                false);
     }
 
     private static void assertComplete(List<String> said) {

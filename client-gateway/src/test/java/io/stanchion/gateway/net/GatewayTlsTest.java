@@ -63,7 +63,17 @@ class GatewayTlsTest {
 
     private static TlsSettings settings(ClientCertificate certificate, long firstMillis, boolean plainToo)
             throws Exception {
-        return new TlsSettings(List.of(new TlsSettings.Files(own.certificateFile(), own.keyFile())), client.certificateFile(), certificate, "TLSv1.2", List.of(), List.of(), Set.of(), TIMEOUT_MILLIS, firstMillis, plainToo);
+        return new TlsSettings(
+                List.of(new TlsSettings.Files(own.certificateFile(), own.keyFile())),
+                client.certificateFile(),
+                certificate,
+                "TLSv1.2",
+                List.of(),
+                List.of(),
+                Set.of(),
+                TIMEOUT_MILLIS,
+                firstMillis,
+                plainToo);
     }
 
     private void start(TlsSettings tls, Authenticator authenticator) throws Exception {
@@ -111,7 +121,17 @@ class GatewayTlsTest {
     @Test
     void shouldKeepItsCertificateIfAReloadHasTheWrongKey() throws Exception {
         start(settings(ClientCertificate.NONE, 0, false), Authenticator.OPEN);
-        TlsSettings mismatched = new TlsSettings(List.of(new TlsSettings.Files(own.certificateFile(), untrusted.keyFile())), "", ClientCertificate.NONE, "TLSv1.2", List.of(), List.of(), Set.of(), TIMEOUT_MILLIS, 0, false);
+        TlsSettings mismatched = new TlsSettings(
+                List.of(new TlsSettings.Files(own.certificateFile(), untrusted.keyFile())),
+                "",
+                ClientCertificate.NONE,
+                "TLSv1.2",
+                List.of(),
+                List.of(),
+                Set.of(),
+                TIMEOUT_MILLIS,
+                0,
+                false);
 
         assertThatThrownBy(() -> server.reconfigure(
                         GatewayConfig.builder().tls(mismatched).build()))
@@ -165,7 +185,17 @@ class GatewayTlsTest {
 
     @Test
     void shouldOnlyLogWhyACertificateIsRefusedAfterTheHandshake() throws Exception {
-        TlsSettings pinned = new TlsSettings(List.of(new TlsSettings.Files(own.certificateFile(), own.keyFile())), client.certificateFile(), ClientCertificate.REQUIRED, "TLSv1.2", List.of(), List.of(), Set.of("the sum of another key"), TIMEOUT_MILLIS, 0, false);
+        TlsSettings pinned = new TlsSettings(
+                List.of(new TlsSettings.Files(own.certificateFile(), own.keyFile())),
+                client.certificateFile(),
+                ClientCertificate.REQUIRED,
+                "TLSv1.2",
+                List.of(),
+                List.of(),
+                Set.of("the sum of another key"),
+                TIMEOUT_MILLIS,
+                0,
+                false);
         start(pinned, Authenticator.OPEN);
         StringWriter logged = new StringWriter();
         Appender appender = WriterAppender.createAppender(null, null, logged, "refusals", false, true);

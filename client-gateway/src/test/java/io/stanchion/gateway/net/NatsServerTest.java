@@ -207,7 +207,8 @@ class NatsServerTest {
     @Test
     void shouldDropAConsumerThatDoesNotRead() throws Exception {
         NatsServer server = start(config().toBuilder()
-                .limits(TestLimits.withPendingMaxBytes(ConnectionLimits.defaults().withPayloadMaxBytes(1 << 20), 4 << 20))
+                .limits(TestLimits.withPendingMaxBytes(
+                        ConnectionLimits.defaults().withPayloadMaxBytes(1 << 20), 4 << 20))
                 .build());
         RawClient slow = open(RawClient.connected(server.port()));
         slow.say("SUB flood 1\r\nPING\r\n");

@@ -135,7 +135,17 @@ class WebSocketTest {
     @Test
     void shouldBeginWithTlsIfThePortHasIt() throws Exception {
         TestKeys keys = TestKeys.generate(directory, "server", "localhost");
-        TlsSettings tls = new TlsSettings(List.of(new TlsSettings.Files(keys.certificateFile(), keys.keyFile())), keys.certificateFile(), ClientCertificate.REQUIRED, "TLSv1.2", List.of(), List.of(), Set.of(), TIMEOUT_MILLIS, 0, false);
+        TlsSettings tls = new TlsSettings(
+                List.of(new TlsSettings.Files(keys.certificateFile(), keys.keyFile())),
+                keys.certificateFile(),
+                ClientCertificate.REQUIRED,
+                "TLSv1.2",
+                List.of(),
+                List.of(),
+                Set.of(),
+                TIMEOUT_MILLIS,
+                0,
+                false);
         start(Authenticator.OPEN, tls, RULES);
         Options options = options("wss").sslContext(keys.serverFor(keys)).build();
         try (Connection web = Nats.connect(options);

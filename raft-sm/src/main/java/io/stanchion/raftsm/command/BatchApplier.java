@@ -74,8 +74,8 @@ public final class BatchApplier {
         if (!state.linkAssignments().admits(proto.getLinkEpoch())) {
             return CommandResult.refused(Refusal.Code.LINK_REASSIGNED);
         }
-        return StaleRequestFilter.isForReplacedSession(proto, batch.getLate(), state)
-                ? StaleRequestFilter.refuse()
+        return ReplacedSessionFilter.isForReplacedSession(proto, batch.getLate(), state)
+                ? ReplacedSessionFilter.refuse()
                 : SessionOwnershipCheck.apply(proto, command, context, state);
     }
 

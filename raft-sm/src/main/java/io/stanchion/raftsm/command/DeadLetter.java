@@ -44,7 +44,8 @@ record DeadLetter(long term, List<Letter> letters) implements Command {
 
     static String check(DeadLettersProto proto) {
         for (DeadLetterProto letter : proto.getLettersList()) {
-            if (RunRecordCursor.count(letter.getRecord()) != (letter.getChannel().isEmpty() ? 0 : 1)) {
+            if (RunRecordCursor.count(letter.getRecord())
+                    != (letter.getChannel().isEmpty() ? 0 : 1)) {
                 return "a dead letter that is not one record";
             }
         }

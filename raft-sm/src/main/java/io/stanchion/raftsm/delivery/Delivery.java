@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.delivery;
 
-import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.QualifiedName;
 import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import org.jspecify.annotations.Nullable;
 

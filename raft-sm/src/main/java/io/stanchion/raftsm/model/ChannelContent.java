@@ -5,8 +5,8 @@ import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.stream.ContentRow;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.row.ChannelMessageStats;
-import io.stanchion.raftsm.model.row.StreamRowCache;
 import io.stanchion.raftsm.model.row.IndexStore;
+import io.stanchion.raftsm.model.row.StreamRowCache;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
 

@@ -1,12 +1,12 @@
 package io.stanchion.raftsm.model;
 
-import io.stanchion.raftsm.model.row.StreamRowCache;
 import io.stanchion.raftsm.model.row.IndexKey;
 import io.stanchion.raftsm.model.row.IndexRow;
 import io.stanchion.raftsm.model.row.IndexRowReader;
 import io.stanchion.raftsm.model.row.IndexRowWriter;
 import io.stanchion.raftsm.model.row.IndexSpace;
 import io.stanchion.raftsm.model.row.IndexStore.Order;
+import io.stanchion.raftsm.model.row.StreamRowCache;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -44,7 +44,9 @@ public final class RaftConfigurationFile {
     public static Optional<LogEntryProto> parse(byte[] content) {
         try {
             LogEntryProto stored = LogEntryProto.parseFrom(content);
-            LogEntryProto entry = stored.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance()).build();
+            LogEntryProto entry = stored.toBuilder()
+                    .setUnknownFields(UnknownFieldSet.getDefaultInstance())
+                    .build();
             boolean isIntact = stored.equals(entry) || Arrays.equals(content, withChecksum(entry));
             return isIntact && entry.hasConfigurationEntry() ? Optional.of(entry) : Optional.empty();
         } catch (InvalidProtocolBufferException e) {
@@ -68,8 +70,11 @@ public final class RaftConfigurationFile {
     private static byte[] withChecksum(LogEntryProto entry) {
         CRC32C checksum = new CRC32C();
         checksum.update(entry.toByteArray());
-        UnknownFieldSet.Field field = UnknownFieldSet.Field.newBuilder().addFixed32((int) checksum.getValue()).build();
-        UnknownFieldSet prefix = UnknownFieldSet.newBuilder().addField(CHECKSUM_FIELD, field).build();
+        UnknownFieldSet.Field field = UnknownFieldSet.Field.newBuilder()
+                .addFixed32((int) checksum.getValue())
+                .build();
+        UnknownFieldSet prefix =
+                UnknownFieldSet.newBuilder().addField(CHECKSUM_FIELD, field).build();
         return prefix.toByteString().concat(entry.toByteString()).toByteArray();
     }
 }

@@ -1,7 +1,5 @@
 package io.stanchion.raftsm.ratis;
 
-import java.util.Objects;
-import java.nio.file.Path;
 import com.google.protobuf.ByteString;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.model.ReplicaEvent;
@@ -20,8 +18,10 @@ import io.stanchion.raftsm.store.Throttle;
 import io.stanchion.thread.ThreadOwner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -106,8 +106,8 @@ public final class StanchionStateMachine extends BaseStateMachine {
         super.initialize(server, groupId, storage);
         memberId = RaftGroupMemberId.valueOf(server.getId(), groupId);
         Path current = storage.getStorageDir().getCurrentDir().toPath();
- configurationFile = new RaftConfigurationFile(current);
- purged.start(current);
+        configurationFile = new RaftConfigurationFile(current);
+        purged.start(current);
         getLifeCycle().startAndTransition(this::open, IOException.class);
     }
 
@@ -184,7 +184,8 @@ public final class StanchionStateMachine extends BaseStateMachine {
 
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
-        ProposedBatchBuffer proposal = new ProposedBatchBuffer(request.getMessage().getContent(), cipher);
+        ProposedBatchBuffer proposal =
+                new ProposedBatchBuffer(request.getMessage().getContent(), cipher);
         String problem = proposal.check();
         if (!problem.isEmpty()) {
             throw new StateMachineException(problem, false);
@@ -384,13 +385,17 @@ public final class StanchionStateMachine extends BaseStateMachine {
     /** Ratis has just written its configuration file: on the apply thread, or on the thread that has received a snapshot. */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
-        LogEntryProto entry = LogEntryProto.newBuilder().setTerm(term).setIndex(index).setConfigurationEntry(configuration).build();
-        
-            try {
-                Objects.requireNonNull(configurationFile).write(entry);
-            } catch (IOException e) {
-                log.warn("could not add a checksum to {}: {}", RaftConfigurationFile.NAME, e.toString());
-            }
+        LogEntryProto entry = LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setConfigurationEntry(configuration)
+                .build();
+
+        try {
+            Objects.requireNonNull(configurationFile).write(entry);
+        } catch (IOException e) {
+            log.warn("could not add a checksum to {}: {}", RaftConfigurationFile.NAME, e.toString());
+        }
         setup.role().onMembersChanged();
     }
 

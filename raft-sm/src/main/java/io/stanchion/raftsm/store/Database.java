@@ -99,8 +99,9 @@ final class Database implements AutoCloseable {
     /** Without a manifest, RocksDB would create an empty database beside the table files. */
     private static void refuseTablesWithoutList(Path directory) throws IOException {
         if (!Files.exists(directory.resolve(LIST_NAME))
-                && FileOperations.list(directory).stream().anyMatch(
-                        file -> Checkpoint.isImmutable(file.getFileName().toString()))) {
+                && FileOperations.list(directory).stream()
+                        .anyMatch(file ->
+                                Checkpoint.isImmutable(file.getFileName().toString()))) {
             throw new CorruptStoreException(directory.resolve(LIST_NAME) + " is missing, and there are tables");
         }
     }

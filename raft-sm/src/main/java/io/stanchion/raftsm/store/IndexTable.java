@@ -1,9 +1,9 @@
 package io.stanchion.raftsm.store;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.raftsm.model.row.StreamRowCache;
 import io.stanchion.raftsm.model.row.IndexKey;
 import io.stanchion.raftsm.model.row.IndexStore;
+import io.stanchion.raftsm.model.row.StreamRowCache;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Lock;

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 final class NettyLogAppender extends CorrectedLogAppender {
     private static final Logger log = LoggerFactory.getLogger(NettyLogAppender.class);
 
-    private final RaftLink link;
+    private final RaftPeerClient link;
     private final LogReader reader;
     private final LeaseConfirmations confirmations;
 
@@ -63,7 +63,7 @@ final class NettyLogAppender extends CorrectedLogAppender {
             RaftServer.Division server,
             LeaderState leader,
             FollowerInfo follower,
-            RaftLink link,
+            RaftPeerClient link,
             LogReader reader,
             LeaseConfirmations confirmations) {
         super(server, leader, follower);

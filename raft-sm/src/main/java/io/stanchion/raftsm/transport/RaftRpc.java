@@ -102,7 +102,7 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
 
     private final Bootstrap connections;
     private final RaftRequestHandler raftRequestHandler;
-    private final Map<RaftPeerId, RaftLink> links = new ConcurrentHashMap<>();
+    private final Map<RaftPeerId, RaftPeerClient> links = new ConcurrentHashMap<>();
     private final LeaseConfirmations confirmations = new LeaseConfirmations();
 
     /** All open connections. After it was closed, it closes new ones at once. */
@@ -180,7 +180,7 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
         }
     }
 
-    RaftLink link(RaftPeer peer) {
+    RaftPeerClient link(RaftPeer peer) {
         return links.computeIfAbsent(peer.getId(), id -> open(peer));
     }
 
@@ -192,10 +192,10 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
         return new LogReader(log, disk);
     }
 
-    private RaftLink open(RaftPeer peer) {
+    private RaftPeerClient open(RaftPeer peer) {
         Supplier<InetSocketAddress> address = () -> addressOf(settings.locator().apply(peer));
         Bootstrap toPeer = connections.clone().handler(new Outgoing(address));
-        return new RaftLink(
+        return new RaftPeerClient(
                 peer.getId().toString(), address, toPeer, urgent.next(), entries.next(), () -> isMember(peer.getId()));
     }
 
@@ -284,8 +284,8 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
                 .thenApply(ClientProtoUtils::toRaftClientReply);
     }
 
-    private RaftLink linkTo(RaftPeerId peer) throws IOException {
-        RaftLink link = links.get(peer);
+    private RaftPeerClient linkTo(RaftPeerId peer) throws IOException {
+        RaftPeerClient link = links.get(peer);
         if (link == null) {
             throw new IOException("unknown Raft peer " + peer);
         }

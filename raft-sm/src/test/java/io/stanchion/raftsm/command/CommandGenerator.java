@@ -130,8 +130,8 @@ final class CommandGenerator {
     /** So many messages that a subscriber has to work for a while. */
     ChannelAppend burst() {
         int count = random.nextInt(20, 80);
-        List<ChannelAppend.Publisher> publishers =
-                List.of(new ChannelAppend.Publisher(ByteString.EMPTY, pick(CLIENTS), count, false, Login.ANONYMOUS, 0, 0, 0));
+        List<ChannelAppend.Publisher> publishers = List.of(
+                new ChannelAppend.Publisher(ByteString.EMPTY, pick(CLIENTS), count, false, Login.ANONYMOUS, 0, 0, 0));
         return new ChannelAppend(channel(), publishers, Script.records(count, 2));
     }
 
@@ -221,7 +221,16 @@ final class CommandGenerator {
         for (int i = random.nextInt(3); i > 0; i--) {
             special.put(ChannelPattern.of(pick(PATTERNS)), limits());
         }
-        ReplicatedSettings settings = new ReplicatedSettings(random.nextInt(3) * 3L, limits(), special, random.nextInt(1, 6), random.nextBoolean(), random.nextBoolean(), random.nextInt(3) * 40_000L, false, JetStreamLimits.OFF);
+        ReplicatedSettings settings = new ReplicatedSettings(
+                random.nextInt(3) * 3L,
+                limits(),
+                special,
+                random.nextInt(1, 6),
+                random.nextBoolean(),
+                random.nextBoolean(),
+                random.nextInt(3) * 40_000L,
+                false,
+                JetStreamLimits.OFF);
         return new Configure(settings, random.nextInt(5));
     }
 

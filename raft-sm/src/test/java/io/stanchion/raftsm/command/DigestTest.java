@@ -69,7 +69,10 @@ class DigestTest {
 
     private static ChannelAppend publish(String text) {
         ByteString record = ByteString.copyFromUtf8((char) text.length() + text);
-        return new ChannelAppend("orders", List.of(new ChannelAppend.Publisher(ByteString.EMPTY, "me", 1, false, Login.ANONYMOUS, 0, 0, 0)), record);
+        return new ChannelAppend(
+                "orders",
+                List.of(new ChannelAppend.Publisher(ByteString.EMPTY, "me", 1, false, Login.ANONYMOUS, 0, 0, 0)),
+                record);
     }
 
     private Digest digest() {

@@ -212,7 +212,8 @@ final class JetStreamScript implements JetStreamSink {
             conditions.setExpectedLastSubjectSequence(number(options, "expect", 0));
         }
         return PublishProto.newBuilder()
-                .setRecords(RunRecordCursor.of(StreamRecordCursor.of(ByteString.copyFromUtf8(subject), ByteString.EMPTY, DATA)))
+                .setRecords(RunRecordCursor.of(
+                        StreamRecordCursor.of(ByteString.copyFromUtf8(subject), ByteString.EMPTY, DATA)))
                 .addConditions(conditions);
     }
 

@@ -326,7 +326,8 @@ final class ScatteredAcksTest {
     private void append(int count) {
         unacknowledged.set(published + 1, published + count + 1);
         published += count;
-        ChannelAppend.Publisher publisher = new ChannelAppend.Publisher(ByteString.EMPTY, "me", count, false, Login.ANONYMOUS, 0, 0, 0);
+        ChannelAppend.Publisher publisher =
+                new ChannelAppend.Publisher(ByteString.EMPTY, "me", count, false, Login.ANONYMOUS, 0, 0, 0);
         apply(new ChannelAppend("orders", List.of(publisher), ByteString.copyFrom(new byte[count])));
     }
 

@@ -71,7 +71,19 @@ final class PendingRangeLimiterTest {
 
     private void join(long group, long member, String user, long stored) {
         leader.onMember(
-                new ConsumerState(group, 7, "orders", 1, stored, "", "g" + group, 0, Integer.MAX_VALUE, new BudgetOwner("", user, 0), 7, SequenceRanges.EMPTY),
+                new ConsumerState(
+                        group,
+                        7,
+                        "orders",
+                        1,
+                        stored,
+                        "",
+                        "g" + group,
+                        0,
+                        Integer.MAX_VALUE,
+                        new BudgetOwner("", user, 0),
+                        7,
+                        SequenceRanges.EMPTY),
                 new MemberState(member, member, "inbox", "ack." + member, Integer.MAX_VALUE, ACK_WAIT, true, false));
     }
 

@@ -75,6 +75,15 @@ class BoundedTrimTest {
     }
 
     private static ReplicatedSettings settings(long maxMessages, long maxBytes, long maxAge) {
-        return new ReplicatedSettings(0, new ChannelLimits(0, maxMessages, maxBytes, maxAge, 0), new TreeMap<>(), 10, false, false, 0, false, JetStreamLimits.OFF);
+        return new ReplicatedSettings(
+                0,
+                new ChannelLimits(0, maxMessages, maxBytes, maxAge, 0),
+                new TreeMap<>(),
+                10,
+                false,
+                false,
+                0,
+                false,
+                JetStreamLimits.OFF);
     }
 }

@@ -14,7 +14,8 @@ class ProposedBatchBufferTest {
     private static final ByteString PAYLOAD = ByteString.copyFrom(new byte[1000]);
 
     private static ProposedBatchBuffer proposal(Batch batch) {
-        return new ProposedBatchBuffer(UnsafeByteOperations.unsafeWrap(batch.toByteArray()), new EntryCipher(Encryption.off()));
+        return new ProposedBatchBuffer(
+                UnsafeByteOperations.unsafeWrap(batch.toByteArray()), new EntryCipher(Encryption.off()));
     }
 
     private static Batch logged(ProposedBatchBuffer proposal) throws InvalidProtocolBufferException {

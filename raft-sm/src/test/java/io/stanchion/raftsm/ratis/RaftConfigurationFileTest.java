@@ -19,7 +19,10 @@ class RaftConfigurationFileTest {
     private static final LogEntryProto ENTRY = LogEntryProto.newBuilder()
             .setTerm(3)
             .setIndex(500)
-            .setConfigurationEntry(RaftConfigurationProto.newBuilder().addPeers(peer("a")).addPeers(peer("b")).addPeers(peer("c")))
+            .setConfigurationEntry(RaftConfigurationProto.newBuilder()
+                    .addPeers(peer("a"))
+                    .addPeers(peer("b"))
+                    .addPeers(peer("c")))
             .build();
 
     private byte[] content;
@@ -42,7 +45,8 @@ class RaftConfigurationFileTest {
 
     @Test
     void shouldStayReadableForRatis() throws IOException {
-        assertThat(LogProtoUtils.toRaftConfiguration(LogEntryProto.parseFrom(content))).isEqualTo(LogProtoUtils.toRaftConfiguration(ENTRY));
+        assertThat(LogProtoUtils.toRaftConfiguration(LogEntryProto.parseFrom(content)))
+                .isEqualTo(LogProtoUtils.toRaftConfiguration(ENTRY));
     }
 
     @Test
@@ -51,14 +55,16 @@ class RaftConfigurationFileTest {
             byte[] damaged = content.clone();
             damaged[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
             assertThat(RaftConfigurationFile.parse(damaged)).as("bit %d", bit).isEmpty();
-assertThat(RaftConfigurationFile.repair(damaged)).as("bit %d", bit).contains(ENTRY);
+            assertThat(RaftConfigurationFile.repair(damaged)).as("bit %d", bit).contains(ENTRY);
         }
     }
 
     @Test
     void shouldNoticeEveryTruncation() {
         for (int length = 0; length < content.length; length++) {
-            assertThat(RaftConfigurationFile.parse(Arrays.copyOf(content, length))).as("%d bytes", length).isEmpty();
+            assertThat(RaftConfigurationFile.parse(Arrays.copyOf(content, length)))
+                    .as("%d bytes", length)
+                    .isEmpty();
         }
     }
 }

@@ -8,8 +8,8 @@ import com.google.protobuf.ByteString;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
 import io.stanchion.raftsm.model.row.ChangeSet.Trim;
-import io.stanchion.raftsm.model.row.StreamRowCache;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
+import io.stanchion.raftsm.model.row.StreamRowCache;
 import io.stanchion.testkit.SeededTest;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -75,7 +75,13 @@ class RunStoreTest {
     private void write(List<PutRun> written, List<Trim> trims) {
         trims.forEach(runs::trim);
         try (WriteBatch batch = new WriteBatch()) {
-            new ApplyBatch(written, List.of(), trims, List.of(), StreamRowCache.Writes.NONE, new LogPosition(1, ++index))
+            new ApplyBatch(
+                            written,
+                            List.of(),
+                            trims,
+                            List.of(),
+                            StreamRowCache.Writes.NONE,
+                            new LogPosition(1, ++index))
                     .writeTo(batch, database, trimmer, new ApplyBatch.RunBuffer());
             database.write(batch);
         } catch (RocksDBException e) {

@@ -1,9 +1,9 @@
 package io.stanchion.gateway.core.account;
 
 import io.stanchion.gateway.core.ImporterResubscribeLimit;
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.HopKind;

@@ -1,18 +1,18 @@
 package io.stanchion.gateway.core.account;
 
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.memory.MemoryBoundedMap;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.proto.Login;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.concurrent.TimeUnit;
@@ -141,7 +141,8 @@ final class ImportReplyRouter implements AutoCloseable {
         }
         Subject reply = answer.reply();
         Subject back = reply == null ? null : replyInImporter(reply);
-        AuthorizedRecipient recipient = answer.recipient() == null ? null : AuthorizedRecipient.ofJetStream(Login.FOREIGN, false);
+        AuthorizedRecipient recipient =
+                answer.recipient() == null ? null : AuthorizedRecipient.ofJetStream(Login.FOREIGN, false);
         Message returned =
                 new Message(path.reply, back, answer.headerBytes(), answer.content(), answer.term(), sender, recipient);
         return Backpressure.tryExport(() -> here.publishOrQueue(returned));

@@ -1,8 +1,8 @@
 package io.stanchion.gateway.core.account;
 
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.ExportFanOutLimiter;
 import io.stanchion.gateway.core.memory.ShrinkingMap;

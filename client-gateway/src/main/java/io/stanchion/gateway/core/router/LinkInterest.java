@@ -1,8 +1,8 @@
 package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.proto.Login;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +53,12 @@ public final class LinkInterest {
      * @param weight the number of members; 0 if the link has withdrawn its interest
      */
     public LinkInterest(
-            NextHop next, IngressOrigin origin, @Nullable Subject queueGroup, Login login, int weight, long sinceNanos) {
+            NextHop next,
+            IngressOrigin origin,
+            @Nullable Subject queueGroup,
+            Login login,
+            int weight,
+            long sinceNanos) {
         this.next = next;
         this.origin = origin;
         this.queueGroup = queueGroup;

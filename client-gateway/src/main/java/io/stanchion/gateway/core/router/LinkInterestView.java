@@ -94,7 +94,8 @@ final class LinkInterestView {
         if (LoopMarker.isMarker(pattern)) { // never that of a client, and to a spoke only as its own echo
             sum = link.kind() == HopKind.LEAF && !linked.contains(link) ? 0 : sum;
         } else if (spoke.isEmpty()) {
-            sum += reachable(members.local()) + (ForwardingTable.allows(link, IngressOrigin.MESH) ? members.inMesh() : 0);
+            sum += reachable(members.local())
+                    + (ForwardingTable.allows(link, IngressOrigin.MESH) ? members.inMesh() : 0);
         }
         return (int) Math.min(sum, group == null || link.kind() == HopKind.SUPER_CLUSTER ? 1 : LinkInterest.WEIGHT_MAX);
     }

@@ -1,8 +1,8 @@
 package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionOwner;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

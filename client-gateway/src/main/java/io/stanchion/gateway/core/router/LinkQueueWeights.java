@@ -37,7 +37,7 @@ final class LinkQueueWeights {
         return members.isEmpty() ? NONE : new LinkQueueWeights(members);
     }
 
-    /** The weight of the members to which {@link ForwardingTable#allows(IngressOrigin, Origin)} a message of this link to go. */
+    /** The weight of the members to which {@link ForwardingTable#allows(IngressOrigin, IngressOrigin)} a message of this link to go. */
     long reachableFrom(IngressOrigin link) {
         long[] own = link.spokeCluster().isEmpty() ? byLink.get(link.link()) : bySpokeCluster.get(link.spokeCluster());
         return sum(link, total) - sum(link, own);

@@ -92,7 +92,10 @@ final class LocalInterestList {
         if (last < 0 || chunks[last].length == CHUNK_LENGTH) {
             return changed(CopyOnWriteArrays.with(chunks, new LocalInterest[] {added}), added.scope(), 1);
         }
-        return changed(CopyOnWriteArrays.replacedAt(chunks, last, CopyOnWriteArrays.with(chunks[last], added)), added.scope(), 1);
+        return changed(
+                CopyOnWriteArrays.replacedAt(chunks, last, CopyOnWriteArrays.with(chunks[last], added)),
+                added.scope(),
+                1);
     }
 
     /** The list itself if it does not have this subscription. */
@@ -100,8 +103,9 @@ final class LocalInterestList {
         for (int i = 0; i < chunks.length; i++) {
             LocalInterest[] rest = CopyOnWriteArrays.without(chunks[i], removed);
             if (rest != chunks[i]) {
-                LocalInterest[][] others =
-                        rest.length == 0 ? CopyOnWriteArrays.without(chunks, chunks[i]) : CopyOnWriteArrays.replacedAt(chunks, i, rest);
+                LocalInterest[][] others = rest.length == 0
+                        ? CopyOnWriteArrays.without(chunks, chunks[i])
+                        : CopyOnWriteArrays.replacedAt(chunks, i, rest);
                 return changed(others, removed.scope(), -1);
             }
         }

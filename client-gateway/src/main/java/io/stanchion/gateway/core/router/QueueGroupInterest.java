@@ -110,7 +110,8 @@ final class QueueGroupInterest {
         }
         LocalInterestList members = LocalInterestList.concat(
                 parts.stream().map(QueueGroupInterest::members).toList());
-        QueueGroupInterest result = new QueueGroupInterest(parts.get(0).name, members, SubscriberSet.NO_PEERS, NO_WEIGHTS);
+        QueueGroupInterest result =
+                new QueueGroupInterest(parts.get(0).name, members, SubscriberSet.NO_PEERS, NO_WEIGHTS);
         for (QueueGroupInterest part : parts) {
             for (int i = 0; i < part.peers.length; i++) {
                 int index = Arrays.asList(result.peers).indexOf(part.peers[i]);

@@ -1,6 +1,5 @@
 package io.stanchion.gateway.core.router;
 
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.MessagePage;
@@ -8,14 +7,15 @@ import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.StreamingAccessRules;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.flow.FanOutQueue;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.memory.MemoryPlan;
-import io.stanchion.proto.Login;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -202,7 +202,11 @@ public final class Router implements MessageBus {
 
     /** Delivers a message of a peer or a link. */
     void receive(
-            Message message, SubscriberSet interests, List<Subject> queueGroups, IngressOrigin origin, LinkServingMode services) {
+            Message message,
+            SubscriberSet interests,
+            List<Subject> queueGroups,
+            IngressOrigin origin,
+            LinkServingMode services) {
         if (!RoutedReplyPrefix.isIn(message.subject())) {
             deliver(message, interests, queueGroups, origin, services);
             return;

@@ -1,8 +1,8 @@
 package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.flow.OutputBacklog;
 import io.stanchion.gateway.core.flow.Backpressure;
+import io.stanchion.gateway.core.flow.OutputBacklog;
 import io.stanchion.memory.FairShare;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

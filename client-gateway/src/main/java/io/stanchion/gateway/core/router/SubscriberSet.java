@@ -20,7 +20,8 @@ final class SubscriberSet {
     /** One member of a group gets the message. The others cost time only if they refuse it, and far less than a delivery. */
     private static final int MEMBERS_PER_RECEIVER = 32;
 
-    static final SubscriberSet NONE = new SubscriberSet(LocalInterestList.EMPTY, NO_PEERS, NO_GROUPS, LinkInterests.NONE);
+    static final SubscriberSet NONE =
+            new SubscriberSet(LocalInterestList.EMPTY, NO_PEERS, NO_GROUPS, LinkInterests.NONE);
 
     private final LocalInterestList plain;
     private final Peer[] peers;

@@ -128,7 +128,9 @@ final class TokenMap {
             Object slot = rest.slots.length == 1 && rest.slots[0] instanceof TrieNode last ? last : rest;
             return new TokenMap(bitmap, replacedAt(slots, index, slot));
         }
-        return ((TrieNode) slots[index]).hasTokenOf(child) ? new TokenMap(bitmap & ~bit, withoutAt(slots, index)) : this;
+        return ((TrieNode) slots[index]).hasTokenOf(child)
+                ? new TokenMap(bitmap & ~bit, withoutAt(slots, index))
+                : this;
     }
 
     private int findInBucket(int hash, byte[] source, int from, int to) {

@@ -19,7 +19,12 @@ final class TrieNode {
     private final SubscriberSet fullWildcard;
 
     private TrieNode(
-            byte[] token, int hash, TokenMap children, @Nullable TrieNode star, SubscriberSet here, SubscriberSet rest) {
+            byte[] token,
+            int hash,
+            TokenMap children,
+            @Nullable TrieNode star,
+            SubscriberSet here,
+            SubscriberSet rest) {
         this.token = token;
         this.hash = hash;
         this.children = children;
@@ -30,7 +35,12 @@ final class TrieNode {
 
     static TrieNode newNode(byte[] token) {
         return new TrieNode(
-                token, TokenHash.of(token, 0, token.length), TokenMap.EMPTY, null, SubscriberSet.NONE, SubscriberSet.NONE);
+                token,
+                TokenHash.of(token, 0, token.length),
+                TokenMap.EMPTY,
+                null,
+                SubscriberSet.NONE,
+                SubscriberSet.NONE);
     }
 
     byte[] token() {

@@ -100,8 +100,8 @@ final class AcceptedLeafDialect implements LinkDialect {
 
     private boolean tryAdmit(SpokeConnectOptions hello) {
         String name = hello.name().isEmpty() ? "link " + link.id() : hello.name();
-        SpokeRegistry.Key wanted =
-                new SpokeRegistry.Key(login.user().account(), login.identity(), name, hello.cluster(), hello.remoteAccount());
+        SpokeRegistry.Key wanted = new SpokeRegistry.Key(
+                login.user().account(), login.identity(), name, hello.cluster(), hello.remoteAccount());
         limits = login.limits();
         SpokeRegistry.Admission admission = port.spokes().admit(wanted, this, limits.leafLinksMax());
         if (!admission.isGranted()) {

@@ -44,8 +44,8 @@ final class LeafForwarder {
         this.rules = rules;
         this.loops = loops;
         this.ownDomain = context.jetStreamDomainApi();
-        this.binding =
-                link.bind(account, link.isDialled() ? HopKind.HUB : HopKind.LEAF, spokeCluster, rules.login(), this::sends);
+        this.binding = link.bind(
+                account, link.isDialled() ? HopKind.HUB : HopKind.LEAF, spokeCluster, rules.login(), this::sends);
     }
 
     LinkAccountBinding binding() {

@@ -183,7 +183,8 @@ final class SpokeLogin {
 
     /** The limits of the account, lowered by those of the JWT and of the server. */
     AccountLimitsAndImports.Limits limits() {
-        AccountLimitsAndImports.Limits account = context.accounts().named(user().account()).limits();
+        AccountLimitsAndImports.Limits account =
+                context.accounts().named(user().account()).limits();
         JwtPrincipal.Limits jwt = principal == null ? JwtPrincipal.Limits.NONE : principal.limits();
         int ofServer = context.limits().subscriptionsMax();
         return new AccountLimitsAndImports.Limits(

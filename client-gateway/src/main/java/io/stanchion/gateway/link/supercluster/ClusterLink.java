@@ -1,8 +1,8 @@
 package io.stanchion.gateway.link.supercluster;
 
 import io.stanchion.gateway.connection.status.CloseReason;
-import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.ListenerRegistration;
+import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.router.HopKind;

@@ -32,8 +32,8 @@ public record TlsSettings(
     public static final long ALWAYS = Long.MAX_VALUE;
 
     /** No TLS. */
-    public static final TlsSettings OFF =
-            new TlsSettings(List.of(), "", ClientCertificate.NONE, "TLSv1.2", List.of(), List.of(), Set.of(), 2_000, 0, false);
+    public static final TlsSettings OFF = new TlsSettings(
+            List.of(), "", ClientCertificate.NONE, "TLSv1.2", List.of(), List.of(), Set.of(), 2_000, 0, false);
 
     /** PEM files with a certificate chain and its private key. */
     public record Files(String certificate, String key) {}

@@ -1,12 +1,12 @@
 package io.stanchion.gateway.stan.partition;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.NoResponders;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.stan.StanSubjects;
@@ -70,7 +70,8 @@ public final class OverlapCheck {
         private volatile boolean isPublishAnswered;
 
         CheckReplies() {
-            SubscriptionHandle interest = bus.subscribe(Subject.of(prefix + "*"), null, SubscriptionScope.CLUSTER, this::onReply);
+            SubscriptionHandle interest =
+                    bus.subscribe(Subject.of(prefix + "*"), null, SubscriptionScope.CLUSTER, this::onReply);
             var unused = result.thenRun(interest::close);
         }
 

@@ -2,10 +2,10 @@ package io.stanchion.gateway.stan.partition;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.stan.StanSubjects;
 import java.util.List;

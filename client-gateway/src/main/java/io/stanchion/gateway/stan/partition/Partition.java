@@ -1,8 +1,8 @@
 package io.stanchion.gateway.stan.partition;
 
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.stan.ChannelNames;
 import io.stanchion.gateway.stan.ChannelOwnershipFilter;
 import io.stanchion.gateway.stan.StanContext;
@@ -53,7 +53,8 @@ public final class Partition {
 
     /** Creates a streaming service for the channels of this partition. */
     public StanService newService(StanSubjects subjects, StanContext context, StanCounters counters) {
-        PartitionSessionSync lookup = new PartitionSessionSync(subjects, context.bus(), context.requests(), sessions, isPersistent);
+        PartitionSessionSync lookup =
+                new PartitionSessionSync(subjects, context.bus(), context.requests(), sessions, isPersistent);
         HeldRequests held = new HeldRequests(context.timers());
         SessionAwaitingLog gate = new SessionAwaitingLog(context, sessions, lookup, held);
         return new StanService(subjects, context.with(gate), counters, new Owner(subjects, context, lookup, held));

@@ -2,12 +2,12 @@ package io.stanchion.gateway.stan.partition;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.RequestClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.stan.ChannelNames;
 import io.stanchion.gateway.stan.StanRequestDecoder;

@@ -2,10 +2,10 @@ package io.stanchion.gateway.core.account;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports.Limits;
 import io.stanchion.gateway.core.router.IngressOrigin;
@@ -53,7 +53,9 @@ class AccountTest {
     }
 
     private static void limit(Accounts accounts, int clients) {
-        accounts.change("SHOP", new AccountLimitsAndImports(new Limits(clients, Integer.MAX_VALUE, Integer.MAX_VALUE), List.of()));
+        accounts.change(
+                "SHOP",
+                new AccountLimitsAndImports(new Limits(clients, Integer.MAX_VALUE, Integer.MAX_VALUE), List.of()));
     }
 
     @Test

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.stanchion.gateway.core.ImporterResubscribeLimit;
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionHandle;
+import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Import.Kind;
 import io.stanchion.gateway.core.account.Import.Responses;
@@ -20,8 +20,8 @@ import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.ResumableTaskQueue;
 import io.stanchion.gateway.core.flow.TimeSliceScheduler;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.proto.Login;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,7 +109,8 @@ class ImportedStreamTest {
         EmbeddedChannel loop = new EmbeddedChannel();
         ResumableTaskQueue exporter = new ResumableTaskQueue(
                 new TimeSliceScheduler(loop.eventLoop(), () -> client.nanos), Backpressure.Policy.CLIENT);
-        Message message = new Message(Subject.of("a"), null, 0, Unpooled.EMPTY_BUFFER, null, PublishingClient.remote(""));
+        Message message =
+                new Message(Subject.of("a"), null, 0, Unpooled.EMPTY_BUFFER, null, PublishingClient.remote(""));
 
         for (int i = 0; i < 200; i++) {
             exporter.execute(() -> news.publish(message));

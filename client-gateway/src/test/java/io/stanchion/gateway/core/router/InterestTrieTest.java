@@ -3,10 +3,10 @@ package io.stanchion.gateway.core.router;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.NaiveRouter;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.testkit.SeededTest;
 import java.nio.charset.StandardCharsets;
@@ -140,7 +140,8 @@ class InterestTrieTest {
         assertThat(router.trie().isEmpty()).isTrue();
     }
 
-    private void compare(String subject, Map<SubscriptionHandle, String> live, List<String> delivered, MatchCache cache) {
+    private void compare(
+            String subject, Map<SubscriptionHandle, String> live, List<String> delivered, MatchCache cache) {
         Set<String> expected = live.values().stream()
                 .filter(name -> NaiveRouter.matches(name.substring(0, name.indexOf('#')), subject))
                 .collect(Collectors.toCollection(TreeSet::new));

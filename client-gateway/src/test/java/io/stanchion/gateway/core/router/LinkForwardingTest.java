@@ -6,21 +6,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.FixedStreamingGuard;
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.account.AccountLink;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports;
+import io.stanchion.gateway.core.account.AccountLink;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.account.Import;
-import io.stanchion.proto.Login;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -388,7 +388,8 @@ class LinkForwardingTest {
         RecordingLink route = link(HopKind.ROUTE).subscribe(">");
         Import stream = new Import(
                 Import.Kind.STREAM, "SHOP", SubjectMapping.of("orders.*", "shop.*"), Import.Responses.DEFAULT);
-        accounts.change(Account.GLOBAL, new AccountLimitsAndImports(AccountLimitsAndImports.Limits.NONE, List.of(stream)));
+        accounts.change(
+                Account.GLOBAL, new AccountLimitsAndImports(AccountLimitsAndImports.Limits.NONE, List.of(stream)));
 
         exporter.publish(message("orders.1", null));
         exporter.deliverFromPeer(message("orders.other-node", null), List.of(), IngressOrigin.MESH);

@@ -3,8 +3,8 @@ package io.stanchion.gateway.core.router;
 import static io.stanchion.gateway.core.router.RecordingLink.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.SimulatedNetwork.Server;
 import io.stanchion.testkit.Seeds;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -33,7 +33,8 @@ class MatchCacheTest {
     }
 
     private WeakReference<Object> subscribeFindAndClose() {
-        SubscriptionHandle interest = router.subscribe(Subject.of("a"), null, SubscriptionScope.CLUSTER, message -> true);
+        SubscriptionHandle interest =
+                router.subscribe(Subject.of("a"), null, SubscriptionScope.CLUSTER, message -> true);
         find("a");
         interest.close();
         return new WeakReference<>(interest);

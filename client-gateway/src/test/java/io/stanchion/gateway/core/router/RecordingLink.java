@@ -64,7 +64,8 @@ final class RecordingLink implements LinkPeer, LinkInterestListener {
     }
 
     void publish(String subject, String... groups) {
-        link.deliver(message(subject, null), null, Stream.of(groups).map(Subject::of).toList(), "");
+        link.deliver(
+                message(subject, null), null, Stream.of(groups).map(Subject::of).toList(), "");
     }
 
     void request(String subject, String reply) {

@@ -4,19 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.memory.MemoryPlan;
-import io.stanchion.proto.Login;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -185,8 +185,8 @@ class RouterTest {
                 message("_STAN.pub")); // a message of the cluster, such as a reply that a client has directed there
         assertThat(received).isEmpty();
 
-        router.publish(
-                new Message(Subject.of("_STAN.pub"), null, 0, Unpooled.EMPTY_BUFFER, null, PublishingClient.remote("ann")));
+        router.publish(new Message(
+                Subject.of("_STAN.pub"), null, 0, Unpooled.EMPTY_BUFFER, null, PublishingClient.remote("ann")));
         assertThat(received).containsExactly("service", "group");
         Subject subject = Subject.of("_STAN.pub");
         assertThat(new MatchCache(1)

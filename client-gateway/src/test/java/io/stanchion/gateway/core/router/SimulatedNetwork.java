@@ -141,7 +141,8 @@ final class SimulatedNetwork {
     private void joinClusters(Cluster from, Cluster to) {
         for (Server dialler : from.servers) {
             Server acceptor = any(to.servers);
-            connections.add(new Connection(() -> link(dialler, HopKind.SUPER_CLUSTER, acceptor, HopKind.SUPER_CLUSTER)));
+            connections.add(
+                    new Connection(() -> link(dialler, HopKind.SUPER_CLUSTER, acceptor, HopKind.SUPER_CLUSTER)));
         }
     }
 

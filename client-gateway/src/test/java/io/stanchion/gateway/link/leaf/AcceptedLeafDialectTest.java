@@ -315,7 +315,10 @@ class AcceptedLeafDialectTest {
     @Test
     void shouldApplyTheLimitsOfTheAccountToEachLink() throws Exception {
         startHub(Permissions.ALL);
-        hub.server().change(Account.GLOBAL, new AccountLimitsAndImports(new AccountLimitsAndImports.Limits(9, 1, 2), List.of()));
+        hub.server()
+                .change(
+                        Account.GLOBAL,
+                        new AccountLimitsAndImports(new AccountLimitsAndImports.Limits(9, 1, 2), List.of()));
         List<String> received = hub.subscribe("size.*");
         ScriptedPeer spoke = link();
 

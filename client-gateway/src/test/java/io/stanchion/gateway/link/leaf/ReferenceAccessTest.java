@@ -173,7 +173,17 @@ class ReferenceAccessTest {
     @ParameterizedTest
     @CsvSource({"V2_9, false", "LATEST, false", "LATEST, true"})
     void shouldAcceptASpokeByItsCertificate(Version version, boolean isTlsFirst) throws Exception {
-        TlsSettings tls = new TlsSettings(List.of(new TlsSettings.Files(hubKeys.certificateFile(), hubKeys.keyFile())), spokeKeys.certificateFile(), ClientCertificate.IS_LOGIN, "TLSv1.2", List.of(), List.of(), Set.of(), TIMEOUT_MILLIS, isTlsFirst ? TlsSettings.ALWAYS : 0, false);
+        TlsSettings tls = new TlsSettings(
+                List.of(new TlsSettings.Files(hubKeys.certificateFile(), hubKeys.keyFile())),
+                spokeKeys.certificateFile(),
+                ClientCertificate.IS_LOGIN,
+                "TLSv1.2",
+                List.of(),
+                List.of(),
+                Set.of(),
+                TIMEOUT_MILLIS,
+                isTlsFirst ? TlsSettings.ALWAYS : 0,
+                false);
         User edge = new User("edge.example", null, null, Permissions.ALL, Set.of(), "SHOP");
         TestLeafNode hub = network.node("hub", Authenticator.OPEN, hubConfig(tls, edge));
 

@@ -134,7 +134,8 @@ class SpokeLoginTest extends SpokeFixture {
     @Test
     void shouldCountTheLinksOfOtherNodesAgainstTheLimitOfTheAccount() throws Exception {
         hub = network.hub(Authenticator.OPEN);
-        AccountLimitsAndImports.Limits twoLinks = new AccountLimitsAndImports.Limits(0, Integer.MAX_VALUE, Integer.MAX_VALUE, 2);
+        AccountLimitsAndImports.Limits twoLinks =
+                new AccountLimitsAndImports.Limits(0, Integer.MAX_VALUE, Integer.MAX_VALUE, 2);
         hub.server().change(Account.GLOBAL, new AccountLimitsAndImports(twoLinks, List.of()));
         TestLeafNode other = network.hub(Authenticator.OPEN);
         other.server().change(Account.GLOBAL, new AccountLimitsAndImports(twoLinks, List.of()));

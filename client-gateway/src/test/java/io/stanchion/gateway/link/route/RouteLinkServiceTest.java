@@ -41,7 +41,17 @@ class RouteLinkServiceTest {
     }
 
     static TlsSettings tls(TestKeys keys) throws Exception {
-        return new TlsSettings(List.of(new TlsSettings.Files(keys.certificateFile(), keys.keyFile())), keys.certificateFile(), ClientCertificate.REQUIRED, "TLSv1.2", List.of(), List.of(), Set.of(), TIMEOUT_MILLIS, 0, false);
+        return new TlsSettings(
+                List.of(new TlsSettings.Files(keys.certificateFile(), keys.keyFile())),
+                keys.certificateFile(),
+                ClientCertificate.REQUIRED,
+                "TLSv1.2",
+                List.of(),
+                List.of(),
+                Set.of(),
+                TIMEOUT_MILLIS,
+                0,
+                false);
     }
 
     /** {@link ReferenceRoutesTest} has the other versions, roles and features. */

@@ -281,7 +281,17 @@ class ReferenceSuperClusterTest {
     }
 
     private static TlsSettings tls(TestKeys own, TestKeys authority) throws Exception {
-        return new TlsSettings(List.of(new TlsSettings.Files(own.certificateFile(), own.keyFile())), authority.certificateFile(), TlsSettings.ClientCertificate.REQUIRED, "TLSv1.2", List.of(), List.of(), Set.of(), TIMEOUT_MILLIS, 0, false);
+        return new TlsSettings(
+                List.of(new TlsSettings.Files(own.certificateFile(), own.keyFile())),
+                authority.certificateFile(),
+                TlsSettings.ClientCertificate.REQUIRED,
+                "TLSv1.2",
+                List.of(),
+                List.of(),
+                Set.of(),
+                TIMEOUT_MILLIS,
+                0,
+                false);
     }
 
     @ParameterizedTest

@@ -56,7 +56,17 @@ class ChainExpiryTest {
     void shouldCountTheIssuersThatClientsAreShown() throws Exception {
         IssuedKey intermediate = IssuedKey.selfSigned("CN=root", day(5)).issue("CN=intermediate", day(10));
         String own = intermediate.issue("CN=a", day(30)).write(directory.resolve("a.pem"), intermediate);
-        TlsSettings settings = new TlsSettings(List.of(new TlsSettings.Files(own, own)), "", ClientCertificate.NONE, "TLSv1.2", List.of(), List.of(), Set.of(), 2_000, 0, false);
+        TlsSettings settings = new TlsSettings(
+                List.of(new TlsSettings.Files(own, own)),
+                "",
+                ClientCertificate.NONE,
+                "TLSv1.2",
+                List.of(),
+                List.of(),
+                Set.of(),
+                2_000,
+                0,
+                false);
 
         assertThat(ServerTls.load(settings, "tls").expiry()).isEqualTo(day(10));
     }

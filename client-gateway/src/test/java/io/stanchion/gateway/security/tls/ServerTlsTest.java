@@ -69,7 +69,17 @@ class ServerTlsTest {
                         IssuedKey.selfSigned("CN=renewed", now.plus(Duration.ofDays(1))),
                         IssuedKey.selfSigned("CN=renewed", now.plus(Duration.ofDays(500))));
         ServerTls tls = ServerTls.load(
-                new TlsSettings(List.of(ecdsa), authorities, TlsSettings.ClientCertificate.REQUIRED, "TLSv1.2", List.of(), List.of(), Set.of(), 2_000, 0, false),
+                new TlsSettings(
+                        List.of(ecdsa),
+                        authorities,
+                        TlsSettings.ClientCertificate.REQUIRED,
+                        "TLSv1.2",
+                        List.of(),
+                        List.of(),
+                        Set.of(),
+                        2_000,
+                        0,
+                        false),
                 "tls");
 
         assertThat(tls.expiryWarnings("tls", now)).isEmpty();
@@ -152,7 +162,17 @@ class ServerTlsTest {
     void shouldVerifyTheChainOfAClientAgainAfterTheHandshake() throws Exception {
         String authority = directory.resolve(Names.AUTHORITY).toString();
         ServerTls tls = ServerTls.load(
-                new TlsSettings(List.of(shop), authority, ClientCertificate.REQUIRED, "TLSv1.2", List.of(), List.of(), Set.of(), TIMEOUT_MILLIS, 0, false),
+                new TlsSettings(
+                        List.of(shop),
+                        authority,
+                        ClientCertificate.REQUIRED,
+                        "TLSv1.2",
+                        List.of(),
+                        List.of(),
+                        Set.of(),
+                        TIMEOUT_MILLIS,
+                        0,
+                        false),
                 "tls");
 
         tls.checkClient(PemFiles.certificates("client", ecdsa.certificate()));

@@ -23,8 +23,8 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.stanchion.gateway.security.tls.NativeCryptography;
 import io.stanchion.gateway.wire.Json;
 import io.stanchion.memory.MemoryPlan;
-import io.stanchion.proto.Login;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import io.stanchion.proto.Wildcards;
 import io.stanchion.thread.Threads;
 import java.security.Security;
@@ -168,8 +168,8 @@ class ArchitectureTest {
                             "io.stanchion.gateway.connection..",
                             "io.stanchion.gateway.net..",
                             "io.stanchion.proto..")
-                    .and(DescribedPredicate.not(
-                            JavaClass.Predicates.belongToAnyOf(Login.class, AuthorizedRecipient.class, Wildcards.class))));
+                    .and(DescribedPredicate.not(JavaClass.Predicates.belongToAnyOf(
+                            Login.class, AuthorizedRecipient.class, Wildcards.class))));
 
     /** Permissions, limits and filters must agree on what a pattern means. */
     @ArchTest

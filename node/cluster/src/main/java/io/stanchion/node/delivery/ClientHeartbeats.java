@@ -45,7 +45,8 @@ final class ClientHeartbeats {
     private final Map<String, Session> sessions = new HashMap<>();
     private final DeadlineQueue<Session> due = new DeadlineQueue<>();
 
-    ClientHeartbeats(LeaderSettings settings, AccountBuses clients, Proposer proposer, Mailbox mailbox, LeaderClocks clocks) {
+    ClientHeartbeats(
+            LeaderSettings settings, AccountBuses clients, Proposer proposer, Mailbox mailbox, LeaderClocks clocks) {
         this.settings = settings;
         this.clients = clients;
         this.proposer = proposer;

@@ -71,7 +71,8 @@ final class PrefetchBuffers {
             this.term = frame.getTerm();
             Subject inbox = Subject.of(frame.getInbox());
             Term leader = Term.of(term);
-            AuthorizedRecipient recipient = frame.hasRecipient() ? AuthorizedRecipient.from(frame.getRecipient()) : null;
+            AuthorizedRecipient recipient =
+                    frame.hasRecipient() ? AuthorizedRecipient.from(frame.getRecipient()) : null;
             this.buffer = new PrefetchBuffer<>(frame.getWindow(), message -> {
                 Object destination = bus.destination(inbox, recipient);
                 if (destination == null) {

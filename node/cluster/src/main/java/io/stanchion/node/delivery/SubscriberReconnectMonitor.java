@@ -75,7 +75,10 @@ final class SubscriberReconnectMonitor {
 
     /** @param isAwaited whether anything is pending at a subscription; others are not watched any longer */
     SubscriberReconnectMonitor(
-            LeaderClocks clocks, TimeSlicedQueue<Runnable> turns, RemotePrefetchBuffers buffers, LongPredicate isAwaited) {
+            LeaderClocks clocks,
+            TimeSlicedQueue<Runnable> turns,
+            RemotePrefetchBuffers buffers,
+            LongPredicate isAwaited) {
         this.buffers = buffers;
         this.turns = turns;
         this.clocks = clocks;

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.router.InterestListener;
 import io.stanchion.gateway.core.router.IngressOrigin;
+import io.stanchion.gateway.core.router.InterestListener;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.peer.Interest;
 import java.util.Collection;
@@ -48,7 +48,12 @@ final class AnnouncedInterest {
     }
 
     private void onInterest(
-            String account, Subject pattern, @Nullable Subject queueGroup, Login login, IngressOrigin origin, int count) {
+            String account,
+            Subject pattern,
+            @Nullable Subject queueGroup,
+            Login login,
+            IngressOrigin origin,
+            int count) {
         Interest.Builder interest = Interest.newBuilder()
                 .setPattern(bytes(pattern))
                 .setUser(login.user())

@@ -13,8 +13,8 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.router.IngressOrigin;
-import io.stanchion.proto.Login;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import io.stanchion.proto.peer.RoutedMessage;
 import java.util.List;
 
@@ -56,7 +56,8 @@ final class RoutedMessageEncoder {
     }
 
     /** All but the content. */
-    static RoutedMessage.Builder header(String account, Message message, List<Subject> queueGroups, IngressOrigin origin) {
+    static RoutedMessage.Builder header(
+            String account, Message message, List<Subject> queueGroups, IngressOrigin origin) {
         RoutedMessage.Builder routed = RoutedMessage.newBuilder()
                 .setSubject(AnnouncedInterest.bytes(message.subject()))
                 .setHeaderBytes(message.headerBytes())

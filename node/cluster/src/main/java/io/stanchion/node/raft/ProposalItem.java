@@ -84,8 +84,8 @@ sealed interface ProposalItem {
         @Override
         default Refusal.Code refusalBy(StoreAdmissionPolicy constraints) {
             ByteBuf data = publication().largeData();
-        return constraints.refusalOf(
-                publication().channel(), publication().recordBytes() + (data == null ? 0 : data.readableBytes()));
+            return constraints.refusalOf(
+                    publication().channel(), publication().recordBytes() + (data == null ? 0 : data.readableBytes()));
         }
     }
 

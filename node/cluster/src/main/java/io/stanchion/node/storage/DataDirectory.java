@@ -449,7 +449,8 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
         String first = identity.change(self -> self.withKnownNode(otherNodeId, otherDirectoryId))
                 .knownNodes()
                 .get(otherNodeId);
-        boolean hadAnother = first != null && !first.equals(otherDirectoryId) && !first.equals(NodeIdentityFile.AWAITED);
+        boolean hadAnother =
+                first != null && !first.equals(otherDirectoryId) && !first.equals(NodeIdentityFile.AWAITED);
         return hadAnother || identity.present().lastPeerIncarnation(otherNodeId) > 0;
     }
 

@@ -38,7 +38,7 @@ public final class DiskSpaceMonitor implements AutoCloseable {
     /** By this poll the node has freed all the space that it can. */
     private static final int POLLS_BEFORE_ADVICE = 10;
 
-    private final DiskUsage use;
+    private final DiskSpaceAdvisor use;
     private final long lowBytes;
     private final LongSupplier usable;
     private final ScheduledExecutorService thread = Threads.newScheduler("disk-space");
@@ -55,7 +55,7 @@ public final class DiskSpaceMonitor implements AutoCloseable {
     }
 
     DiskSpaceMonitor(Path directory, long lowBytes, LongSupplier usable) {
-        this.use = new DiskUsage(directory);
+        this.use = new DiskSpaceAdvisor(directory);
         this.lowBytes = lowBytes;
         this.usable = usable;
     }

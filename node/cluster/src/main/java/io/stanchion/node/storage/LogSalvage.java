@@ -1,10 +1,9 @@
 package io.stanchion.node.storage;
 
-import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
-import io.stanchion.raftsm.ratis.RaftConfigurationFile;
 import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.ratis.LogMessageExtractor;
+import io.stanchion.raftsm.ratis.RaftConfigurationFile;
 import io.stanchion.raftsm.store.Directories;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.Store;
@@ -14,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.jspecify.annotations.Nullable;
 
 /**

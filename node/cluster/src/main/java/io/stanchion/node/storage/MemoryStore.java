@@ -130,7 +130,8 @@ public final class MemoryStore implements AutoCloseable {
     }
 
     private static void deleteThoseOfTheDead(Path base) throws IOException {
-        List<Path> locks = FileOperations.list(base).stream().filter(file -> isForeignLock(String.valueOf(file.getFileName())))
+        List<Path> locks = FileOperations.list(base).stream()
+                .filter(file -> isForeignLock(String.valueOf(file.getFileName())))
                 .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && Files.isWritable(file))
                 .toList();
         for (Path lock : locks) {

@@ -186,7 +186,8 @@ public final class QuarantineDirectory {
 
     /** Oldest first. */
     private List<Path> directories() throws IOException {
-        return FileOperations.list(root).stream().filter(file -> file.getFileName().toString().startsWith(DIRECTORY_PREFIX))
+        return FileOperations.list(root).stream()
+                .filter(file -> file.getFileName().toString().startsWith(DIRECTORY_PREFIX))
                 .sorted()
                 .toList();
     }

@@ -1,9 +1,9 @@
 package io.stanchion.node.storage;
 
-import io.stanchion.raftsm.ratis.RaftConfigurationFile;
 import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.ratis.DryRunReplay;
 import io.stanchion.raftsm.ratis.GroupMember;
+import io.stanchion.raftsm.ratis.RaftConfigurationFile;
 import io.stanchion.raftsm.store.LogPosition;
 import java.io.IOException;
 import java.io.StringReader;
@@ -17,9 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
-import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
@@ -153,7 +151,8 @@ public final class RaftLogStartupCheck {
         if (!Files.isDirectory(raft)) {
             return Optional.empty();
         }
-        return FileOperations.list(raft).stream().map(group -> group.resolve("current"))
+        return FileOperations.list(raft).stream()
+                .map(group -> group.resolve("current"))
                 .filter(Files::isDirectory)
                 .findFirst();
     }
@@ -189,7 +188,8 @@ public final class RaftLogStartupCheck {
     }
 
     static List<LogSegmentFile> segments(Path current) throws IOException {
-        return FileOperations.list(current).stream().map(LogSegmentFile::of)
+        return FileOperations.list(current).stream()
+                .map(LogSegmentFile::of)
                 .flatMap(Optional::stream)
                 .sorted(Comparator.comparingLong(LogSegmentFile::start))
                 .toList();
@@ -269,7 +269,9 @@ public final class RaftLogStartupCheck {
         if (!Files.exists(file)) {
             return RaftConfigurationProto.getDefaultInstance();
         }
-        return RaftConfigurationFile.parse(readAll(file)).orElseThrow(() -> new CorruptDataException(file + " does not hold the members of the group")).getConfigurationEntry();
+        return RaftConfigurationFile.parse(readAll(file))
+                .orElseThrow(() -> new CorruptDataException(file + " does not hold the members of the group"))
+                .getConfigurationEntry();
     }
 
     /**

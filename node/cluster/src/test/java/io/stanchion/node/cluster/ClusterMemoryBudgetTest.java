@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 class ClusterMemoryBudgetTest {
     private final Map<String, PeerVersion> members = new TreeMap<>();
     private final List<Long> budgets = new ArrayList<>();
-    private final ClusterMemoryBudget budget = new ClusterMemoryBudget(members::keySet, members::get, heap -> heap / 3, budgets::add);
+    private final ClusterMemoryBudget budget =
+            new ClusterMemoryBudget(members::keySet, members::get, heap -> heap / 3, budgets::add);
 
     private void run(String member, long heapBytes) {
         members.put(member, new PeerVersion("0.1.0", 1, heapBytes));

@@ -1,9 +1,9 @@
 package io.stanchion.node.cluster;
 
-import java.nio.charset.StandardCharsets;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -65,8 +65,11 @@ enum DiskCorruption {
                 case FLIP -> flip(file, Files.size(file) / 2);
                 case FLIP_FIRST_ENTRY -> flip(file, 20);
                 case FLIP_FIRST_BLOCK -> flip(file, 10);
-                case FLIP_ADDRESS -> flip(file, Files.readString(file, StandardCharsets.ISO_8859_1).lastIndexOf("127.0.0."));
-case HALVE -> halve(file);
+                case FLIP_ADDRESS ->
+                    flip(
+                            file,
+                            Files.readString(file, StandardCharsets.ISO_8859_1).lastIndexOf("127.0.0."));
+                case HALVE -> halve(file);
                 case ZERO -> Files.write(file, new byte[(int) Files.size(file)]);
                 case EMPTY -> Files.write(file, new byte[0]);
                 case TERM_ZERO -> Files.writeString(file, "votedFor=a\nterm=0\n");

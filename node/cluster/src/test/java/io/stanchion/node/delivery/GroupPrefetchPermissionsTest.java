@@ -3,13 +3,13 @@ package io.stanchion.node.delivery;
 import static io.stanchion.node.delivery.LeaderFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
-import io.stanchion.proto.Login;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import io.stanchion.proto.peer.AcksFrame;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.MemberState;
@@ -24,7 +24,8 @@ class GroupPrefetchPermissionsTest {
     private static final int MESSAGES = 100;
     private static final String INBOX = "_INBOX.ann";
     private static final String ACK_INBOX = "ack.1";
-    private static final AuthorizedRecipient ANN = new AuthorizedRecipient(new Login("ann", true), "orders", "workers", ACK_INBOX);
+    private static final AuthorizedRecipient ANN =
+            new AuthorizedRecipient(new Login("ann", true), "orders", "workers", ACK_INBOX);
 
     private final LeaderFixture leader = new LeaderFixture();
     private final SimulatedAcks gateway = new SimulatedAcks(leader.router, new UnreachableLeader(), leader::now);

@@ -3,7 +3,6 @@ package io.stanchion.node.delivery;
 import static io.stanchion.node.delivery.LeaderFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.node.config.syntax.Sizes;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ExpireChannelProto;
 import io.stanchion.raftsm.effect.Effect.ArmIdleTimer;
@@ -13,8 +12,6 @@ import io.stanchion.raftsm.effect.Effect.LimitsReached;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class IdleChannelMonitorTest {
     private static final ExpireChannelProto ORDERS = delete("orders", 3);
@@ -87,13 +84,6 @@ class IdleChannelMonitorTest {
         leader.pass(100 * SECOND);
         assertThat(leader.takeProposed()).isEmpty();
         assertThat(leader.faults).isEmpty();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"0, 0 B", "1023, 1023 B", "1024, 1.00 KB", "1536, 1.50 KB", "1048576, 1.00 MB", "1024000000, 976.56 MB"
-    })
-    void shouldWriteSizesAsTheReferenceDoes(long bytes, String expected) {
-        assertThat(Sizes.printRounded(bytes)).isEqualTo(expected);
     }
 
     private static ExpireChannelProto delete(String channel, long id) {

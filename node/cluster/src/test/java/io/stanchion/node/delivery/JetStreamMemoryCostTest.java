@@ -107,7 +107,8 @@ final class JetStreamMemoryCostTest {
         for (int i = 0; i < 100; i++) {
             List<ByteString> records = IntStream.range(0, spacing)
                     .mapToObj(offset -> ByteString.copyFromUtf8(offset == 0 ? "s.a" : "s.b"))
-                    .map(subject -> RunRecordCursor.of(StreamRecordCursor.of(subject, ByteString.EMPTY, ByteString.EMPTY)))
+                    .map(subject ->
+                            RunRecordCursor.of(StreamRecordCursor.of(subject, ByteString.EMPTY, ByteString.EMPTY)))
                     .toList();
             apply(
                     "S",

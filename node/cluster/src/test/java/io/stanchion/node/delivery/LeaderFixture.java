@@ -116,7 +116,8 @@ final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageRea
 
     LeaderContext context(int requestsMax) {
         RequestClient requests = newRequests(router, requestsMax);
-        LeaderClocks clocks = new LeaderClocks(() -> nowNanos, () -> nowNanos, () -> nowNanos / MILLI + suspendedMillis);
+        LeaderClocks clocks =
+                new LeaderClocks(() -> nowNanos, () -> nowNanos, () -> nowNanos / MILLI + suspendedMillis);
         return new LeaderContext(
                 new AccountBuses(
                         new AccountBuses.Path(router, requests),

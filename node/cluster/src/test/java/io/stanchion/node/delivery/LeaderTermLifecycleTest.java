@@ -98,7 +98,8 @@ class LeaderTermLifecycleTest {
             received.incrementAndGet();
             return true;
         });
-        LeaderTermLifecycle leadership = new LeaderTermLifecycle(LeaderSettings.of(AGED, 1_000, 1_000, 300), world.context(10));
+        LeaderTermLifecycle leadership =
+                new LeaderTermLifecycle(LeaderSettings.of(AGED, 1_000, 1_000, 300), world.context(10));
         leadership.onEffects(3, List.of(LeaderFixture.subscribed(1, "inbox", 1)));
         leadership.onLeaderReady(3);
         leadership.onEffects(2, List.of(LeaderFixture.subscribed(2, "inbox", 1)));
@@ -120,7 +121,8 @@ class LeaderTermLifecycleTest {
     @Test
     void shouldListTheOldestConsumersAndCountAll() throws Exception {
         LeaderFixture world = new LeaderFixture();
-        try (LeaderTermLifecycle leadership = new LeaderTermLifecycle(LeaderSettings.of(AGED, 1_000, 1_000, 300), world.context(10))) {
+        try (LeaderTermLifecycle leadership =
+                new LeaderTermLifecycle(LeaderSettings.of(AGED, 1_000, 1_000, 300), world.context(10))) {
             assertThat(leadership.consumers(0, 10)).as("does not lead").isEmpty();
             leadership.onLeaderReady(3);
             assertThat(leadership.consumers(0, 10)).as("has not taken over").isEmpty();

@@ -2,8 +2,8 @@ package io.stanchion.node.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.peer.AcksFrame;

@@ -2,8 +2,8 @@ package io.stanchion.node.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.proto.Login;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import io.stanchion.raftsm.delivery.Delivery;
 import java.util.ArrayList;
 import java.util.List;

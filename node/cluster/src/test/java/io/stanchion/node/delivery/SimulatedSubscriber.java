@@ -2,10 +2,10 @@ package io.stanchion.node.delivery;
 
 import static io.stanchion.node.delivery.LeaderFixture.MILLI;
 
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.node.delivery.SimulatedCluster.Node;

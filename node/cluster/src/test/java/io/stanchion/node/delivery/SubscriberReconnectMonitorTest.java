@@ -6,10 +6,10 @@ import static io.stanchion.node.delivery.LeaderFixture.stored;
 import static io.stanchion.node.delivery.LeaderFixture.subscribed;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.Peer;

@@ -1,10 +1,10 @@
 package io.stanchion.node.peer;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.router.Router;
@@ -123,7 +123,8 @@ public final class MeshNode implements AutoCloseable {
 
     public static Message message(String subject, String text) {
         byte[] content = text.getBytes(StandardCharsets.UTF_8);
-        return new Message(Subject.of(subject), null, 0, Unpooled.wrappedBuffer(content), null, PublishingClient.remote("me"));
+        return new Message(
+                Subject.of(subject), null, 0, Unpooled.wrappedBuffer(content), null, PublishingClient.remote("me"));
     }
 
     public boolean hasInterest(String subject) {

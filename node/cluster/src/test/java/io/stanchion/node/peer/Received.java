@@ -1,8 +1,8 @@
 package io.stanchion.node.peer;
 
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Queue;

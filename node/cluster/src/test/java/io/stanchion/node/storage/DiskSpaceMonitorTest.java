@@ -73,9 +73,9 @@ class DiskSpaceMonitorTest {
 
     @Test
     void shouldAdviseWhatHelps() {
-        assertThat(DiskUsage.advice(3, 1, 2)).isEqualTo("lower the limits of channels, or use a larger disk");
-        assertThat(DiskUsage.advice(1, 2, 3)).isEqualTo("delete other files, or use a larger disk");
-        assertThat(DiskUsage.advice(2, 3, 1)).isEqualTo("delete the directories quarantined-*");
+        assertThat(DiskSpaceAdvisor.advice(3, 1, 2)).isEqualTo("lower the limits of channels, or use a larger disk");
+        assertThat(DiskSpaceAdvisor.advice(1, 2, 3)).isEqualTo("delete other files, or use a larger disk");
+        assertThat(DiskSpaceAdvisor.advice(2, 3, 1)).isEqualTo("delete the directories quarantined-*");
     }
 
     private boolean look(DiskSpaceMonitor space, long bytes) {

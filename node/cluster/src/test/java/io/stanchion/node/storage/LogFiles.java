@@ -1,8 +1,8 @@
 package io.stanchion.node.storage;
 
-import io.stanchion.raftsm.ratis.RaftConfigurationFile;
 import io.stanchion.platform.Platform;
 import io.stanchion.raftsm.ratis.GroupMember;
+import io.stanchion.raftsm.ratis.RaftConfigurationFile;
 import io.stanchion.raftsm.store.LogPosition;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;

@@ -106,7 +106,8 @@ class AccountsTest {
                         imported(Kind.STREAM, "news.*.new", "from.news.*.new", Responses.DEFAULT),
                         imported(Kind.STREAM, "special", "special", Responses.DEFAULT),
                         imported(Kind.SERVICE, "ask.*.*", "news.$2.$1", new Responses(false, 5_000, true)));
-        assertThat(file.load(String.join("\n", config.report().effective())).accounts()).isEqualTo(config.accounts());
+        assertThat(file.load(String.join("\n", config.report().effective())).accounts())
+                .isEqualTo(config.accounts());
     }
 
     private static Import imported(Kind kind, String subject, String local, Responses responses) {

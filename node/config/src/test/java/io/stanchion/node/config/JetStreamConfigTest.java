@@ -97,7 +97,8 @@ class JetStreamConfigTest {
         NodeConfig config = file.load(
                 "jetstream { max_file: 1MB }, accounts { A { jetstream { max_streams: 2, max_bytes_required: true } } }");
 
-        assertThat(file.load(String.join("\n", config.report().effective())).jetStream()).isEqualTo(config.jetStream());
+        assertThat(file.load(String.join("\n", config.report().effective())).jetStream())
+                .isEqualTo(config.jetStream());
     }
 
     @ParameterizedTest

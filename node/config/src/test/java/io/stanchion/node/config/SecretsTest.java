@@ -90,12 +90,15 @@ class SecretsTest {
 
     static Stream<Setting<?>> all() {
         return Stream.concat(
-                SettingDefinitions.ALL.stream(), UnsupportedSettings.all().stream().map(UnsupportedSetting::setting));
+                SettingDefinitions.ALL.stream(),
+                UnsupportedSettings.all().stream().map(UnsupportedSetting::setting));
     }
 
     @Test
     void shouldKnowWhichSettingsAreSecret() {
-        assertThat(SettingDefinitions.ALL.stream().filter(Setting::isSecret).flatMap(setting -> setting.names().stream()))
+        assertThat(SettingDefinitions.ALL.stream()
+                        .filter(Setting::isSecret)
+                        .flatMap(setting -> setting.names().stream()))
                 .containsExactlyInAnyOrder(
                         "authorization",
                         "accounts",
@@ -202,7 +205,8 @@ class SecretsTest {
         file = file.with(Map.of("NATS_STREAMING_ENCRYPTION_KEY", SECRET));
         assertHidden("streaming { encrypt: true }");
         assertHidden("streaming { encrypt: maybe, dri: 5 }");
-        assertThat(file.load("streaming { encrypt: true }").report().effective()).contains("  encryption_key: \"********\"");
+        assertThat(file.load("streaming { encrypt: true }").report().effective())
+                .contains("  encryption_key: \"********\"");
     }
 
     @ParameterizedTest
@@ -220,7 +224,8 @@ class SecretsTest {
 
     @Test
     void shouldRefuseTheStarsThatItShowsItself() throws Exception {
-        List<String> shown = file.load("streaming { ns: a, password: x }").report().effective();
+        List<String> shown =
+                file.load("streaming { ns: a, password: x }").report().effective();
         assertThat(file.problems(String.join("\n", shown)))
                 .singleElement()
                 .asString()

@@ -109,7 +109,8 @@ final class AdminApi {
                 default -> {
                     NamedAdminRequest named = NamedAdminRequest.of(word)
                             .orElseThrow(() -> new DeniedException(
-                                    MonitorResponse.NOT_FOUND, "there is no request \"" + word + "\"; " + root + " lists them"));
+                                    MonitorResponse.NOT_FOUND,
+                                    "there is no request \"" + word + "\"; " + root + " lists them"));
                     yield answer(named, request);
                 }
             };
@@ -147,7 +148,8 @@ final class AdminApi {
         String type = request.header(HttpHeaderNames.CONTENT_TYPE).toLowerCase(Locale.ROOT);
         if (!type.equals(JSON) && !type.startsWith(JSON + ";")) {
             throw new DeniedException(
-                    MonitorResponse.UNSUPPORTED_TYPE, "send the parameters as JSON, with the header Content-Type: " + JSON);
+                    MonitorResponse.UNSUPPORTED_TYPE,
+                    "send the parameters as JSON, with the header Content-Type: " + JSON);
         }
         return RequestJson.parameters(request.body());
     }

@@ -136,7 +136,8 @@ final class AdminApiAuthorizer {
         User user = admins.find(shown, "");
         if (user == null) {
             countFailedLogin(request);
-            throw new DeniedException(MonitorResponse.UNAUTHORIZED, "wrong user or password; only the users in http_admins count");
+            throw new DeniedException(
+                    MonitorResponse.UNAUTHORIZED, "wrong user or password; only the users in http_admins count");
         }
         return user;
     }
@@ -161,7 +162,8 @@ final class AdminApiAuthorizer {
         }
         if (!LOOPBACK.matcher(request.header(HttpHeaderNames.HOST)).matches()) {
             throw new DeniedException(
-                    MonitorResponse.FORBIDDEN, "without logins, this works only under the address 127.0.0.1 or localhost");
+                    MonitorResponse.FORBIDDEN,
+                    "without logins, this works only under the address 127.0.0.1 or localhost");
         }
     }
 

@@ -69,7 +69,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private long arrivalNanos;
 
     HttpConnection(
-            MonitorEndpoints pages, AdminApi api, PageThreads threads, IdleConnections idle, HttpDecoderFlowControl throttle) {
+            MonitorEndpoints pages,
+            AdminApi api,
+            PageThreads threads,
+            IdleConnections idle,
+            HttpDecoderFlowControl throttle) {
         this.throttle = throttle;
         this.idle = idle;
         this.pages = pages;
@@ -133,8 +137,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 }
             } else if (!request.method().equals(HttpMethod.GET)
                     && !request.method().equals(HttpMethod.HEAD)) {
-                FullHttpResponse refusal =
-                        response(MonitorResponse.text(MonitorResponse.METHOD_NOT_ALLOWED, "text/plain", "only GET is understood\n"));
+                FullHttpResponse refusal = response(MonitorResponse.text(
+                        MonitorResponse.METHOD_NOT_ALLOWED, "text/plain", "only GET is understood\n"));
                 refusal.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD");
                 send(ctx, refusal);
             } else {

@@ -271,6 +271,7 @@ final class MetricsPage {
         } catch (IOException e) {
             throw new UncheckedIOException("writing to memory cannot fail", e);
         }
-        return new MonitorResponse(MonitorResponse.OK, PrometheusTextFormatWriter.CONTENT_TYPE, page.toString(StandardCharsets.UTF_8));
+        return new MonitorResponse(
+                MonitorResponse.OK, PrometheusTextFormatWriter.CONTENT_TYPE, page.toString(StandardCharsets.UTF_8));
     }
 }

@@ -88,13 +88,17 @@ final class ServerPages {
         }
         boolean hasJetStream = node.jetStream().isPresent();
         if (query.flag("js-enabled-only") || query.flag("js-enabled")) {
-            return hasJetStream ? liveness() : unwell(MonitorResponse.UNAVAILABLE, "unavailable", "JetStream not enabled");
+            return hasJetStream
+                    ? liveness()
+                    : unwell(MonitorResponse.UNAVAILABLE, "unavailable", "JetStream not enabled");
         } else if (hasJetStream && query.flag("js-server-only")) {
             return readiness(query);
         } else if (query.text("account").isEmpty() && !query.text("stream").isEmpty()) {
-            return unwell(MonitorResponse.BAD_REQUEST, "error", "\"account\" must not be empty when checking stream health");
+            return unwell(
+                    MonitorResponse.BAD_REQUEST, "error", "\"account\" must not be empty when checking stream health");
         } else if (query.text("stream").isEmpty() && !query.text("consumer").isEmpty()) {
-            return unwell(MonitorResponse.BAD_REQUEST, "error", "\"stream\" must not be empty when checking consumer health");
+            return unwell(
+                    MonitorResponse.BAD_REQUEST, "error", "\"stream\" must not be empty when checking consumer health");
         }
         String reason = node.notReadyReason();
         if (!reason.isEmpty()) {
@@ -106,7 +110,10 @@ final class ServerPages {
         if (missing.isPresent()) {
             return query.flag("details")
                     ? detailed(missing.get(), query)
-                    : unwell(MonitorResponse.NOT_FOUND, "unavailable", missing.get().error());
+                    : unwell(
+                            MonitorResponse.NOT_FOUND,
+                            "unavailable",
+                            missing.get().error());
         }
         String alarm = node.alarm();
         if (!alarm.isEmpty()) {

@@ -68,7 +68,10 @@ final class StreamingPages {
 
     /** Status 200 on the active server of a fault-tolerance group, and 204 on any other server. */
     MonitorResponse faultTolerance() {
-        return new MonitorResponse(node.faultTolerance().isActive() ? MonitorResponse.OK : MonitorResponse.NO_CONTENT, "text/plain; charset=utf-8", "");
+        return new MonitorResponse(
+                node.faultTolerance().isActive() ? MonitorResponse.OK : MonitorResponse.NO_CONTENT,
+                "text/plain; charset=utf-8",
+                "");
     }
 
     /** The readiness probes of existing deployments request this page, so it does not wait for {@link RecordJsonWriter} to load. */

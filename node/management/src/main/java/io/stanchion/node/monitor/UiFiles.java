@@ -50,7 +50,8 @@ final class UiFiles {
         try (InputStream file = UiFiles.class.getResourceAsStream("ui/" + name)) {
             return file == null
                     ? MonitorResponse.notFound()
-                    : MonitorResponse.text(MonitorResponse.OK, type, new String(file.readAllBytes(), StandardCharsets.UTF_8))
+                    : MonitorResponse.text(
+                                    MonitorResponse.OK, type, new String(file.readAllBytes(), StandardCharsets.UTF_8))
                             .with(HEADERS);
         } catch (IOException e) {
             throw new UncheckedIOException("the file belongs to this program", e);

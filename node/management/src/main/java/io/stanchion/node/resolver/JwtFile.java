@@ -28,7 +28,9 @@ final class JwtFile {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }
-        return FileOperations.list(directory).stream().filter(file -> file.toString().endsWith(SUFFIX)).toList();
+        return FileOperations.list(directory).stream()
+                .filter(file -> file.toString().endsWith(SUFFIX))
+                .toList();
     }
 
     static void checkName(Path file, AccountJwt account) throws JwtException {

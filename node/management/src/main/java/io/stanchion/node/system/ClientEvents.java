@@ -18,7 +18,8 @@ final class ClientEvents implements ConnectionListener {
     private final String serverId;
     private final ConnectionCountEvents accounts;
 
-    ClientEvents(ServerEnvelopeWriter envelope, EventPublisher events, String serverId, ConnectionCountEvents accounts) {
+    ClientEvents(
+            ServerEnvelopeWriter envelope, EventPublisher events, String serverId, ConnectionCountEvents accounts) {
         this.envelope = envelope;
         this.events = events;
         this.serverId = serverId;

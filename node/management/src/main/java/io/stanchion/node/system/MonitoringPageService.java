@@ -2,8 +2,8 @@ package io.stanchion.node.system;
 
 import io.stanchion.node.monitor.GoStyleJsonPrinter;
 import io.stanchion.node.monitor.JetStreamPages;
-import io.stanchion.node.monitor.MonitorResponse;
 import io.stanchion.node.monitor.MonitorEndpoints;
+import io.stanchion.node.monitor.MonitorResponse;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;

@@ -43,7 +43,8 @@ class AdminApiTest {
         return new AdminConfig(true, new Authenticator(List.of(users), "", Authenticator.TIMEOUT_MILLIS));
     }
 
-    private MonitorResponse ask(AdminConfig admin, String client, HttpMethod method, String path, Map<String, String> headers)
+    private MonitorResponse ask(
+            AdminConfig admin, String client, HttpMethod method, String path, Map<String, String> headers)
             throws Exception {
         return ask(newApi(admin), client, method, path, headers);
     }
@@ -55,8 +56,8 @@ class AdminApiTest {
         });
     }
 
-    private static MonitorResponse ask(AdminApi api, String client, HttpMethod method, String path, Map<String, String> headers)
-            throws Exception {
+    private static MonitorResponse ask(
+            AdminApi api, String client, HttpMethod method, String path, Map<String, String> headers) throws Exception {
         HttpHeaders all = new DefaultHttpHeaders().add("Host", "localhost:8222");
         headers.forEach(all::set);
         String body = method.equals(HttpMethod.POST) ? "{\"channel\": \"orders\", \"all\": true}" : "";

@@ -400,7 +400,17 @@ class MonitorServerTest {
             TlsSettings.Files files = new TlsSettings.Files(
                     certificate, directory.resolve(Names.KEY).toString());
             tls = ServerTls.load(
-                    new TlsSettings(List.of(files), "", ClientCertificate.NONE, "TLSv1.2", List.of(), List.of(), Set.of(), TIMEOUT_MILLIS, 0, false),
+                    new TlsSettings(
+                            List.of(files),
+                            "",
+                            ClientCertificate.NONE,
+                            "TLSv1.2",
+                            List.of(),
+                            List.of(),
+                            Set.of(),
+                            TIMEOUT_MILLIS,
+                            0,
+                            false),
                     "tls");
         }
 

@@ -28,8 +28,32 @@ final class PopulatedReplica implements ReplicaView {
     private static final OwnLimitsProto OWN_LIMITS =
             OwnLimitsProto.newBuilder().setMaxMessages(5).build();
     private static final List<ChannelStatus> CHANNELS = List.of(
-            new ChannelStatus(1, "bills", 0, 0, 1, 0, 0, 0, ChannelLimits.NONE, OwnLimitsProto.getDefaultInstance(), SequenceRanges.EMPTY, ""),
-            new ChannelStatus(2, "orders", 5, 50, 3, 7, 9, 2, new ChannelLimits(0, 5, 0, 0, 0), OWN_LIMITS, SequenceRanges.EMPTY, ""));
+            new ChannelStatus(
+                    1,
+                    "bills",
+                    0,
+                    0,
+                    1,
+                    0,
+                    0,
+                    0,
+                    ChannelLimits.NONE,
+                    OwnLimitsProto.getDefaultInstance(),
+                    SequenceRanges.EMPTY,
+                    ""),
+            new ChannelStatus(
+                    2,
+                    "orders",
+                    5,
+                    50,
+                    3,
+                    7,
+                    9,
+                    2,
+                    new ChannelLimits(0, 5, 0, 0, 0),
+                    OWN_LIMITS,
+                    SequenceRanges.EMPTY,
+                    ""));
     private static final List<SessionStatus> SESSIONS =
             List.of(new SessionStatus("alice", 1, "hb.alice", 1, 0), new SessionStatus("bob", 2, "hb.bob", 0, 0));
     private static final List<SubscriptionStatus> SUBSCRIPTIONS = List.of(
@@ -63,7 +87,16 @@ final class PopulatedReplica implements ReplicaView {
         TreeMap<ChannelPattern, ChannelLimits> special = new TreeMap<>();
         special.put(ChannelPattern.of("bar"), new ChannelLimits(1, 2, 3, 4, 5));
         special.put(ChannelPattern.of("*.a"), new ChannelLimits(1000, 1_000_000, 0, 3_600_000_000_000L, 0));
-        return new ReplicatedSettings(100, new ChannelLimits(1000, 1_000_000, 1_024_000_000, 3_600_000_000_000L, 60_000_000_000L), special, 10, false, false, 1600, false, JetStreamLimits.OFF);
+        return new ReplicatedSettings(
+                100,
+                new ChannelLimits(1000, 1_000_000, 1_024_000_000, 3_600_000_000_000L, 60_000_000_000L),
+                special,
+                10,
+                false,
+                false,
+                1600,
+                false,
+                JetStreamLimits.OFF);
     }
 
     @Override

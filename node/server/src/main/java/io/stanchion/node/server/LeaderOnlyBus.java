@@ -1,16 +1,16 @@
 package io.stanchion.node.server;
 
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.core.StreamingAccessRules;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionHandle;
+import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.core.SubscriptionScope;
-import io.stanchion.proto.Login;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 

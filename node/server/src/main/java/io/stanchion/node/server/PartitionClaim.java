@@ -1,8 +1,8 @@
 package io.stanchion.node.server;
 
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.stan.StanSubjects;
 import io.stanchion.gateway.stan.partition.OverlapCheck;

@@ -13,10 +13,10 @@ import io.stanchion.node.cluster.Quarantine;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.lifecycle.ListenAddresses;
 import io.stanchion.node.lifecycle.NodeEventListener;
+import io.stanchion.node.monitor.MonitorEndpoints;
 import io.stanchion.node.monitor.MonitorServer;
 import io.stanchion.node.monitor.NodeInfo;
 import io.stanchion.node.monitor.NodeView;
-import io.stanchion.node.monitor.MonitorEndpoints;
 import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DirectorySize;
@@ -214,7 +214,9 @@ public final class StanchionNode implements AutoCloseable {
         member.startReplica(); // waits until enough other nodes have reported their watermarks for this node
         member.startMonitors(healthCheck);
         linkAssigner.start(timers);
-        member.monitorHeaps(heapBytes -> HeapRequirement.budgetCapBytes(reloadedConfig, heapBytes), clients.leadership()::capMemory);
+        member.monitorHeaps(
+                heapBytes -> HeapRequirement.budgetCapBytes(reloadedConfig, heapBytes),
+                clients.leadership()::capMemory);
         member.join(); // waits until this node is a member
 
         if (!isReadySoon) {

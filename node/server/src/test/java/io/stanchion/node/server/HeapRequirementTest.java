@@ -104,7 +104,9 @@ class HeapRequirementTest {
     void shouldLimitTheBudgetToThatOfASmallerMember() throws Exception {
         MemoryPlan large = new MemoryPlan(5120 * MIB);
 
-        assertThat(HeapRequirement.budgetCapBytes(config("").with(large), 1200 * MIB)).isEqualTo(300 * MIB);
-        assertThat(HeapRequirement.budgetCapBytes(config("max_memory: 1GB").with(large), 1200 * MIB)).isEqualTo(400 * MIB);
+        assertThat(HeapRequirement.budgetCapBytes(config("").with(large), 1200 * MIB))
+                .isEqualTo(300 * MIB);
+        assertThat(HeapRequirement.budgetCapBytes(config("max_memory: 1GB").with(large), 1200 * MIB))
+                .isEqualTo(400 * MIB);
     }
 }

@@ -57,11 +57,14 @@ class MemoryPageTest {
                         (HeapRequirement.sum(single, PLAN, pool -> true) >> 20) + " MB for a single node",
                         (HeapRequirement.sum(member, PLAN, pool -> true) >> 20)
                                 + " MB for one of three nodes with JetStream and monitoring",
-                        (HeapRequirement.sum(member, new MemoryPlan(2048L << 20), pool -> true) >> 20) + " MB of a heap of 2 GB");
+                        (HeapRequirement.sum(member, new MemoryPlan(2048L << 20), pool -> true) >> 20)
+                                + " MB of a heap of 2 GB");
     }
 
     private static NodeConfig memberOf(int nodes) throws Exception {
-        List<String> peers = IntStream.range(0, nodes).mapToObj(i -> "n" + i + "=127.0.0.1:" + (7000 + 10 * i)).toList();
+        List<String> peers = IntStream.range(0, nodes)
+                .mapToObj(i -> "n" + i + "=127.0.0.1:" + (7000 + 10 * i))
+                .toList();
         return load("-js", "-m=8222", "-clustered", "-cluster_node_id=n0", "-cluster_peers=" + String.join(",", peers));
     }
 

@@ -86,8 +86,8 @@ public final class ImportBatcher implements AutoCloseable {
             collect(upload.chunk(offset, data.substring(offset, offset + upload.chunkBytes(offset))), 1, reply -> {});
         }
         return CommandProto.newBuilder()
-                .setImportMessages(
-                        command.getImportMessages().toBuilder().setRecords(RunRecordCursor.of(record.substring(0, dataField))))
+                .setImportMessages(command.getImportMessages().toBuilder()
+                        .setRecords(RunRecordCursor.of(record.substring(0, dataField))))
                 .setUpload(upload.toProto())
                 .build();
     }

@@ -93,7 +93,8 @@ final class Drivers {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }
-        return FileOperations.list(directory).stream().filter(file -> file.toString().endsWith(".jar"))
+        return FileOperations.list(directory).stream()
+                .filter(file -> file.toString().endsWith(".jar"))
                 .sorted()
                 .toList();
     }

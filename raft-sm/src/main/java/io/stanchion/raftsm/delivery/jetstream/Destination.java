@@ -9,7 +9,8 @@ import io.stanchion.proto.AuthorizedRecipient;
  * @param queueGroup whose members must listen; empty if any subscriber will do
  * @param connection see {@code PullRequest.connection}; 0 for a deliver subject
  */
-public record Destination(String account, ByteString subject, String queueGroup, AuthorizedRecipient recipient, int connection) {
+public record Destination(
+        String account, ByteString subject, String queueGroup, AuthorizedRecipient recipient, int connection) {
     /** Whether messages can be sent to a destination at this moment. */
     public enum Reach {
         ABSENT,

@@ -49,7 +49,9 @@ public record ConsumerState(
                 queueGroup,
                 lastSent,
                 reservedSequence,
-                BudgetOwner.adminOf(channel), channelId, SequenceRanges.EMPTY);
+                BudgetOwner.adminOf(channel),
+                channelId,
+                SequenceRanges.EMPTY);
     }
 
     /**

@@ -27,8 +27,8 @@ public record ReplicatedSettings(
         JetStreamLimits jetStream) {
 
     /** The settings before the first leader has proposed its own. */
-    public static final ReplicatedSettings NONE =
-            new ReplicatedSettings(0, ChannelLimits.NONE, new TreeMap<>(), 0, false, false, 0, false, JetStreamLimits.OFF);
+    public static final ReplicatedSettings NONE = new ReplicatedSettings(
+            0, ChannelLimits.NONE, new TreeMap<>(), 0, false, false, 0, false, JetStreamLimits.OFF);
 
     public static ReplicatedSettings from(SettingsProto proto) {
         TreeMap<ChannelPattern, ChannelLimits> special = new TreeMap<>();

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * Apply the lists in the order of the components. A run follows the previous one of its channel, unless an import has skipped sequences;
  * then {@code trims} deletes everything before the gap.
  */
-public record ChangeSet(List<PutRun> runs, List<Holes> holes, List<Trim> trims, List<Row> rows, StreamRowCache.Writes index) {
+public record ChangeSet(
+        List<PutRun> runs, List<Holes> holes, List<Trim> trims, List<Row> rows, StreamRowCache.Writes index) {
 
     /** Messages {@code first..first+count-1}, as they came: {@code records} is AppendProto.records, without what was refused. */
     public record PutRun(long channelId, long first, int count, long timestampNanos, ByteString records) {}

@@ -98,7 +98,8 @@ public final class DirtyRows {
 
     public ChangeSet drain() {
         List<ChangeSet.PutRun> runs = drainRuns();
-        StreamRowCache.Writes indexWrites = index.drain(); // first, because the rows of streams have the digests of the index
+        StreamRowCache.Writes indexWrites =
+                index.drain(); // first, because the rows of streams have the digests of the index
         List<ChangeSet.Holes> holes = new ArrayList<>();
         shrunk.forEach(channel -> channel.drainHolesTo(holes));
         shrunk.clear();

@@ -29,5 +29,4 @@ public record ChannelStatus(
         ChannelLimits limits,
         OwnLimitsProto ownLimits,
         SequenceRanges deleted,
-        String viewedStream) {
-}
+        String viewedStream) {}

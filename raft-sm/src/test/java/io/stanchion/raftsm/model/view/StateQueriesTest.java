@@ -86,8 +86,21 @@ final class StateQueriesTest {
         assertThat(stateQueries().channels()).isEqualTo(4);
         assertThat(stateQueries().channelsAfter("", 2))
                 .containsExactly(
-                        new ChannelStatus(2, "a", 0, 0, 1, 0, 0, 0, ChannelLimits.NONE, NO_OWN_LIMITS, SequenceRanges.EMPTY, ""),
-                        new ChannelStatus(4, "b", 3, 30, 1, 3, NOW, 0, ChannelLimits.NONE, NO_OWN_LIMITS, SequenceRanges.EMPTY, ""));
+                        new ChannelStatus(
+                                2, "a", 0, 0, 1, 0, 0, 0, ChannelLimits.NONE, NO_OWN_LIMITS, SequenceRanges.EMPTY, ""),
+                        new ChannelStatus(
+                                4,
+                                "b",
+                                3,
+                                30,
+                                1,
+                                3,
+                                NOW,
+                                0,
+                                ChannelLimits.NONE,
+                                NO_OWN_LIMITS,
+                                SequenceRanges.EMPTY,
+                                ""));
         assertThat(stateQueries().channelsAfter("b", 10))
                 .extracting(ChannelStatus::name)
                 .containsExactly("c", "d");

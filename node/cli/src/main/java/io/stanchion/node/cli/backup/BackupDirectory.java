@@ -147,7 +147,8 @@ public final class BackupDirectory implements AutoCloseable {
     }
 
     private List<Path> manifests() throws IOException {
-        return FileOperations.list(root.resolve(BACKUPS)).stream().filter(file -> !file.toString().endsWith(AtomicFileWriter.NEXT))
+        return FileOperations.list(root.resolve(BACKUPS)).stream()
+                .filter(file -> !file.toString().endsWith(AtomicFileWriter.NEXT))
                 .toList();
     }
 

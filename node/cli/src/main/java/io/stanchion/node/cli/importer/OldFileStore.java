@@ -118,7 +118,9 @@ final class OldFileStore implements OldNodeStore {
     @Override
     public List<String> channels() throws IOException {
         List<String> names = new ArrayList<>();
-        for (Path directory : FileOperations.list(root).stream().filter(OldFileStore::isChannel).toList()) {
+        for (Path directory : FileOperations.list(root).stream()
+                .filter(OldFileStore::isChannel)
+                .toList()) {
             names.add(channelIn(directory));
         }
         return names.stream().sorted().toList();

@@ -1,6 +1,5 @@
 package io.stanchion.node.cli.logging;
 
-import java.util.Objects;
 import io.stanchion.node.config.NodeConfig.LogFile;
 import io.stanchion.platform.FileOperations;
 import io.stanchion.platform.PrivateFiles;
@@ -15,6 +14,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -132,8 +132,10 @@ final class LogFileAppender extends AbstractAppender {
             return;
         }
         String prefix = path.getFileName() + ".";
-        List<Path> backups = FileOperations.list(Objects.requireNonNull(path.toAbsolutePath().getParent())).stream().filter(
-                        file -> String.valueOf(file.getFileName()).startsWith(prefix) && isBackup(file, prefix))
+        List<Path> backups = FileOperations.list(
+                        Objects.requireNonNull(path.toAbsolutePath().getParent()))
+                .stream()
+                .filter(file -> String.valueOf(file.getFileName()).startsWith(prefix) && isBackup(file, prefix))
                 .sorted()
                 .toList();
         for (Path old : backups.subList(0, Math.max(0, backups.size() - (wanted.filesMax() - 1)))) {

@@ -158,7 +158,11 @@ public final class AccountsType extends NestedType<ConfiguredAccounts> {
         imports.checkCycles();
         List<ConfiguredAccount> accounts = new ArrayList<>();
         drafts.forEach((name, draft) -> accounts.add(new ConfiguredAccount(
-                name, draft.users, draft.exports, new AccountLimitsAndImports(draft.limits, imports.of(name)), draft.jetStream)));
+                name,
+                draft.users,
+                draft.exports,
+                new AccountLimitsAndImports(draft.limits, imports.of(name)),
+                draft.jetStream)));
         return new ConfiguredAccounts(List.copyOf(accounts));
     }
 

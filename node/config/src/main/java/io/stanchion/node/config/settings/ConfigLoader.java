@@ -198,7 +198,8 @@ public final class ConfigLoader {
     private static void checkOldStore(SettingValues values, ConfigErrors errors) {
         if (!values.get(SettingDefinitions.DIR).isEmpty()) {
             OldFileStoreDetector.refusal(new File(values.get(SettingDefinitions.DIR)))
-                    .ifPresent(refusal -> errors.add(values.locationOf(SettingDefinitions.DIR), "streaming.dir", refusal));
+                    .ifPresent(
+                            refusal -> errors.add(values.locationOf(SettingDefinitions.DIR), "streaming.dir", refusal));
         }
     }
 

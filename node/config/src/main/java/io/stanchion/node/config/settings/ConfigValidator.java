@@ -51,7 +51,10 @@ final class ConfigValidator {
     private void checkPayload() {
         if (values.get(SettingDefinitions.MAX_PAYLOAD) > values.get(SettingDefinitions.MAX_PENDING)) {
             errors.add(
-                    values.locationOf(values.isSet(SettingDefinitions.MAX_PENDING) ? SettingDefinitions.MAX_PENDING : SettingDefinitions.MAX_PAYLOAD),
+                    values.locationOf(
+                            values.isSet(SettingDefinitions.MAX_PENDING)
+                                    ? SettingDefinitions.MAX_PENDING
+                                    : SettingDefinitions.MAX_PAYLOAD),
                     "max_pending",
                     "must not be less than max_payload; one message has to fit");
         }
@@ -74,7 +77,10 @@ final class ConfigValidator {
         if (values.get(SettingDefinitions.LAME_DUCK_GRACE_PERIOD).compareTo(all) >= 0) {
             boolean graceGiven = values.isSet(SettingDefinitions.LAME_DUCK_GRACE_PERIOD);
             errors.add(
-                    values.locationOf(graceGiven ? SettingDefinitions.LAME_DUCK_GRACE_PERIOD : SettingDefinitions.LAME_DUCK_DURATION),
+                    values.locationOf(
+                            graceGiven
+                                    ? SettingDefinitions.LAME_DUCK_GRACE_PERIOD
+                                    : SettingDefinitions.LAME_DUCK_DURATION),
                     "lame_duck_grace_period",
                     "must be less than lame_duck_duration, which is " + GoDuration.print(all));
         }

@@ -36,9 +36,11 @@ final class EncryptionSettings {
             values.put(SettingDefinitions.ENCRYPT, true, values.locationOf(SettingDefinitions.ENCRYPTION_KEY));
         }
         if (fromEnvironment != null) {
-            values.put(SettingDefinitions.ENCRYPTION_KEY, new Secret(fromEnvironment), SourceLocation.unknown(VARIABLE));
+            values.put(
+                    SettingDefinitions.ENCRYPTION_KEY, new Secret(fromEnvironment), SourceLocation.unknown(VARIABLE));
         }
-        if (values.get(SettingDefinitions.ENCRYPT) && values.get(SettingDefinitions.ENCRYPTION_KEY).isEmpty()) {
+        if (values.get(SettingDefinitions.ENCRYPT)
+                && values.get(SettingDefinitions.ENCRYPTION_KEY).isEmpty()) {
             errors.add(
                     values.locationOf(SettingDefinitions.ENCRYPT),
                     "streaming.encrypt",

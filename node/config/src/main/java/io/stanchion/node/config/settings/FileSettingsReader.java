@@ -165,14 +165,18 @@ final class FileSettingsReader {
             }
         } else {
             values.put(
-                    setting.equals(SettingDefinitions.HTTPS) ? SettingDefinitions.HTTPS_PORT : SettingDefinitions.HTTP_PORT,
+                    setting.equals(SettingDefinitions.HTTPS)
+                            ? SettingDefinitions.HTTPS_PORT
+                            : SettingDefinitions.HTTP_PORT,
                     address.port(),
                     location);
         }
     }
 
     private void readPart(Section section, String key, String text, SourceLocation location) {
-        readSetting(SettingDefinitions.byName(section, key).orElseThrow(), new Entry(key, location, new Scalar(location, text)));
+        readSetting(
+                SettingDefinitions.byName(section, key).orElseThrow(),
+                new Entry(key, location, new Scalar(location, text)));
     }
 
     private void reportUnknown(Section section, ConfigMap map, Entry entry) {

@@ -81,7 +81,8 @@ final class LinkPortSettings {
     /** @param inheritedPingMillisMax limits the server's ping interval, which applies if the block has none */
     LinkTimeouts timeouts(SettingValues values, Duration login, long inheritedPingMillisMax) {
         Duration ping = values.find(pingInterval);
-        long inheritedMillis = Math.min(values.get(SettingDefinitions.PING_INTERVAL).toMillis(), inheritedPingMillisMax);
+        long inheritedMillis =
+                Math.min(values.get(SettingDefinitions.PING_INTERVAL).toMillis(), inheritedPingMillisMax);
         return new LinkTimeouts(
                 login.toMillis(),
                 ping == null ? inheritedMillis : ping.toMillis(),

@@ -94,7 +94,8 @@ final class LinkSettings {
         if (!areOn(values)) {
             return;
         }
-        for (Setting<String> name : List.of(SettingDefinitions.SERVER_NAME, SuperClusterSettings.NAME, RouteSettings.NAME)) {
+        for (Setting<String> name :
+                List.of(SettingDefinitions.SERVER_NAME, SuperClusterSettings.NAME, RouteSettings.NAME)) {
             if (!NAME.matcher(values.get(name)).matches()) {
                 errors.add(
                         values.locationOf(name),

@@ -95,7 +95,8 @@ final class LoginSettings {
     }
 
     private static void checkLogins(Setting<?> setting, Stream<User> users, SettingValues values, ConfigErrors errors) {
-        List<String> guests = List.of(values.get(SettingDefinitions.NO_AUTH_USER), values.get(WebSocketSettings.NO_AUTH_USER));
+        List<String> guests =
+                List.of(values.get(SettingDefinitions.NO_AUTH_USER), values.get(WebSocketSettings.NO_AUTH_USER));
         if (users.anyMatch(user -> user.password() == null
                 && user.nkey() == null
                 && (user.name().isEmpty() || !guests.contains(user.name())))) {

@@ -185,7 +185,9 @@ final class NodeConfigBuilder {
                 values.get(SettingDefinitions.QUEUE_GROUP_PREFETCH),
                 Boolean.TRUE.equals(values.find(SettingDefinitions.ACK_WAIT_MILLIS)),
                 new Heartbeats(
-                        millis(SettingDefinitions.HB_INTERVAL), millis(SettingDefinitions.HB_TIMEOUT), values.get(SettingDefinitions.HB_FAIL_COUNT)),
+                        millis(SettingDefinitions.HB_INTERVAL),
+                        millis(SettingDefinitions.HB_TIMEOUT),
+                        values.get(SettingDefinitions.HB_FAIL_COUNT)),
                 values.get(PartitionSettings.PARTITIONING),
                 storeLimits(values),
                 values.isSet(SettingDefinitions.MAX_MEMORY) ? values.get(SettingDefinitions.MAX_MEMORY) : 0,
@@ -198,7 +200,8 @@ final class NodeConfigBuilder {
                         values.get(SettingDefinitions.RAFT_LOG_BUDGET)),
                 new Disk(
                         values.get(SettingDefinitions.DISK_FREE_MIN),
-                        new ScrubConfig(millis(SettingDefinitions.SCRUB_INTERVAL), values.get(SettingDefinitions.SCRUB_RATE)),
+                        new ScrubConfig(
+                                millis(SettingDefinitions.SCRUB_INTERVAL), values.get(SettingDefinitions.SCRUB_RATE)),
                         values.get(SettingDefinitions.TRUNCATE_BAD_EOF)),
                 encryption,
                 ExternalNatsSettings.build(values));

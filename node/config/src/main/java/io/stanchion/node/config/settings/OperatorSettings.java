@@ -168,7 +168,11 @@ final class OperatorSettings {
                 errors);
         refuse(SettingDefinitions.AUTHORIZATION, hasUsers, values, errors);
         refuse(WebSocketSettings.AUTHORIZATION, hasWebUsers, values, errors);
-        refuse(SettingDefinitions.NO_AUTH_USER, !values.get(SettingDefinitions.NO_AUTH_USER).isEmpty(), values, errors);
+        refuse(
+                SettingDefinitions.NO_AUTH_USER,
+                !values.get(SettingDefinitions.NO_AUTH_USER).isEmpty(),
+                values,
+                errors);
         refuse(
                 WebSocketSettings.NO_AUTH_USER,
                 !values.get(WebSocketSettings.NO_AUTH_USER).isEmpty(),

@@ -67,7 +67,10 @@ final class ServerModeValidator {
         values.check(() -> {
             Integer together = values.find(SettingDefinitions.IO_BATCH_SIZE);
             if (together != null && !values.isSet(SettingDefinitions.BATCH_COMMANDS)) {
-                values.put(SettingDefinitions.BATCH_COMMANDS, together, values.locationOf(SettingDefinitions.IO_BATCH_SIZE));
+                values.put(
+                        SettingDefinitions.BATCH_COMMANDS,
+                        together,
+                        values.locationOf(SettingDefinitions.IO_BATCH_SIZE));
             }
         });
     }

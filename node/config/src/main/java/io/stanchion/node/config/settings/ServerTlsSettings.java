@@ -14,7 +14,8 @@ final class ServerTlsSettings {
         TlsSettings block = values.get(SettingDefinitions.TLS);
         String certificate = values.get(SettingDefinitions.TLS_CERT);
         String authority = values.get(SettingDefinitions.TLS_CA);
-        boolean mustVerify = values.get(SettingDefinitions.TLS_VERIFY) && block.clientCertificate() == ClientCertificate.NONE;
+        boolean mustVerify =
+                values.get(SettingDefinitions.TLS_VERIFY) && block.clientCertificate() == ClientCertificate.NONE;
         return new TlsSettings(
                 certificate.isEmpty()
                         ? block.certificates()
@@ -34,7 +35,10 @@ final class ServerTlsSettings {
         if (values.get(SettingDefinitions.TLS_CERT).isEmpty()
                 != values.get(SettingDefinitions.TLS_KEY).isEmpty()) {
             errors.add(
-                    values.locationOf(values.isSet(SettingDefinitions.TLS_CERT) ? SettingDefinitions.TLS_CERT : SettingDefinitions.TLS_KEY),
+                    values.locationOf(
+                            values.isSet(SettingDefinitions.TLS_CERT)
+                                    ? SettingDefinitions.TLS_CERT
+                                    : SettingDefinitions.TLS_KEY),
                     "-tlscert and -tlskey must be set together");
             return;
         }

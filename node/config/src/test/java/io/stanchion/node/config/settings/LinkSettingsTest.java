@@ -113,7 +113,8 @@ class LinkSettingsTest {
         String shown = String.join("\n", config.report().effective());
 
         assertThat(shown + config.links()).doesNotContain("hush", "hu,sh");
-        assertThat(file.load(shown.replace(Secret.SHOWN, "hush")).report().effective()).isEqualTo(config.report().effective());
+        assertThat(file.load(shown.replace(Secret.SHOWN, "hush")).report().effective())
+                .isEqualTo(config.report().effective());
     }
 
     @Test

@@ -49,7 +49,10 @@ class OperatorSettingsTest {
                                 .isNotNull());
         assertThat(config.accounts().streaming()).isEqualTo(operator.accountId());
         assertThat(config.report().warnings()).isEmpty();
-        assertThat(file.load(String.join("\n", config.report().effective())).report().effective()).isEqualTo(config.report().effective());
+        assertThat(file.load(String.join("\n", config.report().effective()))
+                        .report()
+                        .effective())
+                .isEqualTo(config.report().effective());
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.stanchion.node.server.jetstream;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.jetstream.JetStreamService;

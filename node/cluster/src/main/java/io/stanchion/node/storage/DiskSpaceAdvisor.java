@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** What fills the disk of the data directory. */
-record DiskUsage(Path directory) {
+record DiskSpaceAdvisor(Path directory) {
     /** What takes most of the space, and what an operator can do about that. */
     String advice() {
         long log = new DirectorySize(directory.resolve("raft")).bytes();

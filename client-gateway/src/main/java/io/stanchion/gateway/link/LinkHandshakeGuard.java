@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The time of a link before it is established: its deadlines, and the check of its password. Owned by the link's event loop. */
-final class LinkLogin {
-    private static final Logger log = LoggerFactory.getLogger(LinkLogin.class);
+final class LinkHandshakeGuard {
+    private static final Logger log = LoggerFactory.getLogger(LinkHandshakeGuard.class);
     private static final long REFUSAL_MILLIS = 500;
 
     private final Link link;
@@ -30,7 +30,7 @@ final class LinkLogin {
     private long chargedBytes;
     private long checkStartNanos = System.nanoTime();
 
-    LinkLogin(Link link, GatewayContext gateway, LinkEndpoint endpoint) {
+    LinkHandshakeGuard(Link link, GatewayContext gateway, LinkEndpoint endpoint) {
         this.link = link;
         this.gateway = gateway;
         this.endpoint = endpoint;

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * <p>Each connection belongs to an event loop. One loop has the connections for the log of all links, so nothing on it
  * may wait for a disk.
  */
-final class RaftLink {
-    private static final Logger log = LoggerFactory.getLogger(RaftLink.class);
+final class RaftPeerClient {
+    private static final Logger log = LoggerFactory.getLogger(RaftPeerClient.class);
     private static final long POLL_MILLIS = 500;
     private static final long SILENT_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
@@ -54,7 +54,7 @@ final class RaftLink {
      * @param logLoop for entries
      * @param isMember whether the other server still belongs to the group; idle connections to former members end
      */
-    RaftLink(
+    RaftPeerClient(
             String name,
             Supplier<InetSocketAddress> address,
             Bootstrap bootstrap,
@@ -152,7 +152,7 @@ final class RaftLink {
 
     /** For calls whose replies are ignored. */
     private static void callIdly(RaftConnection connection, RaftCallType<RaftRpcRequestProto, RaftRpcReplyProto> call) {
-        connection.call(call, RaftRpcRequestProto.getDefaultInstance(), RaftLink::onIdleReply);
+        connection.call(call, RaftRpcRequestProto.getDefaultInstance(), RaftPeerClient::onIdleReply);
     }
 
     private static void onIdleReply(@Nullable MessageLite reply, @Nullable IOException failure) {

@@ -32,11 +32,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The other server is played by the test, which reads frames and answers as it likes. */
-class RaftLinkTest {
+class RaftPeerClientTest {
 
     private final EventLoopGroup loops = new BalancedEventLoopGroup("test", 1, NioIoHandler.newFactory());
     private ServerSocket other;
-    private RaftLink link;
+    private RaftPeerClient link;
 
     @BeforeEach
     void open() throws IOException {
@@ -51,7 +51,7 @@ class RaftLinkTest {
                         connection.pipeline().addLast(new LengthFieldBasedFrameDecoder(1 << 20, 0, 4, 0, 4));
                     }
                 });
-        link = new RaftLink(
+        link = new RaftPeerClient(
                 "other",
                 () -> new InetSocketAddress(InetAddress.getLoopbackAddress(), other.getLocalPort()),
                 bootstrap,

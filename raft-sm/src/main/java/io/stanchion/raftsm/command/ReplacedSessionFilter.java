@@ -10,8 +10,8 @@ import io.stanchion.raftsm.model.MachineState;
  * session, and a late subscribe must not add a subscription without a listener. Publishes, acks and pings are safe, because they name their
  * session.
  */
-final class StaleRequestFilter {
-    private StaleRequestFilter() {}
+final class ReplacedSessionFilter {
+    private ReplacedSessionFilter() {}
 
     /**
      * Whether the session that a command was meant for has been replaced.

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** The syntax and the limits of the names, subjects and durations in JetStream requests. They come from JSON, where a client can put anything. */
-final class JetStreamNames {
+final class JetStreamFieldRules {
     static final int NAME_BYTES_MAX = 255;
     static final int DESCRIPTION_BYTES_MAX = 4096;
     static final int METADATA_BYTES_MAX = 128 << 10;
@@ -26,7 +26,7 @@ final class JetStreamNames {
     static final String SUBJECTS_LIMIT =
             "maximum allowed is " + SUBJECTS_MAX + " with " + ALL_SUBJECTS_BYTES_MAX + " bytes in total";
 
-    private JetStreamNames() {}
+    private JetStreamFieldRules() {}
 
     /** Whether a stream or a consumer may have this name, whatever its length. The name is a token of subjects. */
     static boolean isName(String name) {
@@ -60,7 +60,7 @@ final class JetStreamNames {
 
     static boolean areTooMany(List<String> patterns) {
         return patterns.size() > SUBJECTS_MAX
-                || patterns.stream().mapToLong(JetStreamNames::bytes).sum() > ALL_SUBJECTS_BYTES_MAX;
+                || patterns.stream().mapToLong(JetStreamFieldRules::bytes).sum() > ALL_SUBJECTS_BYTES_MAX;
     }
 
     /** Two of these patterns that overlap; empty if there are none. */
