@@ -87,7 +87,7 @@ class FailoverIT {
                 "moving",
                 ClusterTestBase.options().deliverAllAvailable().ackWait(Duration.ofSeconds(1)));
         ClusterTestBase.publish(session, "moving", "1");
-        received.awaitTexts("1");
+        await().until(() -> received.texts().contains("1")); // may be redelivered after a second
 
         follower.stopAbruptly();
         StanClients.awaitReconnect(session, follower);
