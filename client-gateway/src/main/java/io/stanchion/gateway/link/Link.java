@@ -97,7 +97,7 @@ public final class Link {
         this.loopContext = gateway.loopContextOf(socket.eventLoop());
         this.lingeringClose = new LingeringClose(socket);
         ConnectionLimits limits = endpoint.timeouts().applyTo(gateway.limits());
-        this.input = new LinkInput(this, socket, gateway, limits);
+        this.input = new LinkInput(this, socket, context, limits);
         this.output = new LinkOutput(this, socket, limits, gateway::nanoTime);
         this.tls = new LinkTls(this, socket, endpoint);
         this.login = new LinkHandshakeGuard(this, gateway, endpoint);

@@ -176,6 +176,12 @@ public final class LinkContext {
         links.closeAll(CloseReason.SERVER_SHUTDOWN);
     }
 
+    /** Whether this node knows two accounts of applications. The default account always exists, so it counts only if a client can log in to it. */
+    boolean hasSeveralTenants() {
+        int builtIn = server.authenticator().admitsToDefaultAccount() ? 1 : 2;
+        return accounts().all().size() - builtIn > 1;
+    }
+
     ConnectionSlots loginSlots() {
         return loginSlots;
     }

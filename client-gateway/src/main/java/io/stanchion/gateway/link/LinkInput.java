@@ -50,6 +50,7 @@ final class LinkInput implements LinkSink {
 
     private final Link link;
     private final Channel socket;
+    private final LinkContext context;
     private final GatewayContext gateway;
 
     private final LargeLinkMessageReader largeInput;
@@ -89,12 +90,18 @@ final class LinkInput implements LinkSink {
     /** What the shedder sees of the link. */
     private final class SharedLink implements LoadShedder.Source {
         @Override
-        public boolean isTenant(Subject account) {
+        public boolean mayDrop(Subject account, Subject sender) {
             LinkAccountBinding binding = link.binding(account);
             return binding != null
-                    && !binding.accountLink()
-                            .account()
-                            .equals(gateway.accounts().system());
+                    && !(sender.equals(account)
+                            && binding.accountLink()
+                                    .account()
+                                    .equals(gateway.accounts().system()));
+        }
+
+        @Override
+        public boolean hasSeveralTenants() {
+            return context.hasSeveralTenants();
         }
 
         @Override
@@ -108,19 +115,21 @@ final class LinkInput implements LinkSink {
         }
 
         @Override
-        public void onDroppingStarted(Subject account) {
+        public void onDroppingStarted(Subject account, Subject sender) {
             overloads.write(
-                    "{} - dropping messages of account {}, which arrive faster than this node delivers them and delay other accounts;"
+                    "{} - dropping messages of account {}{}, which arrive faster than this node delivers them and delay other accounts;"
                             + " slow its publishers down, or carry the account over a leaf node connection",
                     link,
-                    account);
+                    account,
+                    sender.equals(account) ? "" : " from its importer " + LinkIdentity.printable(sender.toString()));
         }
     }
 
-    LinkInput(Link link, Channel socket, GatewayContext gateway, ConnectionLimits limits) {
+    LinkInput(Link link, Channel socket, LinkContext context, ConnectionLimits limits) {
         this.link = link;
         this.socket = socket;
-        this.gateway = gateway;
+        this.context = context;
+        this.gateway = context.gateway();
 
         this.largeInput = new LargeLinkMessageReader(link, gateway, limits.writeDeadlineMillis());
         this.lineMaxBytes = LinkParser.lineMaxBytes(limits.controlLineMaxBytes());
@@ -351,8 +360,8 @@ final class LinkInput implements LinkSink {
     }
 
     @Override
-    public boolean admits(Subject account) {
-        if (peerHasSendWindows || shedder.admits(account)) {
+    public boolean admits(Subject account, Subject sender) {
+        if (peerHasSendWindows || shedder.admits(account, sender)) {
             return true;
         }
         hasNewTraffic = true;

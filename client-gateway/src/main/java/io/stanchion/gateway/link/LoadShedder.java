@@ -1,12 +1,14 @@
 package io.stanchion.gateway.link;
 
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.RequestInfoHeader;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.DoubleStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Time is divided into rounds. A round is busy if the link has spent most of it delivering messages or paused, rather than waiting for input.
  * A PING follows each busy round, and its PONG passes through the other server's queue. So the busy rounds without a PONG add up to the delay
  * that this node causes in that queue.
+ *
+ * <p>The requests of an importer travel in the exporter's account, so each account has a flow for each sender, and only its costly flows are
+ * dropped. A client can forge the sender of a message in its own account. So the flows of an account are judged together first, and those that
+ * are spared get a limited time.
  */
 final class LoadShedder {
     private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -28,16 +34,28 @@ final class LoadShedder {
     private static final long START_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
     private static final long STOP_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
+    /** The time that an account gets for its other flows, from its first drop until the delay is short again. */
+    private static final long SPARED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** Further senders in an account share one flow. */
+    private static final int FLOWS_MAX = 64;
+
+    /** A flow that has cost less is forgotten, and makes room for another. */
+    private static final long FLOW_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
+
     private final Source source;
     private final LongSupplier nanoTime;
 
     /** The tenants that have sent a message over the link. */
     private final Map<Subject, Tenant> tenants = new HashMap<>();
 
+    private @Nullable Subject firstSender;
+    private boolean hasSeenSeveralSenders;
     private @Nullable Subject currentAccount;
+    private @Nullable Subject currentSender;
 
     /** Pays for the time since {@link #chargedUntilNanos}. Null after input that is never dropped. */
-    private @Nullable Tenant current;
+    private @Nullable Flow current;
 
     private long chargedUntilNanos;
     private long roundBeganNanos;
@@ -53,26 +71,67 @@ final class LoadShedder {
 
     /** The link that is read. */
     interface Source {
-        /** False for the system account, and for an account that the link does not serve. */
-        boolean isTenant(Subject account);
+        /** False for an account that the link does not serve, and for what the system account sends itself. */
+        boolean mayDrop(Subject account, Subject sender);
+
+        /** Whether this node serves several accounts besides the system account, so that one of them may wait in the queue unseen. */
+        boolean hasSeveralTenants();
 
         long roundTripNanos();
 
         void ping(Runnable onPong);
 
-        void onDroppingStarted(Subject account);
+        void onDroppingStarted(Subject account, Subject sender);
     }
 
     private static final class Tenant {
         final Subject account;
+        final Map<Subject, Flow> flows = new HashMap<>();
+        boolean hasDroppedFlows;
 
-        /** The time that the link has spent on this account, with exponential decay. */
+        /** The time spent on flows that are not dropped, since {@link #hasDroppedFlows} was set. */
+        long sparedNanos;
+
+        Tenant(Subject account) {
+            this.account = account;
+        }
+
+        Flow flowOf(Subject sender) {
+            boolean hasRoom = flows.size() < FLOWS_MAX || sender.equals(account) || flows.containsKey(sender);
+            return flows.computeIfAbsent(
+                    hasRoom ? sender : RequestInfoHeader.UNKNOWN_ACCOUNT, key -> new Flow(this, key));
+        }
+
+        DoubleStream costsNanos() {
+            return flows.values().stream().mapToDouble(flow -> flow.costNanos);
+        }
+
+        void stopDropping() {
+            hasDroppedFlows = false;
+            sparedNanos = 0;
+            flows.values().forEach(flow -> flow.isDropped = false);
+        }
+    }
+
+    private static final class Flow {
+        final Tenant tenant;
+        final Subject sender;
+
+        /** The time that the link has spent on these messages, with exponential decay. */
         double costNanos;
 
         boolean isDropped;
 
-        Tenant(Subject account) {
-            this.account = account;
+        Flow(Tenant tenant, Subject sender) {
+            this.tenant = tenant;
+            this.sender = sender;
+        }
+
+        void charge(long nanos) {
+            costNanos += nanos;
+            if (tenant.hasDroppedFlows && !isDropped) {
+                tenant.sparedNanos += nanos;
+            }
         }
     }
 
@@ -88,18 +147,30 @@ final class LoadShedder {
         chargedUntilNanos = nanoTime.getAsLong();
     }
 
-    /** A message begins. Returns false if it must be dropped. */
-    boolean admits(Subject account) {
-        if (currentAccount == null || !account.equals(currentAccount)) {
+    /**
+     * A message begins. Returns false if it must be dropped.
+     *
+     * @param sender the importer, for a request to an imported service; otherwise the account itself
+     */
+    boolean admits(Subject account, Subject sender) {
+        if (currentAccount == null
+                || currentSender == null
+                || !account.equals(currentAccount)
+                || !sender.equals(currentSender)) {
             chargeCurrent();
             currentAccount = account;
-            current = tenants.get(account);
-            if (current == null && source.isTenant(account)) {
-                current = new Tenant(account);
-                tenants.put(account, current);
-            }
+            currentSender = sender;
+            current = source.mayDrop(account, sender) ? flowOf(account, sender) : null;
         }
-        return current == null || !current.isDropped;
+        return current == null || (!current.isDropped && current.tenant.sparedNanos < SPARED_NANOS_MAX);
+    }
+
+    private Flow flowOf(Subject account, Subject sender) {
+        if (firstSender == null) {
+            firstSender = sender;
+        }
+        hasSeenSeveralSenders |= !sender.equals(firstSender);
+        return tenants.computeIfAbsent(account, Tenant::new).flowOf(sender);
     }
 
     /** No account pays for the time of subscriptions, because dropping messages would not save it. */
@@ -122,7 +193,7 @@ final class LoadShedder {
     private void chargeCurrent() {
         long now = nanoTime.getAsLong();
         if (current != null) {
-            current.costNanos += Math.min(now - chargedUntilNanos, STEP_NANOS_MAX);
+            current.charge(Math.min(now - chargedUntilNanos, STEP_NANOS_MAX));
             roundBusyNanos += now - chargedUntilNanos;
         }
         chargedUntilNanos = now;
@@ -133,22 +204,35 @@ final class LoadShedder {
         long lengthNanos = isBusy ? Math.min(elapsedNanos, STEP_NANOS_MAX) : elapsedNanos;
         roundTripNanosMin = Math.min(roundTripNanosMin, source.roundTripNanos());
         setDelay(isBusy ? delayNanos + lengthNanos : Math.max(0, delayNanos - lengthNanos));
-        if (isBusy && delayNanos - roundTripNanosMin >= START_NANOS && tenants.size() > 1) {
+        if (isBusy
+                && delayNanos - roundTripNanosMin >= START_NANOS
+                && (hasSeenSeveralSenders || source.hasSeveralTenants())) {
             dropCostliest();
         }
         if (delayNanos > 0) {
             probe(lengthNanos);
         }
         double decay = Math.exp(-(double) lengthNanos / START_NANOS);
-        tenants.values().forEach(tenant -> tenant.costNanos *= decay);
+        for (Tenant tenant : tenants.values()) {
+            tenant.flows.values().forEach(flow -> flow.costNanos *= decay);
+            tenant.flows
+                    .values()
+                    .removeIf(flow -> flow.costNanos < FLOW_NANOS_MIN && !flow.isDropped && flow != current);
+        }
     }
 
     /** The cost of a dropped account decays slowly, so the other accounts have time to catch up before one of them is the costliest. */
     private void dropCostliest() {
-        Tenant costliest = Collections.max(tenants.values(), Comparator.comparingDouble(tenant -> tenant.costNanos));
-        if (!costliest.isDropped) {
-            costliest.isDropped = true;
-            source.onDroppingStarted(costliest.account);
+        Tenant costliest = Collections.max(
+                tenants.values(),
+                Comparator.comparingDouble(tenant -> tenant.costsNanos().sum()));
+        costliest.hasDroppedFlows = true;
+        double costlyNanos = costliest.costsNanos().max().orElse(0) / 2;
+        for (Flow flow : costliest.flows.values()) {
+            if (!flow.isDropped && flow.costNanos >= costlyNanos) {
+                flow.isDropped = true;
+                source.onDroppingStarted(costliest.account, flow.sender);
+            }
         }
     }
 
@@ -165,7 +249,7 @@ final class LoadShedder {
     private void setDelay(long nanos) {
         delayNanos = nanos;
         if (delayNanos - roundTripNanosMin <= STOP_NANOS) {
-            tenants.values().forEach(tenant -> tenant.isDropped = false);
+            tenants.values().forEach(Tenant::stopDropping);
         }
     }
 }

@@ -89,6 +89,11 @@ public final class Authenticator {
         return before == null || (before.equals(User.ANONYMOUS) && hasUsers());
     }
 
+    /** Whether any client can log in to the default account. */
+    public boolean admitsToDefaultAccount() {
+        return areOpen() || users.stream().anyMatch(user -> user.account().equals(User.ANONYMOUS.account()));
+    }
+
     /** Whether the configuration has users. Without them, everyone may connect, or clients log in with JWTs. */
     public boolean hasUsers() {
         return !users.isEmpty();

@@ -30,13 +30,19 @@ class LoadShedderTest {
     private long roundTripMillis;
     private long transferMillis;
     private int pings;
+    private boolean hasSeveralTenants;
 
     private final LoadShedder shedder = new LoadShedder(new Peer(), () -> TimeUnit.MILLISECONDS.toNanos(nowMillis));
 
     private final class Peer implements LoadShedder.Source {
         @Override
-        public boolean isTenant(Subject account) {
-            return !account.equals(SYSTEM);
+        public boolean mayDrop(Subject account, Subject sender) {
+            return !sender.equals(SYSTEM);
+        }
+
+        @Override
+        public boolean hasSeveralTenants() {
+            return hasSeveralTenants;
         }
 
         @Override
@@ -51,8 +57,8 @@ class LoadShedderTest {
         }
 
         @Override
-        public void onDroppingStarted(Subject account) {
-            reported.add(account);
+        public void onDroppingStarted(Subject account, Subject sender) {
+            reported.add(sender);
         }
     }
 
@@ -65,6 +71,44 @@ class LoadShedderTest {
 
         assertThat(dropped).containsOnly(HEAVY);
         assertThat(reported).containsOnly(HEAVY);
+        assertThat(longestWaitMillis.get(OTHER)).isLessThan(1000);
+    }
+
+    @Test
+    void shouldDelayTheFirstMessageOfAnotherAccountByLessThanASecond() {
+        hasSeveralTenants = true;
+        sendEvery10Millis(HEAVY, 5000, 30);
+        send(OTHER, 4000, 1);
+        readAll();
+
+        assertThat(longestWaitMillis.get(OTHER)).isLessThan(1000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"EXPORTER", "SYS"})
+    void shouldDropOnlyTheRequestsOfTheImporterThatFloods(String name) {
+        Subject exporter = Subject.of(name);
+        for (int at = 0; at < 20_000; at += 10) {
+            send(exporter, HEAVY, at, 30);
+            send(exporter, OTHER, at, 1);
+            send(exporter, at, 1);
+        }
+        readAll();
+
+        assertThat(dropped).containsOnly(HEAVY);
+        assertThat(longestWaitMillis.get(OTHER)).isLessThan(1000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 100, 300})
+    void shouldProtectOthersFromAFloodThatKeepsChangingItsSender(int periodMillis) {
+        for (int at = 0; at < 20_000; at += 10) {
+            send(HEAVY, Subject.of("FORGED" + at / periodMillis), at, 30);
+        }
+        sendEvery10Millis(OTHER, 20_000, 3);
+        readAll();
+
+        assertThat(dropped).doesNotContain(OTHER);
         assertThat(longestWaitMillis.get(OTHER)).isLessThan(1000);
     }
 
@@ -166,12 +210,16 @@ class LoadShedderTest {
     }
 
     private void send(Subject account, long atMillis, long costMillis) {
+        send(account, account, atMillis, costMillis);
+    }
+
+    private void send(Subject account, Subject sender, long atMillis, long costMillis) {
         queue.add(new Input(atMillis, () -> {
-            longestWaitMillis.merge(account, nowMillis - atMillis, Math::max);
-            if (shedder.admits(account)) {
+            longestWaitMillis.merge(sender, nowMillis - atMillis, Math::max);
+            if (shedder.admits(account, sender)) {
                 nowMillis += costMillis;
             } else {
-                dropped.add(account);
+                dropped.add(sender);
             }
         }));
     }

@@ -3,14 +3,21 @@ package io.stanchion.gateway.core.account;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The header {@code Nats-Request-Info}, which names the client of a request to an imported service. The caller releases the content of each
  * result. A large payload is not copied.
  */
 public final class RequestInfoHeader {
+    /** Stands for an importer whose name is not known. No account has this name, because it contains a space. */
+    public static final Subject UNKNOWN_ACCOUNT = Subject.of("(not known)");
+
+    private static final String ACCOUNT_FIELD = "\"acc\":\"";
+    private static final int ACCOUNT_LENGTH_MAX = 256;
     private static final String INFO = "Nats-Request-Info: ";
     private static final String VERSION = "NATS/1.0";
     private static final String LINE_END = "\r\n";
@@ -26,6 +33,23 @@ public final class RequestInfoHeader {
     /** Whether the message has come through an import, which has added the header. */
     public static boolean isIn(Message message) {
         return message.sender() instanceof ImportedService.Requester;
+    }
+
+    /**
+     * Returns the importer that a header block names, or null without this header. A server appends its header, so the last one counts. A
+     * message that has passed no import can have a header of its client, so the result must grant no rights.
+     */
+    public static @Nullable Subject importerIn(String headers) {
+        int lineAt = headers.contains(INFO) ? headers.lastIndexOf(LINE_END + INFO) : -1;
+        if (lineAt < 0) {
+            return null;
+        }
+        int fieldAt = headers.indexOf(ACCOUNT_FIELD, lineAt);
+        int start = fieldAt + ACCOUNT_FIELD.length();
+        int end = fieldAt < 0 ? -1 : headers.indexOf('"', start);
+        return end < 0 || end - start > ACCOUNT_LENGTH_MAX
+                ? UNKNOWN_ACCOUNT
+                : Subject.of(headers.substring(start, end));
     }
 
     /** The message as its client has sent it. */

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.util.ReferenceCountUtil;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.RequestInfoHeader;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.link.wire.LinkSink.Violation;
 import io.stanchion.gateway.wire.DecimalCodec;
@@ -11,6 +12,8 @@ import io.stanchion.gateway.wire.IncrementalParser;
 import io.stanchion.gateway.wire.LargePayloadCollector;
 import io.stanchion.gateway.wire.NatsLineEncoder;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +53,8 @@ public final class LinkParser extends IncrementalParser<LinkSink> {
     private enum State {
         CONTROL_LINE, // LMSG foo 5\r\n <here> hello\r\n
         PAYLOAD, // hello\r\n <here>
+        /** Waits for the headers, which name the sender. They stay in the input. */
+        HEADERS,
         LARGE_PAYLOAD,
         SKIPPED_PAYLOAD
     }
@@ -93,6 +98,7 @@ public final class LinkParser extends IncrementalParser<LinkSink> {
     protected boolean step(ByteBuf in, LinkSink sink) {
         return switch (state) {
             case CONTROL_LINE -> readControlLine(in, sink);
+            case HEADERS -> peekAtHeaders(in, sink);
             case PAYLOAD -> readPayload(in, sink);
             case LARGE_PAYLOAD -> readLargePayload(in, sink);
             case SKIPPED_PAYLOAD -> readSkippedPayload(in);
@@ -101,7 +107,11 @@ public final class LinkParser extends IncrementalParser<LinkSink> {
 
     @Override
     protected int awaitedBytes() {
-        return state == State.PAYLOAD ? frame.contentLength() + CRLF_BYTES : UP_TO_LINE_END;
+        return switch (state) {
+            case HEADERS -> frame.headerBytes();
+            case PAYLOAD -> frame.contentLength() + CRLF_BYTES;
+            case CONTROL_LINE, LARGE_PAYLOAD, SKIPPED_PAYLOAD -> UP_TO_LINE_END;
+        };
     }
 
     @Override
@@ -199,16 +209,44 @@ public final class LinkParser extends IncrementalParser<LinkSink> {
             return;
         }
         Subject account = frame.account();
-        if (account != null && !sink.admits(account)) {
+        if (account != null && frame.headerBytes() == 0 && !sink.admits(account, account)) {
             skipPayload();
         } else if (!frame.readSubjects(line, prefixCount, sizeCount)) {
             failArguments(verb, sink);
         } else if (frame.contentLength() > sink.payloadMaxBytes()) {
             skipPayload();
             sink.onOversized(frame);
+        } else if (account == null || frame.headerBytes() == 0) {
+            beginPayload();
+        } else if (frame.headerBytes() > ChunkedBuffer.SMALL_BYTES_MAX) {
+            admitOrSkip(RequestInfoHeader.UNKNOWN_ACCOUNT, sink);
         } else {
-            state = frame.contentLength() > ChunkedBuffer.SMALL_BYTES_MAX ? State.LARGE_PAYLOAD : State.PAYLOAD;
+            state = State.HEADERS;
         }
+    }
+
+    private boolean peekAtHeaders(ByteBuf in, LinkSink sink) {
+        if (in.readableBytes() < frame.headerBytes()) {
+            return false;
+        }
+        admitOrSkip(
+                RequestInfoHeader.importerIn(
+                        in.toString(in.readerIndex(), frame.headerBytes(), StandardCharsets.UTF_8)),
+                sink);
+        return true;
+    }
+
+    private void admitOrSkip(@Nullable Subject importer, LinkSink sink) {
+        Subject account = Objects.requireNonNull(frame.account());
+        if (sink.admits(account, importer == null ? account : importer)) {
+            beginPayload();
+        } else {
+            skipPayload();
+        }
+    }
+
+    private void beginPayload() {
+        state = frame.contentLength() > ChunkedBuffer.SMALL_BYTES_MAX ? State.LARGE_PAYLOAD : State.PAYLOAD;
     }
 
     private boolean readPayload(ByteBuf in, LinkSink sink) {

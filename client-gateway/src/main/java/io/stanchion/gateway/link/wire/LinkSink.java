@@ -22,8 +22,12 @@ public interface LinkSink {
 
     void onInterest(InterestLine line);
 
-    /** Asked once for each message that names an account. After false, the parser skips the message without reading its subject. */
-    boolean admits(Subject account);
+    /**
+     * Asked once for each message that names an account. After false, the parser skips the message.
+     *
+     * @param sender the importer that the headers name; without one, the account itself
+     */
+    boolean admits(Subject account, Subject sender);
 
     /** The frame is valid only during this call. */
     void onMessage(MessageFrame frame);

@@ -52,7 +52,34 @@ class InboundFloodTest {
     }
 
     @Test
-    void shouldDropNothingIfNoOtherAccountUsesTheLink() throws Exception {
+    void shouldDropTheFloodBeforeAnotherAccountHasSentItsFirstMessage() throws Exception {
+        ReferenceServer far = startFar(Version.LATEST);
+        TestNode near = named("near").dialling("far", farPort).start(resources);
+        resources.connect(near.clientPort(), "B");
+
+        Traffic.sync(flood(far.port(), near), resources.connect(near.clientPort(), "A"));
+
+        assertThat(delivered).hasValueBetween(1, 1000);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Version.class)
+    void shouldDropTheFloodOfAnImporterAndNoMessageOfTheExporter(Version version) throws Exception {
+        ReferenceServer far = startFar(version);
+        TestNode near = named("near").dialling("far", farPort).start(resources);
+        Connection from = resources.connect(far.port(), "A");
+        Connection to = resources.connect(near.clientPort(), "A");
+        Subscription news = to.subscribe("news");
+
+        flood(far.port(), near, "SHOP").flush(TIMEOUT);
+
+        List<String> sent = Traffic.publish(from, "news", to);
+        assertThat(Traffic.take(news)).isEqualTo(sent);
+        assertThat(delivered).hasValueBetween(1, 1000);
+    }
+
+    @Test
+    void shouldDropNothingIfTheNodeHasNoOtherAccount() throws Exception {
         ReferenceServer far = startFar(Version.LATEST);
         TestNode near = named("near").dialling("far", farPort).start(resources);
 
@@ -74,7 +101,11 @@ class InboundFloodTest {
     private ReferenceServer startFar(Version version) throws Exception {
         return resources.add(ReferenceServer.start(version, "far-1", """
                 no_auth_user: A
-                accounts { A { users: [{ user: A, password: p }] }, B { users: [{ user: B, password: p }] } }
+                accounts {
+                  A { users: [{ user: A, password: p }], exports: [{ service: flood }] }
+                  B { users: [{ user: B, password: p }] }
+                  SHOP { users: [{ user: SHOP, password: p }], imports: [{ service: { account: A, subject: flood } }] }
+                }
                 gateway { name: far, listen: "127.0.0.1:%d" }
                 """.formatted(farPort)));
     }
@@ -93,14 +124,18 @@ class InboundFloodTest {
 
     /** Returns the publisher. */
     private Connection flood(int farClientPort, TestNode near) throws Exception {
-        Connection from = resources.connect(farClientPort, "A");
+        return flood(farClientPort, near, "A");
+    }
+
+    private Connection flood(int farClientPort, TestNode near, String user) throws Exception {
+        Connection from = resources.connect(farClientPort, user);
         Connection to = resources.connect(near.clientPort(), "A");
         near.server
                 .accounts()
                 .named("A")
                 .router()
                 .subscribe(Subject.of("flood"), null, SubscriptionScope.CLUSTER, this::deliverSlowly);
-        Traffic.sync(from, to);
+        Traffic.sync(resources.connect(farClientPort, "A"), to);
         for (int i = 0; i < MESSAGES; i++) {
             from.publish("flood", null);
         }

@@ -92,6 +92,22 @@ class LinkParserTest {
     }
 
     @Test
+    void shouldTakeTheSenderFromTheLastRequestInfoHeader() {
+        String kept = requestFrom("DROPPED", "SHOP");
+        assertThat(parse(LinkProtocol.ROUTE, requestFrom("DROPPED") + requestFrom("SHOP", "DROPPED") + kept))
+                .containsExactly(lines(kept));
+    }
+
+    private static String requestFrom(String... importers) {
+        StringBuilder headers = new StringBuilder("NATS/1.0~");
+        for (String importer : importers) {
+            headers.append("Nats-Request-Info: {\"id\":7,\"acc\":\"%s\"}~".formatted(importer));
+        }
+        int headerBytes = lines(headers + "~").length();
+        return "HMSG A a %d %d~%s~x~".formatted(headerBytes, headerBytes + 1, headers);
+    }
+
+    @Test
     void shouldReadLongLinesUpToTheLimit() {
         String longest = "LMSG " + "a".repeat(RecordedOperations.LINE_MAX_BYTES - 9) + " 1~x~";
         assertThat(parse(LinkProtocol.LEAF, longest)).containsExactly(lines(longest));

@@ -13,7 +13,7 @@ import java.util.List;
 /** Parses bytes, and keeps each operation as the text that {@link LinkWriter} makes of it. */
 final class RecordedOperations implements LinkSink {
     static final int LINE_MAX_BYTES = 600;
-    static final int PAYLOAD_MAX_BYTES = 40;
+    static final int PAYLOAD_MAX_BYTES = 100;
 
     final List<String> operations = new ArrayList<>();
     int carriedBytesMax;
@@ -88,8 +88,8 @@ final class RecordedOperations implements LinkSink {
     }
 
     @Override
-    public boolean admits(Subject account) {
-        return !account.equals(Subject.of("DROPPED"));
+    public boolean admits(Subject account, Subject sender) {
+        return !sender.equals(Subject.of("DROPPED"));
     }
 
     @Override
