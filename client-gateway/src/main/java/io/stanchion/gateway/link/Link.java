@@ -257,7 +257,7 @@ public final class Link {
         return streaming.get();
     }
 
-    /** Takes {@code headers} and {@code max_payload} from an INFO or CONNECT. Headers are cut off unless the other server supports them. */
+    /** Takes {@code headers}, {@code max_payload} and the kind of receipts from an INFO or CONNECT. Unsupported headers are cut off. */
     public void acceptPeerLimits(LinkJson infoOrConnect) {
         output.acceptPeerLimits(infoOrConnect, gateway.limits().payloadMaxBytes());
     }

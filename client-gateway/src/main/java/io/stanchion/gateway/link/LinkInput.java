@@ -73,9 +73,6 @@ final class LinkInput implements LinkSink {
     /** Whether the last read has filled its buffer. The socket then has more input, which waits for the event loop and not for the network. */
     private boolean wasReadFull;
 
-    /** Whether the other server is a Stanchion node, which pauses the publishers of a flooding account itself. */
-    private boolean peerHasSendWindows;
-
     /** Why the socket has failed or closed; null while it works. */
     private volatile @Nullable CloseReason lostReason;
 
@@ -324,7 +321,6 @@ final class LinkInput implements LinkSink {
         if (!link.isDialled() && !hasReadConnect) {
             onViolation(Violation.NOT_LOGGED_IN, "INFO before CONNECT");
         } else if (checkHandshakeLength() && checkClusterName(info)) {
-            peerHasSendWindows |= !hasReadInfo && info.text("go").equals("java");
             hasReadInfo = true;
             link.dialect().onInfo(info);
         }
@@ -361,7 +357,7 @@ final class LinkInput implements LinkSink {
 
     @Override
     public boolean admits(Subject account, Subject sender) {
-        if (peerHasSendWindows || shedder.admits(account, sender)) {
+        if (shedder.admits(account, sender)) {
             return true;
         }
         hasNewTraffic = true;

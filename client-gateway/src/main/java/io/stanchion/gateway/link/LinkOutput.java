@@ -17,7 +17,6 @@ import io.stanchion.gateway.link.wire.LinkParser;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.link.wire.LinkWriter;
 import io.stanchion.gateway.service.RateLimitedLogger;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -53,7 +52,7 @@ final class LinkOutput {
 
     private final Link link;
     private final SendWindows windows;
-    private final ArrayDeque<Receipt> receipts = new ArrayDeque<>();
+    private final LinkReceipts receipts;
     private final OutboundBuffer outbound;
     private final LinkWriter writer;
     private final int lineMaxBytes;
@@ -61,8 +60,27 @@ final class LinkOutput {
     private volatile boolean withHeaders;
     private volatile long payloadMaxBytes = Long.MAX_VALUE;
 
-    /** Bytes that leave their window when the socket has taken the output up to this position. */
-    private record Receipt(long position, Window window, long bytes) {}
+    private final class ReceiptTarget implements LinkReceipts.Target {
+        @Override
+        public long writtenPosition() {
+            return outbound.writtenPosition();
+        }
+
+        @Override
+        public long roundTripNanos() {
+            return link.roundTripNanos();
+        }
+
+        @Override
+        public void ping(Runnable onPong) {
+            link.pings().ping(onPong);
+        }
+
+        @Override
+        public void schedule(Runnable task, long delayMillis) {
+            var unused = link.schedule(task, delayMillis);
+        }
+    }
 
     LinkOutput(Link link, Channel socket, ConnectionLimits limits, LongSupplier nanoTime) {
         this.link = link;
@@ -73,7 +91,8 @@ final class LinkOutput {
         this.windows = new SendWindows(
                 limits.pendingMaxBytes(), limits.pendingMaxBytes() / windowPart, () -> false, overdueNanos, nanoTime);
         this.outbound = new OutboundBuffer(socket, link.loopContext(), limits, link::abort);
-        outbound.onProgress(this::releaseWritten);
+        this.receipts = new LinkReceipts(new ReceiptTarget(), nanoTime);
+        outbound.onProgress(receipts::releaseDue);
         this.writer = new LinkWriter(link.protocol());
         this.lineMaxBytes = LinkParser.lineMaxBytes(limits.controlLineMaxBytes());
     }
@@ -94,15 +113,7 @@ final class LinkOutput {
     private void onAppended(Window window, int itemBytes) {
         long awaited = window.onSent(itemBytes);
         if (awaited > 0) {
-            receipts.add(new Receipt(outbound.endPosition(), window, awaited));
-            releaseWritten();
-        }
-    }
-
-    private void releaseWritten() {
-        while (!receipts.isEmpty() && receipts.element().position <= outbound.writtenPosition()) {
-            Receipt written = receipts.remove();
-            written.window.release(written.bytes);
+            receipts.add(outbound.endPosition(), window, awaited);
         }
     }
 
@@ -119,6 +130,10 @@ final class LinkOutput {
     /** A leaf node ends its link at a message above its limit, and does not tell that limit in CONNECT. Most likely it is this node's. */
     void acceptPeerLimits(LinkJson json, int ownPayloadMaxBytes) {
         withHeaders = json.flag("headers");
+        if (link.protocol().namesAccount() && json.flag(LinkReceipts.INFO_FLAG)) {
+            receipts.awaitPongs();
+            windows.adaptToReceipts(receipts::shortestRoundTripNanos);
+        }
         long told = json.number("max_payload");
         if (told > 0 && link.protocol() != LinkProtocol.ROUTE) {
             payloadMaxBytes = told;

@@ -10,8 +10,8 @@ import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The PINGs of one link: those of its {@link PingTimer} and {@link LoadShedder}, and those for {@link Link#roundTrip}. PONGs come in the order
- * of the PINGs. Owned by the link's event loop.
+ * The PINGs of one link: those of its {@link PingTimer}, {@link LoadShedder} and {@link LinkReceipts}, and those for {@link Link#roundTrip}.
+ * PONGs come in the order of the PINGs. Owned by the link's event loop.
  */
 final class LinkPings implements PingTimer.Target {
     /** The heap that is charged for a PING without a PONG, with the work that waits for it. */

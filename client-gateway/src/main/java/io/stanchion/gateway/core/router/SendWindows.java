@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Divides the queue to another node or server between the accounts. Each account has a small window, beyond which its publishers wait. So the
@@ -31,6 +32,9 @@ public final class SendWindows {
 
     private static final int RECEIPTS_PER_WINDOW = 4;
 
+    /** In windows: the most that counts as in transit. Socket buffers hold about as much. */
+    private static final int TRANSIT_FACTOR = 4;
+
     private final long bytesMax;
     private final long windowBytes;
     private final BooleanSupplier isSilent;
@@ -39,6 +43,9 @@ public final class SendWindows {
     private final AtomicLong totalBytes = new AtomicLong();
     private final Map<String, OfAccount> accounts = new ConcurrentHashMap<>();
     private volatile boolean isClosed;
+
+    /** Null if the windows have a fixed size. */
+    private volatile @Nullable LongSupplier roundTripNanos;
 
     /** @param isSilent whether the receiver seems to be frozen or cut off */
     public SendWindows(long bytesMax, long windowBytes, BooleanSupplier isSilent) {
@@ -53,6 +60,11 @@ public final class SendWindows {
         this.bytesMax = bytesMax;
         this.windowBytes = windowBytes;
         this.isSilent = isSilent;
+    }
+
+    /** Gives each new window an {@link AdaptiveLimit}. The sending thread must then release the receipts itself, in order. */
+    public void adaptToReceipts(LongSupplier shortestRoundTripNanos) {
+        roundTripNanos = shortestRoundTripNanos;
     }
 
     public OfAccount of(String account) {
@@ -112,7 +124,12 @@ public final class SendWindows {
         /** Since when the window has held at least the bytes of one receipt. */
         private volatile long behindSinceNanos;
 
-        private Window() {}
+        private final @Nullable AdaptiveLimit limit;
+
+        private Window() {
+            LongSupplier roundTrip = roundTripNanos;
+            limit = roundTrip == null ? null : new AdaptiveLimit(roundTrip, nanoTime);
+        }
 
         /** False if a message must be dropped. Only senders that cannot wait get this far. */
         public boolean hasRoom() {
@@ -121,19 +138,29 @@ public final class SendWindows {
 
         public void add(int itemBytes) {
             change(itemBytes);
+            if (limit != null) {
+                limit.add();
+            }
             Backpressure.onAdded(this, itemBytes);
         }
 
         /** Returns the bytes for which the caller must now ask a receipt, and then call {@link #release}; mostly 0. Sending thread. */
         public long onSent(int itemBytes) {
             uncountedBytes += itemBytes;
-            long awaited = uncountedBytes >= windowBytes / RECEIPTS_PER_WINDOW ? uncountedBytes : 0;
+            boolean isDue = uncountedBytes >= windowBytes / RECEIPTS_PER_WINDOW;
+            if (limit != null) {
+                isDue = limit.onSent(isDue);
+            }
+            long awaited = isDue ? uncountedBytes : 0;
             uncountedBytes -= awaited;
             change(awaited - itemBytes);
             return awaited;
         }
 
         public void release(long receivedBytes) {
+            if (limit != null) {
+                limit.onReceipt(receivedBytes);
+            }
             change(-receivedBytes);
         }
 
@@ -150,7 +177,8 @@ public final class SendWindows {
         }
 
         private boolean exceeds(int windows) {
-            return bytes.get() >= windows * windowBytes;
+            long transitBytes = limit == null ? 0 : Math.min(limit.transitBytes(), TRANSIT_FACTOR * windowBytes);
+            return bytes.get() - transitBytes >= windows * windowBytes || (limit != null && limit.exceeds(windows));
         }
 
         private boolean pausesAt(int windows) {

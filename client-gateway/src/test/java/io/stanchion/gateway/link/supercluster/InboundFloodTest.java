@@ -24,16 +24,16 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Account A of another cluster sends a burst of messages. Each takes this node a millisecond, as a large fan-out would. */
+/** Account A of another cluster sends a burst of messages. Each takes this node some time, as a large fan-out would. */
 @InSuite(Suite.LINKS)
 class InboundFloodTest {
-    private static final int MESSAGES = 2000;
-
     @RegisterExtension
     private final Resources resources = new Resources();
 
     private final int farPort = LoopbackPorts.free(1);
     private final AtomicInteger delivered = new AtomicInteger();
+    private int messages = 2000;
+    private int deliveryMicros = 1000;
 
     @ParameterizedTest
     @EnumSource(Version.class)
@@ -47,7 +47,7 @@ class InboundFloodTest {
         assertThat(near.links().stream()
                         .mapToLong(link -> link.traffic().inDropped())
                         .sum())
-                .isEqualTo(MESSAGES - delivered.get());
+                .isEqualTo(messages - delivered.get());
         Traffic.sync(resources.connect(far.port(), "A"), resources.connect(near.clientPort(), "A"));
     }
 
@@ -85,17 +85,31 @@ class InboundFloodTest {
 
         Traffic.sync(flood(far.port(), near), resources.connect(near.clientPort(), "A"));
 
-        assertThat(delivered).hasValue(MESSAGES);
+        assertThat(delivered).hasValue(messages);
     }
 
     @Test
-    void shouldDropNothingFromAnotherStanchionCluster() throws Exception {
+    void shouldDropTheFloodOfAnotherStanchionClusterIfOneWindowTakesTooLong() throws Exception {
+        messages = 500;
+        deliveryMicros = 4000;
         TestNode far = named("far").start(resources);
         TestNode near = named("near").dialling("far", far.port()).start(resources);
 
         floodAheadOfAnotherAccount(far.clientPort(), near);
 
-        assertThat(delivered).hasValue(MESSAGES);
+        assertThat(delivered).hasValueBetween(1, 250);
+    }
+
+    @Test
+    void shouldPauseThePublisherOfAnotherStanchionClusterAndDropNothing() throws Exception {
+        messages = 20_000;
+        deliveryMicros = 100;
+        TestNode far = named("far").start(resources);
+        TestNode near = named("near").dialling("far", far.port()).start(resources);
+
+        floodAheadOfAnotherAccount(far.clientPort(), near);
+
+        assertThat(delivered).hasValue(messages);
     }
 
     private ReferenceServer startFar(Version version) throws Exception {
@@ -136,7 +150,7 @@ class InboundFloodTest {
                 .router()
                 .subscribe(Subject.of("flood"), null, SubscriptionScope.CLUSTER, this::deliverSlowly);
         Traffic.sync(resources.connect(farClientPort, "A"), to);
-        for (int i = 0; i < MESSAGES; i++) {
+        for (int i = 0; i < messages; i++) {
             from.publish("flood", null);
         }
         return from;
@@ -144,7 +158,7 @@ class InboundFloodTest {
 
     private boolean deliverSlowly(Message unused) {
         long beganNanos = System.nanoTime();
-        while (System.nanoTime() - beganNanos < TimeUnit.MILLISECONDS.toNanos(1)) {
+        while (System.nanoTime() - beganNanos < TimeUnit.MICROSECONDS.toNanos(deliveryMicros)) {
             Thread.onSpinWait();
         }
         delivered.incrementAndGet();

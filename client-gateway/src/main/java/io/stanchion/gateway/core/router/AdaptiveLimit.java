@@ -1,0 +1,82 @@
+package io.stanchion.gateway.core.router;
+
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/**
+ * Adapts one send window to the rate at which its receipts return, because the bytes of a message do not tell how long the receiver takes for it.
+ * Any thread may add and read; the sending thread calls the other methods.
+ */
+final class AdaptiveLimit {
+    private static final int ITEMS_MIN = 512;
+    private static final int ITEMS_PER_RECEIPT = 256;
+
+    /** Beyond the minimum, the window holds what the receiver handles in this time and one round trip. */
+    private static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** After this time without a receipt, the window starts again at the minimum. */
+    private static final long RATE_VALID_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final LongSupplier roundTripNanos;
+    private final LongSupplier nanoTime;
+    private final AtomicLong items = new AtomicLong();
+    private final ArrayDeque<PendingReceipt> pending = new ArrayDeque<>();
+    private int uncountedItems;
+    private long confirmedItems;
+    private long confirmedBytes;
+    private volatile long itemsMax = ITEMS_MIN;
+    private volatile long transitBytes;
+    private volatile long measuredNanos;
+
+    /** Has the totals from the time when the receipt was requested. */
+    private record PendingReceipt(int items, long sentNanos, long confirmedItems, long confirmedBytes) {}
+
+    AdaptiveLimit(LongSupplier roundTripNanos, LongSupplier nanoTime) {
+        this.roundTripNanos = roundTripNanos;
+        this.nanoTime = nanoTime;
+    }
+
+    void add() {
+        items.incrementAndGet();
+    }
+
+    /** Returns whether a receipt must follow this item. Items count again once a receipt is requested for them, as their bytes do. */
+    boolean onSent(boolean isDueByBytes) {
+        if (++uncountedItems < ITEMS_PER_RECEIPT && !isDueByBytes) {
+            items.decrementAndGet();
+            return false;
+        }
+        items.addAndGet(uncountedItems - 1L);
+        pending.add(new PendingReceipt(uncountedItems, nanoTime.getAsLong(), confirmedItems, confirmedBytes));
+        uncountedItems = 0;
+        return true;
+    }
+
+    /** The rate is measured over the whole wait for the receipt, so receipts that arrive together do not inflate it. */
+    void onReceipt(long bytes) {
+        PendingReceipt receipt = pending.remove();
+        confirmedItems += receipt.items;
+        confirmedBytes += bytes;
+        long now = nanoTime.getAsLong();
+        long roundTrip = roundTripNanos.getAsLong();
+        double waitedNanos = (double) Math.max(now - receipt.sentNanos, Math.max(1, roundTrip));
+        itemsMax = ITEMS_MIN
+                + Math.round((confirmedItems - receipt.confirmedItems) / waitedNanos * (roundTrip + QUEUE_NANOS));
+        transitBytes = Math.round((confirmedBytes - receipt.confirmedBytes) / waitedNanos * roundTrip);
+        measuredNanos = now;
+        items.addAndGet(-receipt.items);
+    }
+
+    boolean exceeds(int windows) {
+        long itemsPerWindow = items.get() / windows;
+        return itemsPerWindow >= ITEMS_MIN
+                && (itemsPerWindow >= itemsMax || nanoTime.getAsLong() - measuredNanos > RATE_VALID_NANOS);
+    }
+
+    /** The bytes that are on the network and in no queue: the bandwidth-delay product. */
+    long transitBytes() {
+        return transitBytes;
+    }
+}

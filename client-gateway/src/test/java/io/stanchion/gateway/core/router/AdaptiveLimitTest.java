@@ -1,0 +1,49 @@
+package io.stanchion.gateway.core.router;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class AdaptiveLimitTest {
+    private long nanos;
+    private final SendWindows windows = new SendWindows(64 << 20, 1 << 20, () -> false, Long.MAX_VALUE, () -> nanos);
+
+    @ParameterizedTest
+    @CsvSource({"0, 64, 1, 16384", "0, 64, 50, 2560", "0, 64, 500, 768", "0, 262144, 1, 4", "100, 262144, 1, 20"})
+    void shouldFitTheWindowToTheReceiverAndTheRoundTrip(int roundTripMillis, int bytes, int costMicros, int expected) {
+        windows.adaptToReceipts(() -> MILLISECONDS.toNanos(roundTripMillis));
+        for (int i = 0; i < 20; i++) {
+            sendWindow(roundTripMillis, bytes, costMicros);
+        }
+
+        assertThat(sendWindow(roundTripMillis, bytes, costMicros)).isEqualTo(expected);
+    }
+
+    @Test
+    void shouldStartSmallAlsoAfterAPause() {
+        windows.adaptToReceipts(() -> 0);
+        assertThat(sendWindow(0, 64, 1)).isEqualTo(512);
+
+        nanos += MILLISECONDS.toNanos(1001);
+
+        assertThat(sendWindow(0, 64, 1)).isEqualTo(512);
+    }
+
+    /** Fills the window, and then confirms all of it at once. Returns the number of messages. */
+    private int sendWindow(int roundTripMillis, int bytes, int costMicros) {
+        SendWindows.Window window = windows.of("A").plain();
+        List<Long> awaited = new ArrayList<>();
+        while (!window.isCongested()) {
+            window.add(bytes);
+            awaited.add(window.onSent(bytes));
+        }
+        nanos += MILLISECONDS.toNanos(roundTripMillis) + 1000L * costMicros * awaited.size();
+        awaited.stream().filter(receipt -> receipt > 0).forEach(window::release);
+        return awaited.size();
+    }
+}
