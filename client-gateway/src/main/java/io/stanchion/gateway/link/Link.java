@@ -445,6 +445,10 @@ public final class Link {
         return bindings.values();
     }
 
+    LinkContext context() {
+        return context;
+    }
+
     LinkMemory memory() {
         return memory;
     }

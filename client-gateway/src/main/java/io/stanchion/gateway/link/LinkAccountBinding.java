@@ -14,26 +14,34 @@ import io.stanchion.gateway.core.flow.TimeSliceScheduler;
 import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.core.router.InterestFilter;
 import io.stanchion.gateway.core.router.LinkPeer;
+import io.stanchion.gateway.core.router.RouterLink;
 import io.stanchion.gateway.core.router.SendWindows;
 import io.stanchion.gateway.core.router.SubjectMatch;
 import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.MessageFrame;
+import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.proto.Login;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Joins a link to the router of one account, in both directions. The interest that the other server announces is charged to the link.
+ * Joins a link to the router of one account, in both directions. The interest that the other server announces is charged to a leaf link, and to the
+ * account on other links.
  *
  * <p>The link's event loop passes input in. Any thread may call the other methods.
  */
 public final class LinkAccountBinding {
+    private static final Logger log = LoggerFactory.getLogger(LinkAccountBinding.class);
+    private static final RateLimitedLogger overflows = new RateLimitedLogger(log::warn);
+
     /** An upper bound for the objects that join a link to one account. The cost of a leaf link includes its only binding. */
-    private static final int BINDING_BYTES = 2 << 10;
+    private static final int BINDING_BYTES = 3 << 10;
 
     /** A longer name is not cached, because nobody is charged for it. */
     private static final int CACHED_NAME_BYTES_MAX = 256;
@@ -45,6 +53,9 @@ public final class LinkAccountBinding {
 
     /** Null on a leaf link. */
     private final @Nullable Subject nameOnWire;
+
+    /** Null on a leaf link, whose input has the time and memory of one account anyway. */
+    private final @Nullable InboundInterest inbound;
 
     private volatile PublishingClient sender;
     private volatile Consumer<Message> beforeSend = message -> {};
@@ -64,6 +75,13 @@ public final class LinkAccountBinding {
         this.nameOnWire = link.protocol().namesAccount() ? Subject.of(account.name()) : null;
         this.sender = new PublishingClient.Remote(login);
         this.accountLink = account.attach(hop, spokeCluster, login, new Outlet());
+        this.inbound = nameOnWire == null
+                ? null
+                : new InboundInterest(
+                        new InterestTarget(),
+                        link.context().memory(),
+                        account.name(),
+                        link.context().gateway()::nanoTime);
         if (nameOnWire != null) {
             link.execute(() -> charge(BINDING_BYTES));
         }
@@ -121,6 +139,32 @@ public final class LinkAccountBinding {
         }
     }
 
+    private final class InterestTarget implements InboundInterest.Target {
+        @Override
+        public int weightOf(RouterLink.Key key) {
+            return accountLink.weightOf(key);
+        }
+
+        @Override
+        public void setWeight(RouterLink.Key key, int weight) {
+            accountLink.onInterest(key.pattern(), key.queueGroup(), key.spokeCluster(), weight);
+        }
+
+        @Override
+        public void schedule(Runnable task, long delayMillis) {
+            var unused = link.schedule(task, delayMillis);
+        }
+
+        @Override
+        public void onMemoryExceeded() {
+            overflows.write(
+                    "{} - the subscriptions of account {} exceed its share of the memory for links: further queue groups get no messages"
+                            + " from this node, and further plain subscriptions draw all messages of the account; raise STANCHION_HEAP",
+                    link,
+                    accountLink.account().name());
+        }
+    }
+
     private @Nullable Subject onWire(String spokeCluster) {
         return spokeCluster.isEmpty() || !namesSpokeClusters ? null : Subject.of(spokeCluster);
     }
@@ -159,13 +203,27 @@ public final class LinkAccountBinding {
         link.output().send(windows.plain(), new InterestLine(onWire(spokeCluster), nameOnWire, pattern, queue, weight));
     }
 
-    /** Event loop: records interest of the other server. Closes the link if its interest exceeds its share of the memory. */
+    /** Event loop: records interest of the other server. Closes a leaf link if its interest exceeds its share of the memory. */
     public void onInterest(InterestLine line) {
         Subject cluster = line.spokeCluster();
-        long change = cluster == null
-                ? accountLink.onInterest(line.pattern(), line.queue(), line.weight())
-                : accountLink.onInterest(line.pattern(), line.queue(), nameOf(cluster), line.weight());
-        charge(change);
+        String clusterName = cluster == null ? "" : nameOf(cluster);
+        if (inbound == null) {
+            charge(accountLink.onInterest(line.pattern(), line.queue(), clusterName, line.weight()));
+        } else {
+            inbound.onInterest(new RouterLink.Key(line.pattern(), line.queue(), clusterName), line.weight());
+        }
+    }
+
+    /** Event loop: whether interest of the other server waits for its turn. */
+    boolean isInterestThrottled() {
+        return inbound != null && inbound.isThrottled();
+    }
+
+    /** Event loop: gives the router all interest that has been read. */
+    void flushInterest() {
+        if (inbound != null) {
+            inbound.flush();
+        }
     }
 
     private void charge(long change) {
@@ -178,8 +236,9 @@ public final class LinkAccountBinding {
         }
     }
 
-    /** Event loop: the subscribers of a subject. Valid until the next match on this loop. */
+    /** Event loop: the subscribers of a subject, after all interest that has been read. Valid until the next match on this loop. */
     public SubjectMatch match(Subject subject) {
+        flushInterest();
         return link.loopContext()
                 .matchCache()
                 .find(accountLink.account().router(), subject.array(), 0, subject.length());
@@ -222,6 +281,9 @@ public final class LinkAccountBinding {
     public void close() {
         isClosed = true;
         accountLink.close();
+        if (inbound != null) {
+            link.loopContext().tryExecute(inbound::close);
+        }
         link.execute(() -> {
             link.release(chargedBytes);
             chargedBytes = 0;
@@ -235,6 +297,9 @@ public final class LinkAccountBinding {
                 link.loopContext().account(accountLink.account().name()).cleanup();
         ResumableTaskQueue removals = new ResumableTaskQueue(share, Backpressure.Policy.NEVER);
         accountLink.close(removals::add);
+        if (inbound != null) {
+            removals.add(inbound::close);
+        }
         CompletableFuture<Void> removed = new CompletableFuture<>();
         removals.execute(() -> removed.complete(null));
         return removed;

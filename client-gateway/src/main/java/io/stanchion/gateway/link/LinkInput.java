@@ -15,6 +15,7 @@ import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.link.wire.LinkParser;
+import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.link.wire.LinkSink;
 import io.stanchion.gateway.link.wire.MessageFrame;
 import io.stanchion.gateway.service.RateLimitedLogger;
@@ -347,10 +348,21 @@ final class LinkInput implements LinkSink {
         return false;
     }
 
+    /** On a route, each message makes the node apply the backlog of its account's interest. Dropping the messages saves that time. */
+    private void chargeTime(InterestLine line) {
+        Subject account = link.protocol() == LinkProtocol.ROUTE ? line.account() : null;
+        LinkAccountBinding binding = account == null ? null : link.binding(account);
+        if (account != null && binding != null && binding.isInterestThrottled()) {
+            var unused = shedder.admits(account, account);
+        } else {
+            shedder.onInterest();
+        }
+    }
+
     @Override
     public void onInterest(InterestLine line) {
         hasNewTraffic = true;
-        shedder.onInterest();
+        chargeTime(line);
         link.dialect().onInterest(line);
         afterTraffic();
     }
@@ -395,6 +407,7 @@ final class LinkInput implements LinkSink {
     @Override
     public void onPing() {
         if (checkHandshakeLength()) {
+            link.bindings().forEach(LinkAccountBinding::flushInterest);
             link.output().send(NatsLineEncoder.pong());
         }
     }

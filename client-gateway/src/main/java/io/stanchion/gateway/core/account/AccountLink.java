@@ -116,6 +116,11 @@ public final class AccountLink implements AutoCloseable {
         return link.hasAnnounced(pattern);
     }
 
+    /** 0 if the other server has not announced it. */
+    public int weightOf(RouterLink.Key key) {
+        return link.weightOf(key);
+    }
+
     /** The number of announcements of the other server. */
     public int interestCount() {
         return link.interestCount();

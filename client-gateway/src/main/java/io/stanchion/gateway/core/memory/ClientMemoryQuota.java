@@ -149,6 +149,21 @@ public final class ClientMemoryQuota {
         }
     }
 
+    /**
+     * For the subscriptions of an account behind routes and gateways. Only the share of the account applies. They leave the reserve and half as
+     * much again, because a link is closed if it gets no memory for itself.
+     */
+    public boolean tryTakeForSharedLink(Owner owner, long bytes) {
+        synchronized (lock) {
+            long free = maxBytes - reserveBytes - reserveBytes / 2 - taken.total() - bytes;
+            boolean isEnough = ACCOUNT_SHARE.allows(taken.ofAccount(owner) + bytes, free);
+            if (isEnough) {
+                taken.add(owner, bytes);
+            }
+            return isEnough;
+        }
+    }
+
     private boolean tryTakeFromReserve(Owner owner, long bytes) {
         long free = reserveBytes - takenFromReserve.total() - bytes;
         long ofAccount = takenFromReserve.ofAccount(owner) + bytes;

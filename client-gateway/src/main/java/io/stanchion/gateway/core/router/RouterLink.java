@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,21 @@ public final class RouterLink implements AutoCloseable {
      *
      * @param queueGroup null for plain subscriptions
      */
-    public record Key(Subject pattern, @Nullable Subject queueGroup, String spokeCluster) {}
+    public record Key(Subject pattern, @Nullable Subject queueGroup, String spokeCluster) {
+        // Written out, because the generated methods of a record are slow without the C2 compiler.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Key that
+                    && pattern.equals(that.pattern)
+                    && Objects.equals(queueGroup, that.queueGroup)
+                    && spokeCluster.equals(that.spokeCluster);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * (31 * pattern.hashCode() + Objects.hashCode(queueGroup)) + spokeCluster.hashCode();
+        }
+    }
 
     /** @param spokeCluster the cluster name of a leaf node; otherwise empty */
     public RouterLink(Router router, HopKind kind, String spokeCluster, Login login, LinkPeer peer) {
@@ -92,6 +107,11 @@ public final class RouterLink implements AutoCloseable {
     /** A copy of the announcements of the other server, with their weights. */
     public synchronized Map<Key, Integer> interest() {
         return new LinkedHashMap<>(weights);
+    }
+
+    /** 0 if the other server has not announced it. */
+    public synchronized int weightOf(Key key) {
+        return weights.getOrDefault(key, 0);
     }
 
     public synchronized int interestCount() {

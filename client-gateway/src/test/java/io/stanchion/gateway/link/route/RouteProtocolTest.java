@@ -276,6 +276,42 @@ class RouteProtocolTest {
     }
 
     @Test
+    void shouldServeOtherAccountsWhenOneHasExceededItsMemory() throws IOException {
+        RawPeer peer = join("R", "");
+        ClientMemoryQuota.Owner greedy = ClientMemoryQuota.Owner.of("A", "", 0);
+        while (node.context.memory().tryTakeForSharedLink(greedy, 1000)) {}
+
+        peer.say("RS+ A a", "RS+ B b");
+        peer.roundTrip();
+
+        assertThat(node.router("A").hasInterest(Subject.of("any"))).isTrue();
+        assertThat(node.router("B").hasInterest(Subject.of("b"))).isTrue();
+        assertThat(node.router("B").hasInterest(Subject.of("any"))).isFalse();
+    }
+
+    @Test
+    void shouldApplyWaitingInterestBeforeAMessageOfItsAccountAndBeforeAPong() throws IOException {
+        RawPeer peer = join("R", "");
+        var router = node.router("A");
+        router.subscribe(
+                Subject.of("ask"),
+                null,
+                SubscriptionScope.CLUSTER,
+                message -> received.add("inbox known: " + router.hasInterest(Subject.of("inbox"))));
+        String deep = "x.".repeat(250);
+        String[] storm = IntStream.range(0, 4_000)
+                .mapToObj(i -> (i % 400 < 200 ? "RS+ A " : "RS- A ") + deep + i % 200)
+                .toArray(String[]::new);
+
+        peer.say(storm);
+        peer.say("RS+ A inbox", "RMSG A ask inbox 0", "", "RS+ A last");
+        peer.roundTrip();
+
+        assertThat(router.hasInterest(Subject.of("last"))).isTrue();
+        assertThat(received).containsExactly("inbox known: true");
+    }
+
+    @Test
     void shouldTakeMemoryFromClientsOnlyIfLinksAreConfigured() throws IOException {
         MemoryCharge client =
                 new MemoryCharge(node.server.state().clientMemory(), ClientMemoryQuota.Owner.of("A", "user", 0));
