@@ -7,6 +7,7 @@ import io.stanchion.proto.command.TickProto;
 import io.stanchion.proto.jetstream.ConsumerConfig.DeliverPolicy;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.stream.StreamCommand;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -102,5 +103,43 @@ final class JetStreamFilterTest extends JetStreamConsumerFixture {
         commit();
 
         assertThat(log.content().messages()).isZero();
+    }
+
+    @Test
+    void shouldPassAMessageOnlyToTheConsumersThatItMayMatch() {
+        create(explicit().setFilterSubject("s.c"));
+        for (int i = 0; i < 100; i++) {
+            leader.apply(StreamLog.put("c" + i, explicit().setDurableName("c" + i).setFilterSubject("s." + i + ".*")));
+        }
+        pull("i", batch(9));
+        after(0);
+        int scans = leader.scans;
+
+        publish("s.7.x");
+        publish("s.none");
+        publish("s.c");
+
+        assertThat(after(0)).containsExactly("i 8 x1 #1 +0");
+        assertThat(leader.info("c7").getNumPending()).isEqualTo(1);
+        assertThat(leader.followedChanges).isEqualTo(2);
+        assertThat(leader.scans).isEqualTo(scans);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldDropADeletedMessageOfTheFormerFilter(boolean isFailingOver) {
+        create(explicit().setFilterSubject("s.b"));
+        pull("i", batch(1));
+        after(0);
+        put(explicit().setFilterSubject("s.c"));
+        after(0);
+        if (isFailingOver) {
+            failOver();
+        }
+        assertThat(leader.info("C").getNumAckPending()).isEqualTo(1);
+
+        leader.apply(StreamLog.command(StreamCommand.newBuilder().setDeleteMessage(2)));
+
+        assertThat(leader.info("C").getNumAckPending()).isZero();
     }
 }

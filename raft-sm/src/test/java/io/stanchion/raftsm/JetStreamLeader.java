@@ -54,6 +54,7 @@ public final class JetStreamLeader implements JetStreamSink {
     public boolean isCold;
 
     public boolean hasTimeToMatch = true;
+    public int followedChanges;
     public int scans;
     public int reaches;
 
@@ -318,6 +319,7 @@ public final class JetStreamLeader implements JetStreamSink {
 
     @Override
     public boolean tryFollow(String account, long estimatedNanos) {
+        followedChanges++;
         return true;
     }
 

@@ -2,6 +2,7 @@ package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.SubjectFilterIndex;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.ConsumerConfig;
@@ -14,7 +15,9 @@ import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.StreamChange;
 import io.stanchion.raftsm.effect.Effect;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -29,6 +32,8 @@ public final class JetStreamMembers implements StreamConsumers {
     private final MachineState state;
     private final Stream stream;
     private final TreeMap<String, JetStreamMember> byName = new TreeMap<>();
+    private final SubjectFilterIndex<JetStreamMember> byFilter = new SubjectFilterIndex<>();
+    private int filterCount;
 
     /** The acks of the report that is being applied. */
     private SequenceRanges acknowledged = SequenceRanges.EMPTY;
@@ -147,11 +152,24 @@ public final class JetStreamMembers implements StreamConsumers {
         member.pendingRows().restore(stored.getPendingList(), blocks);
         consumer.setJetStreamMember(member);
         byName.put(member.name(), member);
+        addFilter(member);
         return member;
     }
 
+    private void addFilter(JetStreamMember member) {
+        byFilter.add(member.filter(), member);
+        filterCount += member.filter().patterns().size();
+    }
+
+    private void removeFilter(JetStreamMember member) {
+        byFilter.remove(member.filter(), member);
+        filterCount -= member.filter().patterns().size();
+    }
+
     public void update(JetStreamMember member, JetStreamMemberRecord wanted, EffectCollector out) {
+        removeFilter(member);
         boolean isFilterChanged = member.configure(wanted);
+        addFilter(member);
         if (out.isDelivering()) {
             out.add(member.toEffect(false));
         }
@@ -208,6 +226,7 @@ public final class JetStreamMembers implements StreamConsumers {
 
     private void remove(JetStreamMember member) {
         byName.remove(member.name());
+        removeFilter(member);
         if (member.isShared()) {
             member.consumer().removeJetStreamMember();
             member.delete();
@@ -235,11 +254,10 @@ public final class JetStreamMembers implements StreamConsumers {
 
     @Override
     public LongPredicate neededOf(ByteString subject) {
-        List<JetStreamMember> matching = byName.values().stream()
-                .filter(member -> member.filter().matches(subject))
-                .toList();
+        List<JetStreamMember> matching = matching(subject);
         if (stream.config().getRetention() == StreamConfig.Retention.WORKQUEUE) {
             // The filters of a work queue do not overlap.
+            matching.sort(Comparator.comparing(JetStreamMember::name));
             return sequence -> !acknowledged.encloses(sequence, sequence)
                     && (matching.isEmpty() || !matching.get(0).hasAcknowledged(sequence));
         }
@@ -253,6 +271,14 @@ public final class JetStreamMembers implements StreamConsumers {
         };
     }
 
+    /** A member may be listed more than once. The order differs between replicas, so it must not decide anything. */
+    private List<JetStreamMember> matching(ByteString subject) {
+        List<JetStreamMember> found = new ArrayList<>();
+        byFilter.forEachBucket(subject, found::addAll);
+        found.removeIf(member -> !member.filter().matches(subject));
+        return found;
+    }
+
     // The stream
 
     @Override
@@ -262,11 +288,7 @@ public final class JetStreamMembers implements StreamConsumers {
 
     @Override
     public int filterCount() {
-        int count = 0;
-        for (JetStreamMember member : byName.values()) {
-            count += member.filter().patterns().size();
-        }
-        return count;
+        return filterCount;
     }
 
     @Override

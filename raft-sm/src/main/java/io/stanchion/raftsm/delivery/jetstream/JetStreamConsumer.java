@@ -168,6 +168,11 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     }
 
     @Override
+    public void onSkippedChanges(long firstStored) {
+        deleted.dropBelow(firstStored);
+    }
+
+    @Override
     public void onScanned(ScanResult.Verification verification) {
         deleted.drop(verification.gone());
         redeliveries.resolveInferred(verification);

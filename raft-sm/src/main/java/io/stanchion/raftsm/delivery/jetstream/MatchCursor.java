@@ -40,12 +40,21 @@ final class MatchCursor {
     /** Whether the next scan must also check the pending messages. */
     private boolean needsVerification = true;
 
+    /** Whether pending messages may not match the filter, because they are inferred or an earlier filter has selected them. */
+    private boolean mayHaveUnmatchedPending;
+
+    /** The version of the stream whose bounds this cursor knows. */
+    private long version;
+
     private @Nullable Scan scan;
 
     interface Listener {
         void onScanned(ScanResult.Verification verification);
 
         void onStreamChanged(StreamChange change);
+
+        /** The stream has had changes that do not match the filter. */
+        void onSkippedChanges(long firstStored);
     }
 
     private enum ScanState {
@@ -113,6 +122,9 @@ final class MatchCursor {
         long selectionEnd =
                 selection == ScanRequest.Selection.ALL ? 0 : state.record().getLastAtCreation();
         window = new MatchWindow(member.position(), selectionEnd, member.rangeLimits());
+        version = followers.version();
+        mayHaveUnmatchedPending = !member.pending().isEmpty()
+                && (state.record().getFilterChanges() > 0 || member.pending().ranges().stream().anyMatch(ScanRequest::isInferred));
     }
 
     private static int nanosPerByte(SubjectFilter filter) {
@@ -133,16 +145,33 @@ final class MatchCursor {
         return window;
     }
 
+    SubjectFilter filter() {
+        return filter;
+    }
+
+    /** Whether a change concerns this cursor even if none of its messages matches the filter. */
+    boolean needsAllChanges() {
+        return (scan != null && scan.state != ScanState.WAITING) || member.isShared() || (mayHaveUnmatchedPending && !member.pending().isEmpty());
+    }
+
     void setFilter(SubjectFilter changed) {
+        followers.remove(this);
         filter = changed;
         nanosPerByte = nanosPerByte(changed);
+        followUnmatchedPending();
         forget();
     }
 
     /** Some pending messages are {@link ScanRequest#isInferred inferred}. */
     void verifyPending() {
         needsVerification = true;
+        followUnmatchedPending();
         forget();
+    }
+
+    private void followUnmatchedPending() {
+        mayHaveUnmatchedPending = true;
+        followers.add(this);
     }
 
     private void forget() {
@@ -156,8 +185,10 @@ final class MatchCursor {
         }
     }
 
-    /** Catches up with the consumer's position. */
+    /** Catches up with the stream and with the consumer's position. */
     void follow() {
+        catchUp();
+        mayHaveUnmatchedPending &= !member.pending().isEmpty();
         if (isScanning() && !window.isCounted() && member.isShared()) {
             return; // otherwise busy subscribers would make each scan obsolete
         }
@@ -203,6 +234,7 @@ final class MatchCursor {
     }
 
     private ScanRequest begin(Scan started) {
+        catchUp();
         followers.add(this);
         int rangesMax = window.chargeForScan();
         ScanRequest request = new ScanRequest(
@@ -253,18 +285,34 @@ final class MatchCursor {
 
     // Changes of the stream
 
+    /** Passes the changes that did not concern this cursor, so that no scan needs to read their messages. */
+    void catchUp() {
+        StreamChangeFanOut.Bounds bounds = followers.bounds();
+        if (version < bounds.version()) {
+            version = bounds.version();
+            if (window.isCounted()) {
+                apply(new FilteredStreamChange(version, bounds.first(), bounds.last(), false, List.of(), List.of()));
+            }
+            listener.onSkippedChanges(bounds.first());
+        }
+    }
+
+    private void apply(FilteredStreamChange change) {
+        if (scan == null) {
+            window.apply(change);
+        } else {
+            window.applyDuringScan(change);
+        }
+    }
+
     /** Called before the dispatcher learns of the change. */
     void onChange(StreamChange change) {
+        version = change.version();
         if (scan != null && scan.state == ScanState.RUNNING && !scan.tryRecord(change, filter)) {
             onMissedChange();
         }
         if (window.isCounted()) {
-            FilteredStreamChange matched = FilteredStreamChange.of(change, filter, window.position());
-            if (scan == null) {
-                window.apply(matched);
-            } else {
-                window.applyDuringScan(matched);
-            }
+            apply(FilteredStreamChange.of(change, filter, window.position()));
         }
         installScan();
         listener.onStreamChanged(change);

@@ -2,6 +2,7 @@ package io.stanchion.raftsm.delivery.state;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.SubjectFilter;
+import java.util.function.Consumer;
 
 /** All of {@code first..last}, with one subject. */
 public record MessageRange(ByteString subject, long first, long last) implements MessageSet {
@@ -20,5 +21,10 @@ public record MessageRange(ByteString subject, long first, long last) implements
     @Override
     public long matchingBytes() {
         return (long) SUBJECT_BYTES + subject.size();
+    }
+
+    @Override
+    public void forEachSubject(Consumer<ByteString> visitor) {
+        visitor.accept(subject);
     }
 }

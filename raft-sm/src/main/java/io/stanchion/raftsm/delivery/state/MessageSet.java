@@ -1,6 +1,8 @@
 package io.stanchion.raftsm.delivery.state;
 
+import com.google.protobuf.ByteString;
 import io.stanchion.proto.SubjectFilter;
+import java.util.function.Consumer;
 
 /** Some messages of a stream, with their subjects. Never empty. Immutable. */
 public sealed interface MessageSet permits RunMessages, MessageRange {
@@ -19,4 +21,7 @@ public sealed interface MessageSet permits RunMessages, MessageRange {
 
     /** What it costs to match these messages with one pattern, in compared bytes. */
     long matchingBytes();
+
+    /** Passes on each subject of these messages once. */
+    void forEachSubject(Consumer<ByteString> visitor);
 }

@@ -5,6 +5,7 @@ import io.stanchion.proto.SubjectFilter;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Some messages of one run, with their subjects. Immutable. */
 public final class RunMessages implements MessageSet {
@@ -65,6 +66,21 @@ public final class RunMessages implements MessageSet {
             bytes += SUBJECT_BYTES + subject.size();
         }
         return bytes;
+    }
+
+    @Override
+    public void forEachSubject(Consumer<ByteString> visitor) {
+        if (subjects.size() == 1) {
+            visitor.accept(subjects.get(0));
+            return;
+        }
+        BitSet visited = new BitSet();
+        for (int offset = members.nextSetBit(0); offset >= 0; offset = members.nextSetBit(offset + 1)) {
+            if (!visited.get(subjectOf[offset])) {
+                visited.set(subjectOf[offset]);
+                visitor.accept(subjects.get(subjectOf[offset]));
+            }
+        }
     }
 
     private BitSet select(SubjectFilter filter, long from, long to) {
