@@ -26,6 +26,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -98,27 +99,36 @@ public final class StreamReader {
     }
 
     /**
-     * One page of the streams of an account, ordered by name.
+     * One page of the streams of an account, ordered by name. A stream that is deleted meanwhile may still count in the total.
      *
      * @param subject only streams with a subject that overlaps this pattern; empty for all
      */
     public ListPage<StreamInfo> list(String account, String subject, int offset, int limit) {
-        List<StreamInfo> found = locked(() ->
-                        state.streams().of(account).stream().map(Stream::info).toList())
-                .stream()
-                .filter(info -> subject.isEmpty() || hasOverlap(info, subject))
-                .toList();
-        return new ListPage<>(
-                found.stream()
-                        .skip(Math.max(0, offset))
-                        .limit(Math.max(0, limit))
-                        .toList(),
-                found.size());
+        List<StreamDescriptor> found =
+                locked(() -> state.streams().of(account).stream().map(StreamReader::entryOf).toList()).stream()
+                        .filter(subject.isEmpty() ? stream -> true : overlapping(subject))
+                        .toList();
+        List<StreamInfo> page = locked(() -> found.stream()
+                .skip(Math.max(0, offset))
+                .limit(Math.max(0, limit))
+                .flatMap(stream -> Optional.ofNullable(state.streams().byId(stream.id())).stream())
+                .map(Stream::info)
+                .toList());
+        return new ListPage<>(page, found.size());
     }
 
-    private boolean hasOverlap(StreamInfo info, String pattern) {
-        WorkBudget.until(isInterrupted).checkInterrupted();
-        return info.getConfig().getSubjectsList().stream().anyMatch(own -> Wildcards.overlap(own, pattern));
+    private Predicate<StreamDescriptor> overlapping(String pattern) {
+        Predicate<ByteString> overlaps = Wildcards.overlapping(ByteString.copyFromUtf8(pattern));
+        WorkBudget work = WorkBudget.until(isInterrupted);
+        return stream -> {
+            work.checkInterrupted();
+            for (String own : stream.config().getSubjectsList()) {
+                if (overlaps.test(ByteString.copyFromUtf8(own))) {
+                    return true;
+                }
+            }
+            return false;
+        };
     }
 
     /**
