@@ -13,6 +13,12 @@ import java.util.function.Supplier;
 final class PushBinding implements Receivers {
     private static final long POLL_NANOS_MIN = 2_000_000L;
     private static final long POLL_NANOS_MAX = 200_000_000L;
+
+    /** The subscriber of an idle consumer is checked after this part of the idle time. Each turn and each query checks it anyway. */
+    private static final int IDLE_PART = 16;
+
+    private static final long IDLE_POLL_NANOS_MAX = 5_000_000_000L;
+
     private static final long WINDOW_BYTES_MIN = 2 << 20;
     private static final long WINDOW_BYTES_MAX = 32 << 20;
 
@@ -30,6 +36,7 @@ final class PushBinding implements Receivers {
     private long pollNanos = POLL_NANOS_MIN;
     private long nextPoll;
     private long sentNanos;
+    private long idleSinceNanos;
 
     private long windowBytes = WINDOW_BYTES_MIN;
     private long unconfirmedBytes;
@@ -74,16 +81,23 @@ final class PushBinding implements Receivers {
         reach = sink.reach(member, destination);
         if (before == Destination.Reach.ABSENT && reach != before) {
             sentNanos = nowNanos;
+            idleSinceNanos = nowNanos;
             windowBytes = WINDOW_BYTES_MIN;
             unconfirmedBytes = 0;
             flowToken = "";
         }
         pollNanos = switch (reach) {
-            case READY -> POLL_NANOS_MAX;
+            case READY -> readyPollNanos(nowNanos);
             case CONGESTED -> POLL_NANOS_MIN;
             case ABSENT -> reach == before ? Math.min(POLL_NANOS_MAX, pollNanos + pollNanos / 4) : POLL_NANOS_MIN;
         };
         nextPoll = nowNanos + pollNanos;
+    }
+
+    /** An open flow control request must end soon after its subscriber has left, or it would stall the next subscriber. */
+    private long readyPollNanos(long nowNanos) {
+        long idleNanos = flowToken.isEmpty() ? nowNanos - idleSinceNanos : 0;
+        return Math.max(POLL_NANOS_MAX, Math.min(IDLE_POLL_NANOS_MAX, idleNanos / IDLE_PART));
     }
 
     @Override
@@ -103,6 +117,7 @@ final class PushBinding implements Receivers {
 
     @Override
     public boolean begin(long available, long nowNanos) {
+        idleSinceNanos = nowNanos;
         poll(nowNanos);
         return mayBeReady();
     }
