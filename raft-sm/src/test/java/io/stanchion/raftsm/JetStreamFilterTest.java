@@ -109,7 +109,8 @@ final class JetStreamFilterTest extends JetStreamConsumerFixture {
     void shouldPassAMessageOnlyToTheConsumersThatItMayMatch() {
         create(explicit().setFilterSubject("s.c"));
         for (int i = 0; i < 100; i++) {
-            leader.apply(StreamLog.put("c" + i, explicit().setDurableName("c" + i).setFilterSubject("s." + i + ".*")));
+            leader.apply(
+                    StreamLog.put("c" + i, explicit().setDurableName("c" + i).setFilterSubject("s." + i + ".*")));
         }
         pull("i", batch(9));
         after(0);

@@ -105,7 +105,10 @@ public final class StreamReader {
      */
     public ListPage<StreamInfo> list(String account, String subject, int offset, int limit) {
         List<StreamDescriptor> found =
-                locked(() -> state.streams().of(account).stream().map(StreamReader::entryOf).toList()).stream()
+                locked(() -> state.streams().of(account).stream()
+                                .map(StreamReader::entryOf)
+                                .toList())
+                        .stream()
                         .filter(subject.isEmpty() ? stream -> true : overlapping(subject))
                         .toList();
         List<StreamInfo> page = locked(() -> found.stream()

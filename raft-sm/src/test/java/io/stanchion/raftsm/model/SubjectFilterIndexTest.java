@@ -48,7 +48,9 @@ class SubjectFilterIndexTest {
             ByteString bytes = ByteString.copyFromUtf8(subject);
             assertThat(find(subject))
                     .as(subject)
-                    .containsAll(texts.stream().filter(text -> filter(text).matches(bytes)).toList());
+                    .containsAll(texts.stream()
+                            .filter(text -> filter(text).matches(bytes))
+                            .toList());
         }
     }
 

@@ -101,7 +101,14 @@ final class JetStreamMemoryCostTest {
 
     /** The leader knows the next matches of each. Those that are far apart take a range each. */
     @ParameterizedTest
-    @CsvSource({"22, 1, 1, 1", "255, 100, 1, 1", "22, 100, 4, 1", "22, 100, 100, 1", "22, 100, 100, 8", "22, 100, 10, 200"})
+    @CsvSource({
+        "22, 1, 1, 1",
+        "255, 100, 1, 1",
+        "22, 100, 4, 1",
+        "22, 100, 100, 1",
+        "22, 100, 100, 8",
+        "22, 100, 10, 200"
+    })
     void shouldChargeConsumers(int nameLength, int spacing, int filters, int tokens) throws IOException {
         createStream("S", List.of("s.>"));
         for (int i = 0; i < 100; i++) {

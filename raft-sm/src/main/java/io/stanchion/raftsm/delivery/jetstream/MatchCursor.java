@@ -124,7 +124,8 @@ final class MatchCursor {
         window = new MatchWindow(member.position(), selectionEnd, member.rangeLimits());
         version = followers.version();
         mayHaveUnmatchedPending = !member.pending().isEmpty()
-                && (state.record().getFilterChanges() > 0 || member.pending().ranges().stream().anyMatch(ScanRequest::isInferred));
+                && (state.record().getFilterChanges() > 0
+                        || member.pending().ranges().stream().anyMatch(ScanRequest::isInferred));
     }
 
     private static int nanosPerByte(SubjectFilter filter) {
@@ -151,7 +152,9 @@ final class MatchCursor {
 
     /** Whether a change concerns this cursor even if none of its messages matches the filter. */
     boolean needsAllChanges() {
-        return (scan != null && scan.state != ScanState.WAITING) || member.isShared() || (mayHaveUnmatchedPending && !member.pending().isEmpty());
+        return (scan != null && scan.state != ScanState.WAITING)
+                || member.isShared()
+                || (mayHaveUnmatchedPending && !member.pending().isEmpty());
     }
 
     void setFilter(SubjectFilter changed) {
