@@ -39,7 +39,7 @@ final class AckHistory {
      * Restores messages that an earlier leader has delivered. Their deadlines show when that was, unless all of them
      * are exhausted.
      */
-    void restore(Member member, long nowNanos) {
+    void restore(PushMember member, long nowNanos) {
         long deadline = member.index.earliestDeadline();
         idleSinceNanos = deadline == PendingMessages.EXHAUSTED ? nowNanos : deadline - member.state.ackWaitNanos();
         isIdle = member.pending.isEmpty();

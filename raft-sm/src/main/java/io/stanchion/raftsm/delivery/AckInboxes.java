@@ -21,7 +21,7 @@ final class AckInboxes {
     /** A client ID has at most 256 characters, so these entries take at most 6 MB. */
     private static final int FORMER_MAX = 10_000;
 
-    private final Map<String, Member> members = new HashMap<>();
+    private final Map<String, PushMember> members = new HashMap<>();
     private final Map<String, FormerEntry> formerMembers = new LinkedHashMap<>();
 
     /** The keys of {@link #formerMembers}, oldest first. No set is empty. */
@@ -33,7 +33,7 @@ final class AckInboxes {
      */
     record FormerEntry(long consumer, long last, BudgetOwner owner) {}
 
-    void add(Member member) {
+    void add(PushMember member) {
         if (member.state.isOnline()) {
             members.put(member.state.ackInbox(), member);
         } else {
@@ -46,7 +46,7 @@ final class AckInboxes {
     }
 
     /** The member has left, or will use another inbox. */
-    void onMemberLeft(Member member) {
+    void onMemberLeft(PushMember member) {
         if (members.remove(member.state.ackInbox(), member)) {
             long last = Math.max(member.consumer.lastSent(), member.consumer.prefetch.prefetchedUntil());
             Set<String> ofOwner = remember(member.state.ackInbox(), member.consumer, last);
@@ -82,7 +82,7 @@ final class AckInboxes {
 
     /** Returns null if no current member uses this inbox. */
     @Nullable
-    Member member(String ackInbox) {
+    PushMember member(String ackInbox) {
         return members.get(ackInbox);
     }
 

@@ -14,7 +14,7 @@ final class AckTimeoutRedelivery {
     private AckTimeoutRedelivery() {}
 
     /** For a caller that visits all members at once. In a large queue group, each member gets a turn of its own. */
-    static void redeliverOrDefer(Member holder, long nowNanos, DeliverySink sink) {
+    static void redeliverOrDefer(PushMember holder, long nowNanos, DeliverySink sink) {
         if (rangesPerTurn(holder.consumer) >= PendingCharge.RANGES_MAX) {
             redeliver(holder, nowNanos, sink);
         } else {
@@ -27,7 +27,7 @@ final class AckTimeoutRedelivery {
     }
 
     /** Each message goes to the best member, which may be its current holder. The timer continues with what exceeds this turn. */
-    static void redeliver(Member holder, long nowNanos, DeliverySink sink) {
+    static void redeliver(PushMember holder, long nowNanos, DeliverySink sink) {
         Dispatcher consumer = holder.consumer;
         if (holder.hasFailedHeartbeat() && consumer.group == null) {
             return; // a plain subscription waits for the next heartbeat; a group tries any member
@@ -65,24 +65,24 @@ final class AckTimeoutRedelivery {
     }
 
     /** Redelivers the messages that may have been in flight when the member's connection was lost at {@code lostNanos}. */
-    static void redeliverInFlight(Member member, long lostNanos) {
+    static void redeliverInFlight(PushMember member, long lostNanos) {
         redeliverMatching(member, range -> range.term() == 0 || isInFlight(member, range, lostNanos));
     }
 
     /** Redelivers the messages that may have been in flight when an earlier leader was lost at {@code lostNanos}. */
-    static void redeliverAfterFailover(Member member, long lostNanos) {
+    static void redeliverAfterFailover(PushMember member, long lostNanos) {
         redeliverMatching(
                 member,
                 range -> range.term() == 0
                         || (range.term() != member.consumer.term && isInFlight(member, range, lostNanos)));
     }
 
-    private static boolean isInFlight(Member member, PendingMessages.Range range, long lostNanos) {
+    private static boolean isInFlight(PushMember member, PendingMessages.Range range, long lostNanos) {
         return range.deadlineNanos() - member.state.ackWaitNanos() >= lostNanos - PendingMessages.IN_FLIGHT_NANOS;
     }
 
     /** A queue group reassigns messages that were never sent to the member; the member keeps the others. */
-    static void redeliverMatching(Member member, Predicate<PendingMessages.Range> which) {
+    static void redeliverMatching(PushMember member, Predicate<PendingMessages.Range> which) {
         Dispatcher consumer = member.consumer;
         List<PendingMessages.Range> unsent = new ArrayList<>();
         List<PendingMessages.Range> chosen =

@@ -32,7 +32,7 @@ public record ConsumerStatus(
             if (members >= MEMBERS_PER_STEP) {
                 break;
             }
-            if (consumer.demand == null || consumer.members().size() > 1) {
+            if (consumer.members().size() > 1 || !consumer.members().get(0).pulls()) {
                 found.add(of(consumer));
                 members += consumer.members().size();
             }
@@ -61,10 +61,7 @@ public record ConsumerStatus(
                 channel.last,
                 Math.max(oldest, channel.first),
                 channel.last + 1 - next - channel.deleted.from(next).size() + pending,
-                consumer.members().stream()
-                        .filter(member -> member.demand == null)
-                        .map(MemberStatus::of)
-                        .toList());
+                consumer.subscriptions().stream().map(MemberStatus::of).toList());
     }
 
     /**

@@ -2,16 +2,13 @@ package io.stanchion.raftsm.delivery;
 
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.raftsm.budget.PendingCharge;
-import io.stanchion.raftsm.delivery.Delivery.Prefetch;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 import io.stanchion.raftsm.delivery.state.DeliveryReservation;
-import io.stanchion.raftsm.delivery.state.MemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.UnreportedChanges;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -31,7 +28,7 @@ final class Dispatcher {
 
     final long term;
     private final LongSupplier logNanos;
-    private final DeliverySink sink;
+    final DeliverySink sink;
     private final long id;
     private final ChannelRange channel;
     final FailedDeliveryCounter attempts;
@@ -42,13 +39,6 @@ final class Dispatcher {
 
     /** Null for a plain subscription. */
     final @Nullable GroupPrefetch group;
-
-    /** Of its {@link PullMember}; null if it has none. */
-    PullMember.@Nullable Demand demand;
-
-    /** That member, if the consumer has subscriptions too. */
-    @Nullable
-    PullMember shared;
 
     /** As of the last subscription that has joined or resumed. */
     ConsumerState state;
@@ -112,13 +102,28 @@ final class Dispatcher {
         return members;
     }
 
+    /** A copy of the members that are subscriptions. */
+    List<PushMember> subscriptions() {
+        return members.stream()
+                .filter(PushMember.class::isInstance)
+                .map(PushMember.class::cast)
+                .toList();
+    }
+
+    /** On the log's clock. */
+    long nowNanos() {
+        return logNanos.getAsLong();
+    }
+
     // New messages
 
     /** Delivers the messages after the consumer's position to members with credit. Returns whether to report. */
     boolean deliverNew() {
         long before = lastSent;
         boolean hasChanged = channel.deleted.ranges() > 0 && dropTrimmed(); // a prefetch buffer may have left one out
-        hasChanged |= shared != null && shared.handOver();
+        for (Member member : members) {
+            hasChanged |= member.handOver();
+        }
         hasChanged |= group != null && group.deliver();
         long next = nextNew();
         long run = unfinishedRun;
@@ -130,7 +135,7 @@ final class Dispatcher {
             }
             EligibleMembers selection = EligibleMembers.among(members);
             Member member = selection.best != null ? selection.best : selection.bestOfFailed;
-            if (member == null || member.demand != null) {
+            if (member == null || member.pulls()) {
                 break; // no started member has credit, or the best one takes its messages itself
             }
             if (run == 0) {
@@ -140,16 +145,14 @@ final class Dispatcher {
             long last = Math.min(lastOfRange(next), next + count - 1);
             lastSent = last;
             rotate(member);
-            deliver(member, deliveredNow(member, next, last, next <= maybeDeliveredUntil() ? 1 : 0));
+            member.deliver(deliveredNow(member, next, last, next <= maybeDeliveredUntil() ? 1 : 0));
             next = nextNew();
         }
-        boolean isLeftToDemand = demand != null && next <= lastDeliverable() && rangeLimits.available() > 0;
-        if (group != null && !isLeftToDemand && !isBlockedOnReservation()) {
+        boolean isAnyLeft = next <= lastDeliverable() && rangeLimits.available() > 0;
+        if (group != null && !isAnyLeft && !isBlockedOnReservation()) {
             group.recallIfAnyIdle();
         }
-        if (demand != null) {
-            demand.onChanged();
-        }
+        members.forEach(Member::onDispatched);
         return hasChanged || lastSent > before;
     }
 
@@ -166,7 +169,7 @@ final class Dispatcher {
     /** The last message that is both stored and reserved. A pull member that is alone reserves consumer sequences instead. */
     long lastDeliverable() {
         long last = channel.lastOfRun(nextNew());
-        return demand != null && members.size() == 1 ? last : Math.min(last, reservation.last());
+        return members.size() == 1 && members.get(0).pulls() ? last : Math.min(last, reservation.last());
     }
 
     /** Moves the consumer's position to this sequence. */
@@ -193,37 +196,9 @@ final class Dispatcher {
         reservation.markBlocked();
     }
 
-    void deliver(Member member, PendingMessages.Range range) {
-        if (member.demand != null) {
-            member.demand.takeOver(range);
-            return;
-        }
-        if (group != null) {
-            group.recall(member); // a buffer counts only its own deliveries against the window
-        }
-        // The lookup for a view may take long, and may find other subjects. Until it has ended, no delivery can fail.
-        member.addPending(channel.isView() ? range.unsent() : range, logNanos.getAsLong());
-        Prefetch limits = group != null || channel.isView() ? null : prefetch.with(member, range);
-        Delivery delivery = member.delivery(range.span(), range.redeliveries(), limits);
-        if (channel.isView()) {
-            sink.deliverMatches(id, delivery);
-        } else {
-            sink.deliver(delivery);
-        }
-        sink.armTimer(member.id(), range.deadlineNanos());
-    }
-
     /** The pending range of a delivery at this moment. */
     PendingMessages.Range deliveredNow(Member member, long first, long last, int redeliveries) {
-        return new PendingMessages.Range(first, last, member.deadline(logNanos.getAsLong()), redeliveries, term);
-    }
-
-    /** Ends the member's prefetch buffer, because the member or its connection is gone. */
-    void abandonPrefetch(Member member) {
-        prefetch.abandon(member);
-        if (group != null) {
-            group.abandon(member);
-        }
+        return new PendingMessages.Range(first, last, member.deadline(nowNanos()), redeliveries, term);
     }
 
     /** The last sequence that may have been delivered without this leader's knowledge. */
@@ -233,7 +208,7 @@ final class Dispatcher {
 
     /** Moves the member at the head to the end, for round robin. A pull member may wait there for ever, so it is passed. */
     void rotate(Member chosen) {
-        int head = members.get(0).demand != null && members.get(0) != chosen ? 1 : 0;
+        int head = members.get(0).pulls() && members.get(0) != chosen ? 1 : 0;
         if (members.size() > 1 && members.get(head) == chosen) {
             members.add(members.remove(head));
         }
@@ -245,7 +220,7 @@ final class Dispatcher {
      * Settles acknowledged messages. A redelivered message may be pending at another member now, and is settled there.
      *
      * @param by the member whose ack inbox was used; null if it has left
-     * @return whether the ack has revealed earlier messages that may not have arrived: see {@link #deliverUnsent}
+     * @return whether the ack has revealed earlier messages that may not have arrived: see {@link PushMember#deliverUnsent}
      */
     boolean settle(@Nullable Member by, SequenceRanges done) {
         Member acknowledging = by != null ? by : members.get(0);
@@ -253,7 +228,7 @@ final class Dispatcher {
         if (group != null) {
             group.onAcks(by, done);
         }
-        long left = done.size() - acknowledging.settle(done, logNanos.getAsLong());
+        long left = done.size() - acknowledging.settle(done);
         for (int i = 0; i < members.size() && left > 0; i++) {
             left -= members.get(i).pending.settle(done, rangeLimits::maySplit);
         }
@@ -277,20 +252,17 @@ final class Dispatcher {
         if (group != null) {
             group.addMaybeDelivered(first, last);
         } else {
-            acknowledging.pending.add(new PendingMessages.Range(first, last, logNanos.getAsLong(), 0, 0));
+            acknowledging.pending.add(new PendingMessages.Range(first, last, nowNanos(), 0, 0));
         }
         lastSent = last;
         return true;
     }
 
-    /** Sends the pending messages that were never sent to this member, such as those of a member that has left. */
-    void deliverUnsent(Member member) {
-        if (member.isStarted() && member.demand == null) {
-            AckTimeoutRedelivery.redeliverMatching(member, range -> range.term() == 0);
-        }
-    }
-
     // Joining and leaving
+
+    void addMember(Member member) {
+        members.add(member);
+    }
 
     /**
      * Starts a member whose client has the subscribe response. Its pending messages are redelivered before any new
@@ -322,12 +294,14 @@ final class Dispatcher {
         channel.dropDeleted(leaver.pending);
         List<Member> leavers = withItsSession ? withOthersOfSession(leaver) : List.of(leaver);
         ReassignmentTargets reassignmentTargets =
-                new ReassignmentTargets(members, withItsSession ? leaver.state.session() : 0);
+                new ReassignmentTargets(members, withItsSession ? leaver.session() : 0);
         if (reassignmentTargets.isEmpty()) {
             // All remaining members end with the same session. The last of them may stay as the offline record of a
             // durable group.
-            Member last = Collections.max(
-                    members, Comparator.comparingLong(member -> member.demand == null ? member.id() : 0));
+            Member last = leavers.stream()
+                    .filter(member -> member != leaver)
+                    .max(Comparator.comparingLong(Member::id))
+                    .orElse(members.get(0));
             for (Member each : leavers) {
                 if (each != last) {
                     takePending(each).forEach(range -> addReassigned(last, range));
@@ -341,7 +315,7 @@ final class Dispatcher {
     /** The first member that leaves with its session passes on the messages of all. Otherwise each of them would search all members. */
     private List<Member> withOthersOfSession(Member leaver) {
         return Stream.concat(Stream.of(leaver), members.stream())
-                .filter(member -> member.demand == null && member.state.session() == leaver.state.session())
+                .filter(member -> member.session() == leaver.session())
                 .sorted(Comparator.comparingLong(Member::id))
                 .toList();
     }
@@ -365,7 +339,7 @@ final class Dispatcher {
 
     /** Term 0 says that the range was never sent to this member: it is sent when the member starts. */
     void addReassigned(Member target, PendingMessages.Range range) {
-        target.pending.add(range.unsent(logNanos.getAsLong()));
+        target.pending.add(range.unsent(nowNanos()));
     }
 
     // Redelivery
@@ -384,22 +358,7 @@ final class Dispatcher {
 
     /** Redelivers even if the delivery limit is reached. */
     void redeliverIgnoringLimit(Member member, PendingMessages.Range range) {
-        deliver(member, range.redelivered(member.deadline(logNanos.getAsLong()), term));
-    }
-
-    void armTimer(Member member) {
-        if (group != null) {
-            group.armTimer(member);
-        }
-        if (member.isStarted() && !member.pending.isEmpty()) {
-            long earliest = member.index.earliestDeadline();
-            if (earliest == PendingMessages.EXHAUSTED) {
-                return; // all pending messages are exhausted
-            }
-            // Messages that are still overdue wait for a heartbeat. The timer must not spin meanwhile.
-            long now = logNanos.getAsLong();
-            sink.armTimer(member.id(), earliest <= now ? member.deadline(now) : earliest);
-        }
+        member.deliver(range.redelivered(member.deadline(nowNanos()), term));
     }
 
     /** Drops pending messages that are no longer stored. Returns whether there were any. */
@@ -412,15 +371,6 @@ final class Dispatcher {
     }
 
     // Replicated state
-
-    /** Restores a member from the replicated state when a leader takes over. */
-    Member restore(MemberState state, List<PendingMessages.Range> pending) {
-        Member member = new Member(this, state);
-        pending.forEach(member.pending::restore);
-        member.acks.restore(member, logNanos.getAsLong());
-        members.add(member);
-        return member;
-    }
 
     /** Records that an earlier leader may have delivered messages up to this sequence. */
     void markMaybeDeliveredUntil(long sequence) {
@@ -438,9 +388,6 @@ final class Dispatcher {
         if (group != null) {
             report.addAllUndelivered(group.undelivered().toPairs());
         }
-        if (demand != null) {
-            demand.addTo(report);
-        }
         return report.build();
     }
 
@@ -455,7 +402,7 @@ final class Dispatcher {
 
     /** Whether only the offline record of a durable is there. */
     private boolean isOffline() {
-        return members.stream().noneMatch(member -> member.state.isOnline());
+        return members.stream().allMatch(member -> member.session() == 0);
     }
 
     /** Caps the reservation when no member is online to receive new messages. The replicated state has the same cap. */
@@ -475,21 +422,17 @@ final class Dispatcher {
         if (!isOffline()) {
             reservation.extendTo(report.getReservedSequence());
         }
-        if (demand != null) {
-            demand.onReported(report);
-        }
+        members.forEach(member -> member.onReported(report));
     }
 
     /** Called when this report will never be in the log. */
     void onReportLost(ConsumerProgress report) {
         changes.addLost(report);
-        if (demand != null) {
-            demand.onReportLost(report);
-        }
+        members.forEach(member -> member.onReportLost(report));
     }
 
     /** Whether the next leader would flag more messages than necessary, if this consumer stays idle. */
     boolean isOverReserved() {
-        return reservation.isOverReserved() || (demand != null && demand.isOverReserved());
+        return reservation.isOverReserved() || members.stream().anyMatch(Member::isOverReserved);
     }
 }

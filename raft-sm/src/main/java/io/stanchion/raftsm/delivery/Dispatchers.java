@@ -41,7 +41,7 @@ public final class Dispatchers {
     /** By ID, so that a list of them can be read in steps. */
     private final NavigableMap<Long, Dispatcher> consumers = new TreeMap<>();
 
-    private final Map<Long, Member> members = new HashMap<>();
+    private final Map<Long, PushMember> members = new HashMap<>();
     private final AckInboxes ackInboxes = new AckInboxes();
 
     /** Only pending messages are charged here. The log decides about everything else. */
@@ -103,7 +103,7 @@ public final class Dispatchers {
             if (consumer.dropTrimmed()) {
                 dirtyConsumers.add(consumer); // the log still has them as pending
             }
-            for (Member member : List.copyOf(consumer.members())) {
+            for (PushMember member : consumer.subscriptions()) {
                 takeOver(consumer, member, deliveredUntilNanos);
             }
         }
@@ -119,19 +119,20 @@ public final class Dispatchers {
         }
         snapshot.formerInboxes().forEach(inbox -> ackInboxes.add(consumer, inbox));
         for (ConsumerSnapshot.MemberSnapshot member : snapshot.members()) {
-            Member restored = consumer.restore(member.member(), member.pending());
+            PushMember restored = new PushMember(consumer, member.member(), member.pending());
+            consumer.addMember(restored);
             restored.startByNanos = logNanos.getAsLong() + START_WITHIN_NANOS;
             register(restored);
         }
     }
 
-    private void takeOver(Dispatcher consumer, Member member, long deliveredUntilNanos) {
+    private void takeOver(Dispatcher consumer, PushMember member, long deliveredUntilNanos) {
         if (member.isStarted() && !member.pending.isEmpty()) {
             AckTimeoutRedelivery.redeliverAfterFailover(member, deliveredUntilNanos);
             AckTimeoutRedelivery.redeliverOrDefer(member, logNanos.getAsLong(), sink);
             dirtyConsumers.add(consumer);
         }
-        armTimer(consumer, member);
+        member.armTimer();
     }
 
     // Effects of applied entries
@@ -139,19 +140,20 @@ public final class Dispatchers {
     /** Called when a member has joined, resumed, gone offline or otherwise changed. */
     public void onMember(ConsumerState consumerState, MemberState state) {
         Dispatcher consumer = consumer(consumerState);
-        Member known = members.get(state.id());
+        PushMember known = members.get(state.id());
         boolean isResumed = known == null || !known.state.ackInbox().equals(state.ackInbox());
         boolean isStartedNow =
                 state.isOnline() && state.isStarted() && (known == null || isResumed || !known.isStarted());
         if (known == null) {
-            known = consumer.restore(state, List.of());
+            known = new PushMember(consumer, state, List.of());
+            consumer.addMember(known);
         } else {
             ackInboxes.onMemberLeft(known);
             known.state = state;
         }
         register(known);
         if (isResumed || !state.isOnline()) {
-            consumer.abandonPrefetch(known);
+            known.abandonPrefetch();
         }
         if (isResumed) {
             consumer.rangeLimits.charge.transfer(consumerState.owner());
@@ -173,7 +175,7 @@ public final class Dispatchers {
                 dirtyConsumers.add(consumer);
             }
         }
-        armTimer(consumer, known);
+        known.armTimer();
         turns.serve(consumer);
     }
 
@@ -183,16 +185,16 @@ public final class Dispatchers {
      * @param withItsSession whether all subscriptions of its client session end
      */
     public void onMemberLeft(long subscription, boolean withItsSession) {
-        Member leaver = members.remove(subscription);
+        PushMember leaver = members.remove(subscription);
         if (leaver != null) {
             ackInboxes.onMemberLeft(leaver);
+            leaver.abandonPrefetch();
             removeMember(leaver, withItsSession);
         }
     }
 
     void removeMember(Member leaver, boolean withItsSession) {
         Dispatcher consumer = leaver.consumer;
-        consumer.abandonPrefetch(leaver);
         consumer.removeMember(leaver, withItsSession);
         if (consumer.members().isEmpty()) {
             remove(consumer);
@@ -210,7 +212,7 @@ public final class Dispatchers {
      */
     public void onMoved(List<Long> formerMembers, ConsumerSnapshot moved) {
         for (long subscription : formerMembers) {
-            Member former = members.get(subscription);
+            PushMember former = members.get(subscription);
             if (former != null) {
                 end(former.consumer);
             }
@@ -218,9 +220,9 @@ public final class Dispatchers {
         }
         restore(moved);
         Dispatcher consumer = consumer(moved.consumer());
-        for (Member member : consumer.members()) {
+        for (PushMember member : consumer.subscriptions()) {
             member.acks.begin(logNanos.getAsLong());
-            armTimer(consumer, member);
+            member.armTimer();
         }
         dirtyConsumers.add(consumer); // delivery waits until the log has a reservation
         deliverNew(consumer);
@@ -245,10 +247,10 @@ public final class Dispatchers {
 
     /** Forgets a consumer that is gone with all its members. */
     private void end(Dispatcher consumer) {
-        consumer.members().forEach(member -> {
+        consumer.subscriptions().forEach(member -> {
             members.remove(member.id());
             ackInboxes.onMemberLeft(member);
-            consumer.abandonPrefetch(member);
+            member.abandonPrefetch();
         });
         remove(consumer);
     }
@@ -274,7 +276,7 @@ public final class Dispatchers {
         dirtyConsumers.remove(consumer);
     }
 
-    private void register(Member member) {
+    private void register(PushMember member) {
         members.put(member.id(), member);
         ackInboxes.add(member);
     }
@@ -286,16 +288,16 @@ public final class Dispatchers {
      * has the same effect a little later: this call only saves latency, and is ignored if it comes too early.
      */
     public void onSubscribeAnswered(String ackInbox) {
-        Member member = isActive ? ackInboxes.member(ackInbox) : null;
+        PushMember member = isActive ? ackInboxes.member(ackInbox) : null;
         if (member != null && member.state.isOnline() && !member.isStarted()) {
             member.isAnswered = true;
             start(member);
-            armTimer(member.consumer, member);
+            member.armTimer();
             turns.serve(member.consumer);
         }
     }
 
-    private void start(Member member) {
+    private void start(PushMember member) {
         if (member.consumer.start(member)) {
             dirtyConsumers.add(member.consumer);
         }
@@ -319,7 +321,7 @@ public final class Dispatchers {
     }
 
     private void settle(String ackInbox, SequenceRanges done) {
-        Member member = ackInboxes.member(ackInbox);
+        PushMember member = ackInboxes.member(ackInbox);
         AckInboxes.FormerEntry formerEntry = member == null ? ackInboxes.formerMember(ackInbox) : null;
         Dispatcher consumer =
                 member != null ? member.consumer : formerEntry != null ? consumers.get(formerEntry.consumer()) : null;
@@ -331,7 +333,7 @@ public final class Dispatchers {
         dirtyConsumers.add(consumer);
         if (isActive) {
             if (hasChanged) {
-                consumer.members().forEach(consumer::deliverUnsent);
+                consumer.subscriptions().forEach(PushMember::deliverUnsent);
             }
             deliverNew(consumer);
         } else {
@@ -345,7 +347,7 @@ public final class Dispatchers {
 
     /** Called at the deadline that was passed to {@link DeliverySink#armTimer}. Does nothing if it is too early. */
     public void expire(long subscription) {
-        Member member = members.get(subscription);
+        PushMember member = members.get(subscription);
         if (member == null || !member.state.isOnline()) {
             return;
         }
@@ -360,7 +362,7 @@ public final class Dispatchers {
             dirtyConsumers.add(consumer);
             deliverNew(consumer);
         }
-        armTimer(member.consumer, member);
+        member.armTimer();
     }
 
     /**
@@ -369,23 +371,16 @@ public final class Dispatchers {
      * @param presentUntilNanos when the subscriber was last known to be connected, on the log clock
      */
     public void onSubscriberReconnected(long subscription, long presentUntilNanos) {
-        Member member = members.get(subscription);
+        PushMember member = members.get(subscription);
         if (member != null && member.isStarted()) { // otherwise its start redelivers everything
             Dispatcher consumer = member.consumer;
             consumer.dropTrimmed();
-            consumer.abandonPrefetch(member);
+            member.abandonPrefetch();
             AckTimeoutRedelivery.redeliverInFlight(member, presentUntilNanos);
             dirtyConsumers.add(consumer);
             deliverNew(consumer);
-            armTimer(consumer, member);
+            member.armTimer();
         }
-    }
-
-    private void armTimer(Dispatcher consumer, Member member) {
-        if (member.state.isOnline() && !member.state.isStarted()) {
-            sink.armTimer(member.id(), member.startByNanos);
-        }
-        consumer.armTimer(member);
     }
 
     void deliverNew(Dispatcher consumer) {
@@ -408,7 +403,7 @@ public final class Dispatchers {
 
     /** Whether any message of this delivery is still pending at its subscription. */
     public boolean isPending(Delivery delivery) {
-        Member member = members.get(delivery.subscription());
+        PushMember member = members.get(delivery.subscription());
         return member != null && member.pending.hasAny(delivery.first(), delivery.last());
     }
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class FairDispatchQueue {
     private final Dispatchers dispatchers;
     private final DeliverySink sink;
-    private final Map<Long, Member> members;
+    private final Map<Long, PushMember> members;
     private final AckInboxes ackInboxes;
 
     private record ServeChannel(FairDispatchQueue turns, ChannelRange channel) implements Runnable {
@@ -30,7 +30,8 @@ public final class FairDispatchQueue {
         }
     }
 
-    FairDispatchQueue(Dispatchers dispatchers, DeliverySink sink, Map<Long, Member> members, AckInboxes ackInboxes) {
+    FairDispatchQueue(
+            Dispatchers dispatchers, DeliverySink sink, Map<Long, PushMember> members, AckInboxes ackInboxes) {
         this.dispatchers = dispatchers;
         this.sink = sink;
         this.members = members;
@@ -47,13 +48,13 @@ public final class FairDispatchQueue {
 
     /** Null if the subscription is gone. */
     public @Nullable String accountOfSubscription(long subscription) {
-        Member member = members.get(subscription);
+        PushMember member = members.get(subscription);
         return member == null ? null : member.consumer.account();
     }
 
     /** Null if no present or recent member has this inbox. */
     public @Nullable String accountOfAckInbox(String ackInbox) {
-        Member member = ackInboxes.member(ackInbox);
+        PushMember member = ackInboxes.member(ackInbox);
         if (member != null) {
             return member.consumer.account();
         }

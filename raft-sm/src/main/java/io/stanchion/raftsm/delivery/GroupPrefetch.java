@@ -33,7 +33,7 @@ final class GroupPrefetch {
     private final PendingMessages unassigned;
 
     /** A member that has just acknowledged quickly. */
-    private @Nullable Member toRefill;
+    private @Nullable PushMember toRefill;
 
     GroupPrefetch(Dispatcher consumer, DeliverySink sink, LongSupplier logNanos) {
         this.consumer = consumer;
@@ -58,8 +58,8 @@ final class GroupPrefetch {
             refill(toRefill);
             toRefill = null;
         }
-        for (Member member : consumer.members()) {
-            if (member.prefetch != null && member.prefetch.isAwaited()) {
+        for (Member each : consumer.members()) {
+            if (each instanceof PushMember member && member.prefetch != null && member.prefetch.isAwaited()) {
                 isAny = true;
                 if (!member.prefetch.tryRelease()) {
                     recall(member);
@@ -82,13 +82,14 @@ final class GroupPrefetch {
             long count = selection.membersWithCredit == 1 ? member.credit() : Math.min(run, member.credit());
             long last = Math.min(range.last(), range.first() + count - 1);
             unassigned.remove(range.first(), last);
-            int redeliveries = range.first() < member.highestDelivered ? 1 : range.redeliveries();
-            consumer.deliver(member, consumer.deliveredNow(member, range.first(), last, redeliveries));
+            boolean isLate = member instanceof PushMember push && range.first() < push.highestDelivered;
+            int redeliveries = isLate ? 1 : range.redeliveries();
+            member.deliver(consumer.deliveredNow(member, range.first(), last, redeliveries));
         }
     }
 
     /** Prefetches only if the backlog suffices for all members, so that recalls are rare. */
-    private void refill(Member member) {
+    private void refill(PushMember member) {
         long needed = (long) MemberPrefetch.REFILL_MESSAGES * consumer.members().size();
         long next = consumer.nextNew();
         if (!unassigned.isEmpty()
@@ -109,9 +110,9 @@ final class GroupPrefetch {
     }
 
     /** Called before the acks of a member, or of a former member, are settled. */
-    void onAcks(@Nullable Member by, SequenceRanges done) {
+    void onAcks(@Nullable Member acknowledging, SequenceRanges done) {
         unassigned.removeAll(done, consumer.rangeLimits::maySplit);
-        if (by == null) {
+        if (!(acknowledging instanceof PushMember by)) {
             return;
         }
         if (by.prefetch != null) {
@@ -130,15 +131,15 @@ final class GroupPrefetch {
         if (EligibleMembers.among(consumer.members()).best == null) {
             return;
         }
-        for (Member member : consumer.members()) {
-            if (member.hasPrefetched()) {
+        for (Member each : consumer.members()) {
+            if (each instanceof PushMember member && member.hasPrefetched()) {
                 recall(member);
             }
         }
     }
 
     /** Ends the member's buffer. If it holds messages, the member gets no others until its node has answered. */
-    void recall(Member member) {
+    void recall(PushMember member) {
         MemberPrefetch prefetch = member.prefetch;
         if (prefetch != null) {
             prefetch.recall();
@@ -148,7 +149,7 @@ final class GroupPrefetch {
     }
 
     /** Ends the member's buffer without waiting for its node. Until that node answers, the messages are flagged. */
-    void abandon(Member member) {
+    void abandon(PushMember member) {
         toRefill = null;
         MemberPrefetch prefetch = member.prefetch;
         if (prefetch != null) {
@@ -161,11 +162,11 @@ final class GroupPrefetch {
         }
     }
 
-    private void expire(Member member) {
-        MemberPrefetch prefetch = member.prefetch;
-        if (prefetch == null) {
+    private void expire(Member any) {
+        if (!(any instanceof PushMember member) || member.prefetch == null) {
             return;
         }
+        MemberPrefetch prefetch = member.prefetch;
         boolean isDue = logNanos.getAsLong() >= prefetch.deadlineNanos();
         if (isDue && prefetch.isRecalled()) {
             abandon(member);
@@ -174,7 +175,7 @@ final class GroupPrefetch {
         }
     }
 
-    void armTimer(Member member) {
+    void armTimer(PushMember member) {
         if (member.prefetch != null && member.hasPrefetched()) {
             sink.armTimer(member.id(), member.prefetch.deadlineNanos());
         }
@@ -216,8 +217,8 @@ final class GroupPrefetch {
     /** The buffered and the unassigned messages. */
     SequenceRanges undelivered() {
         List<Range> all = new ArrayList<>(unassigned.ranges());
-        for (Member member : consumer.members()) {
-            if (member.prefetch != null) {
+        for (Member each : consumer.members()) {
+            if (each instanceof PushMember member && member.prefetch != null) {
                 all.addAll(member.prefetch.messages.ranges());
             }
         }

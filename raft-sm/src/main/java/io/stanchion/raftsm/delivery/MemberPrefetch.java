@@ -21,7 +21,7 @@ public final class MemberPrefetch {
     /** A buffer is refilled when it has room for this many messages. */
     static final int REFILL_MESSAGES = PrefetchBuffer.MESSAGES_MAX / 2;
 
-    final Member member;
+    final PushMember member;
 
     /** No range has gaps. */
     final PendingMessages messages;
@@ -35,7 +35,7 @@ public final class MemberPrefetch {
     /** What the buffer held when it was abandoned. */
     private List<Range> abandoned = List.of();
 
-    MemberPrefetch(Member member, DeliverySink sink, LongSupplier logNanos) {
+    MemberPrefetch(PushMember member, DeliverySink sink, LongSupplier logNanos) {
         this.member = member;
         this.sink = sink;
         this.logNanos = logNanos;
@@ -87,7 +87,7 @@ public final class MemberPrefetch {
             if (range.first() <= last) {
                 Range delivered = member.consumer.deliveredNow(member, range.first(), Math.min(range.last(), last), 0);
                 messages.remove(delivered.first(), delivered.last());
-                member.addPending(delivered, logNanos.getAsLong());
+                member.addPending(delivered);
                 sink.armTimer(member.id(), delivered.deadlineNanos());
             }
         }

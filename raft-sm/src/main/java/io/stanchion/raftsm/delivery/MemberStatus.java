@@ -33,7 +33,7 @@ public record MemberStatus(
         long acknowledged,
         boolean isKnownFromStart) {
 
-    static MemberStatus of(Member member) {
+    static MemberStatus of(PushMember member) {
         PendingMessages.Range worst = member.index.mostRedelivered();
         return new MemberStatus(
                 member.id(),

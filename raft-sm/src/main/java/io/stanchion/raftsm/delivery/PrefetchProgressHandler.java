@@ -8,13 +8,13 @@ import java.util.function.Consumer;
  * the acks that came with it. Owned by the leader's thread, as the dispatchers are.
  */
 public final class PrefetchProgressHandler {
-    private final Map<Long, Member> members;
+    private final Map<Long, PushMember> members;
     private final Map<Long, Dispatcher> consumers;
     private final DirtyConsumers dirtyConsumers;
     private final Consumer<Dispatcher> deliverNew;
 
     PrefetchProgressHandler(
-            Map<Long, Member> members,
+            Map<Long, PushMember> members,
             Map<Long, Dispatcher> consumers,
             DirtyConsumers dirtyConsumers,
             Consumer<Dispatcher> deliverNew) {
@@ -30,7 +30,7 @@ public final class PrefetchProgressHandler {
      * @param last the last delivered sequence
      */
     public void onDelivered(long subscription, long last) {
-        Member member = members.get(subscription);
+        PushMember member = members.get(subscription);
         if (member != null) {
             member.consumer.prefetch.onDelivered(member, last);
             dirtyConsumers.add(member.consumer);
@@ -43,7 +43,7 @@ public final class PrefetchProgressHandler {
      * @param last the last delivered sequence; 0 if none
      */
     public void onEnded(long subscription, long last) {
-        Member member = members.get(subscription);
+        PushMember member = members.get(subscription);
         if (member != null) {
             member.consumer.prefetch.onEnded(last);
             deliverNew.accept(member.consumer);

@@ -3,25 +3,27 @@ package io.stanchion.raftsm.delivery;
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
-import io.stanchion.raftsm.delivery.state.MemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The member that stands for all JetStream clients of a consumer. It shares position, pending ranges, memory limits and reports with the other
  * members. Unlike them, it is not assigned ranges of unread messages: filters, byte limits and ack subjects depend on the stored records. So
  * its {@link Demand} takes messages when it has read them. Owned by the leader's thread.
  */
-public final class PullMember {
+public final class PullMember extends Member {
     /** No client session owns this member, and it is always online. */
     private static final long NO_SESSION = -1;
 
     private final Dispatchers all;
-    private final Dispatcher consumer;
-    private final Member member;
+    private final long id;
+
+    /** Null until {@link #serve}. */
+    private @Nullable Demand demand;
 
     /** What the clients of the member ask for. */
     public interface Demand {
@@ -54,30 +56,32 @@ public final class PullMember {
     }
 
     /** Adds the member to its consumer. The caller calls {@link #serve} next. */
-    public PullMember(Dispatchers all, ConsumerState state, long id, List<Range> pending) {
+    public PullMember(Dispatchers all, ConsumerState state, long id, List<Range> restored) {
+        super(all.consumer(state), restored);
         this.all = all;
-        consumer = all.consumer(state);
-        member = consumer.restore(new MemberState(id, NO_SESSION, "", "", 0, 0, true, false), pending);
-        all.settledEarly(consumer).forEach(done -> member.pending.settle(done, consumer.rangeLimits::maySplit));
-        all.countWithoutSubscriptions(consumer.members().size() == 1 ? 1 : 0);
+        this.id = id;
+        consumer.addMember(this);
+        all.settledEarly(consumer).forEach(this::settle);
+        all.countWithoutSubscriptions(isShared() ? 0 : 1);
     }
 
-    public void serve(Demand demand) {
-        member.demand = demand;
-        consumer.demand = demand;
-        consumer.shared = consumer.members().size() > 1 ? this : null;
+    public void serve(Demand served) {
+        demand = served;
+    }
+
+    private Demand demand() {
+        return Objects.requireNonNull(demand);
     }
 
     /** Removes the member. Other members take over its pending messages; without any, the consumer is gone. */
     public void leave() {
-        consumer.demand = null;
-        consumer.shared = null;
-        all.countWithoutSubscriptions(consumer.members().size() == 1 ? -1 : 0);
-        all.removeMember(member, false);
+        all.countWithoutSubscriptions(isShared() ? 0 : -1);
+        all.removeMember(this, false);
     }
 
+    @Override
     public long id() {
-        return member.id();
+        return id;
     }
 
     public long channelId() {
@@ -98,11 +102,11 @@ public final class PullMember {
     }
 
     public PendingMessages pending() {
-        return member.pending;
+        return pending;
     }
 
     public PendingIndex index() {
-        return member.index;
+        return index;
     }
 
     public PendingRangeLimiter rangeLimits() {
@@ -121,9 +125,68 @@ public final class PullMember {
             return last;
         }
         EligibleMembers selection = EligibleMembers.among(consumer.members());
-        return selection.best != member
+        return selection.best != this
                 ? position()
                 : Math.min(last, position() + Math.max(1, (last - position()) / selection.membersWithCredit));
+    }
+
+    // Calls from the dispatcher
+
+    @Override
+    long session() {
+        return NO_SESSION;
+    }
+
+    @Override
+    boolean isStarted() {
+        return true;
+    }
+
+    @Override
+    boolean hasFailedHeartbeat() {
+        return false;
+    }
+
+    @Override
+    long credit() {
+        return demand().credit();
+    }
+
+    /** Assigned messages are due at once. Their ack wait begins when a client takes them. */
+    @Override
+    long deadline(long nowNanos) {
+        return nowNanos;
+    }
+
+    @Override
+    void deliver(Range range) {
+        demand().takeOver(range);
+    }
+
+    @Override
+    void onDispatched() {
+        demand().onChanged();
+    }
+
+    @Override
+    void addTo(ConsumerProgress.Builder report, SequenceRanges covered) {
+        super.addTo(report, covered);
+        demand().addTo(report);
+    }
+
+    @Override
+    void onReported(ConsumerProgress report) {
+        demand().onReported(report);
+    }
+
+    @Override
+    void onReportLost(ConsumerProgress report) {
+        demand().onReportLost(report);
+    }
+
+    @Override
+    boolean isOverReserved() {
+        return demand().isOverReserved();
     }
 
     // Durables of NATS Streaming
@@ -140,7 +203,7 @@ public final class PullMember {
 
     /** Whether a client of NATS Streaming is subscribed. */
     public boolean hasSubscriber() {
-        return isShared() && subscription().state.isOnline();
+        return isShared() && subscription().session() != 0;
     }
 
     /**
@@ -151,7 +214,7 @@ public final class PullMember {
     public boolean tryExhaust(Range range) {
         boolean isExhausted = isShared() && consumer.attempts.areExhausted(range);
         if (isExhausted) {
-            consumer.exhausted.add(member, range);
+            consumer.exhausted.add(this, range);
         }
         return isExhausted;
     }
@@ -163,19 +226,19 @@ public final class PullMember {
 
     /** Any subscription. An offline one is the only one. */
     private Member subscription() {
-        return consumer.members().get(consumer.members().get(0) == member ? 1 : 0);
+        return consumer.members().get(consumer.members().get(0) == this ? 1 : 0);
     }
 
     /** Moves pending messages to the protocol that has a client for them. Returns whether there were any. */
+    @Override
     boolean handOver() {
-        Demand demand = Objects.requireNonNull(member.demand);
         if (isHeldBySubscriber()) {
-            demand.endRequests();
-            return !member.pending.isEmpty() && giveToSubscriptions(member.pending.takeAll());
-        } else if (demand.isWaiting()) {
+            demand().endRequests();
+            return !pending.isEmpty() && giveToSubscriptions(pending.takeAll());
+        } else if (demand().isWaiting()) {
             return takeFromOffline();
         }
-        return hasSubscriber() && giveToSubscriptions(demand.takeDue());
+        return hasSubscriber() && giveToSubscriptions(demand().takeDue());
     }
 
     private boolean giveToSubscriptions(List<Range> ranges) {
@@ -187,12 +250,10 @@ public final class PullMember {
 
     /** Takes over what the last subscriber has left, if it is offline. Returns whether there was anything. */
     public boolean takeFromOffline() {
-        if (!isShared()
-                || subscription().state.isOnline()
-                || subscription().pending.isEmpty()) {
+        if (!isShared() || hasSubscriber() || subscription().pending.isEmpty()) {
             return false;
         }
-        subscription().pending.takeAll().forEach(range -> consumer.redeliverWithinLimit(member, range));
+        subscription().pending.takeAll().forEach(range -> consumer.redeliverWithinLimit(this, range));
         markChanged();
         return true;
     }
@@ -229,15 +290,15 @@ public final class PullMember {
     /** Adds messages that were delivered for the first time. */
     public void addDelivered(Range range) {
         if (consumer.members().size() == 1) {
-            member.pending.addAfterSettled(range);
+            pending.addAfterSettled(range);
         } else {
-            member.pending.add(range);
-            consumer.rotate(member);
+            pending.add(range);
+            consumer.rotate(this);
         }
     }
 
-    /** Lets the other members have their turn. */
-    public void onServed() {
+    /** Lets the dispatcher drop deleted messages and serve the other members. {@link Demand#onChanged} follows. */
+    public void dispatch() {
         all.deliverNew(consumer);
     }
 
@@ -252,12 +313,12 @@ public final class PullMember {
 
     /** An ack shows that an earlier leader has delivered up to this sequence. Returns whether that has moved the position. */
     public boolean inferDelivered(long acknowledged) {
-        return consumer.inferDelivered(member, acknowledged);
+        return consumer.inferDelivered(this, acknowledged);
     }
 
     /** Settles these messages, at whichever member they are pending. */
-    public void settle(SequenceRanges done) {
-        consumer.settle(member, done);
+    public void acknowledge(SequenceRanges done) {
+        consumer.settle(this, done);
         markChanged();
     }
 

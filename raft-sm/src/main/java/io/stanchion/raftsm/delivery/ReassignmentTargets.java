@@ -18,7 +18,7 @@ final class ReassignmentTargets {
         members = new ArrayList<>(all);
         members.removeIf(member -> !member.isCandidate());
         if (endingSession != 0) {
-            members.removeIf(member -> member.state.session() == endingSession);
+            members.removeIf(member -> member.session() == endingSession);
         }
         if (members.stream().anyMatch(member -> !member.hasFailedHeartbeat())) {
             members.removeIf(Member::hasFailedHeartbeat);

@@ -25,7 +25,7 @@ final class SubscriberPrefetch {
 
     /** Returns what may be prefetched with this delivery; null for a large window, or if it needs the redelivered flag. */
     @Nullable
-    Prefetch with(Member member, PendingMessages.Range delivered) {
+    Prefetch with(PushMember member, PendingMessages.Range delivered) {
         int window = member.state.maxInFlight();
         if (window > PrefetchBuffer.WINDOW_MAX || delivered.redeliveries() > 0) {
             return null;
@@ -38,12 +38,12 @@ final class SubscriberPrefetch {
     }
 
     /** Records that the buffer has delivered new messages up to this sequence. */
-    void onDelivered(Member member, long sequence) {
+    void onDelivered(PushMember member, long sequence) {
         long first = consumer.nextNew();
         long last = Math.min(sequence, prefetchedUntil);
         if (member.isStarted() && first <= last) {
             consumer.advance(last);
-            consumer.deliver(member, consumer.deliveredNow(member, first, last, 0));
+            member.deliver(consumer.deliveredNow(member, first, last, 0));
         }
     }
 
@@ -51,7 +51,7 @@ final class SubscriberPrefetch {
      * Ends the buffer. Only the member's node knows how much of it was delivered. Until that node reports, all prefetched
      * messages are flagged as redelivered.
      */
-    void abandon(Member member) {
+    void abandon(PushMember member) {
         maybeDeliveredUntil = Math.max(maybeDeliveredUntil, sink.endPrefetch(member.id()));
         prefetchedUntil = 0;
     }

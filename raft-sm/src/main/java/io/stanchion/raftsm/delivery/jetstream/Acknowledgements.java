@@ -125,7 +125,7 @@ final class Acknowledgements {
             }
         }
         redeliveries.limitExhausted();
-        member.settle(done);
+        member.acknowledge(done);
         long firstIgnored = Long.MAX_VALUE;
         for (Range range : found) {
             if (pending.hasAny(range.first(), range.last())) {

@@ -222,7 +222,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         acknowledgedNanos = now;
         activeNanos = receivers instanceof WaitingPulls ? now : activeNanos;
         member.markChanged();
-        member.onServed();
+        proceed();
         return until;
     }
 
@@ -249,7 +249,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             refusal = refusal != null || !request.getNoWait() ? refusal : refusalOfNoWait(request);
             if (refusal == null && pulls.hasRoom(state.config().getMaxWaiting(), now)) {
                 pulls.add(inbox, request, onEnded, now);
-                member.onServed();
+                proceed();
                 return;
             } else if (refusal == null && request.getIdleHeartbeatNanos() <= 0) {
                 // A client with heartbeats notices the silence, and does not ask again at once.
@@ -340,7 +340,16 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             unacknowledgedSinceNanos = member.pending().isEmpty() ? now : unacknowledgedSinceNanos;
             sender.takeTurn(now);
         }
-        member.onServed();
+        proceed();
+    }
+
+    /** Decides on the next turn. The dispatcher takes part only if subscriptions compete for the messages. */
+    private void proceed() {
+        if (member.isShared()) {
+            member.dispatch();
+        } else {
+            onChanged();
+        }
     }
 
     void onTimer() {
@@ -359,7 +368,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
                     .setTerm(term)
                     .build());
         }
-        member.onServed();
+        member.dispatch();
     }
 
     /** When the consumer is deleted unless a client uses it. */

@@ -120,7 +120,7 @@ public final class JetStreamConsumers {
         List<MatchCursor> concerned =
                 requireNonNull(followers.get(change.channelId())).onChange(change);
         ofStream.firstEntry().getValue().member().moveChannelBounds(change.first(), change.last());
-        concerned.forEach(cursor -> cursor.member().onServed());
+        concerned.forEach(cursor -> cursor.member().dispatch());
     }
 
     /** Null if the member is gone. */
