@@ -33,12 +33,10 @@ import io.stanchion.raftsm.model.view.ListPage;
 import io.stanchion.thread.ThreadOwner;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -48,10 +46,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers messages to all subscribers, driven by applied entries, client acks and connection state. The {@link Dispatchers} decide which
- * subscriber receives which message. This class sends the messages, tracks ack deadlines, and reports progress to the log. Owned by the
- * thread {@code leader-term}.
+ * subscriber receives which message. The {@link SendLoop} sends them. This class connects both, tracks ack deadlines, and reports progress to
+ * the log. Owned by the thread {@code leader-term}.
  */
-final class Deliveries implements DeliverySink, SubscriberReconnectMonitor.Listener {
+final class Deliveries implements DeliverySink, MemberTimers.Listener, SubscriberReconnectMonitor.Listener {
     /** Gateways give up on a request before these times, and then accept further ones. So older requests are dropped, which bounds the queue. */
     private static final long QUERY_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
@@ -63,8 +61,8 @@ final class Deliveries implements DeliverySink, SubscriberReconnectMonitor.Liste
     private final Dispatchers dispatchers;
     private final DeliveryProgressProposer reports;
     private final SubscriberReconnectMonitor inboxes;
-    private final DeliveryRunner runner;
-    private final QueueGroupPrefetcher groupPrefetcher;
+    private final SendLoop loop;
+    private final StanDeliveries stan;
     private final Predicate<Delivery> isPending;
     private final StanCounters counters;
     private final ThreadOwner owner = new ThreadOwner();
@@ -82,13 +80,10 @@ final class Deliveries implements DeliverySink, SubscriberReconnectMonitor.Liste
     private long deliveredUntilNanos;
 
     /** When a dispatcher must check a subscription again, on the log's clock. */
-    private final DeadlineQueue<Long> ackDeadlines = new DeadlineQueue<>();
+    private final MemberTimers ackDeadlines;
 
     /** What an account causes besides sending: dispatching, acks, ack deadlines, and requests for JetStream consumers. */
     private final TimeSlicedQueue<Runnable> tasks;
-
-    /** The subscriptions whose deadline has passed, and waits for its turn. */
-    private final Set<Long> expiring = new HashSet<>();
 
     /** For each frame, how many of its acks wait for their turn. The gateways limit their frames. */
     private final Map<FrameId, Integer> waitingAcks = new HashMap<>();
@@ -117,35 +112,22 @@ final class Deliveries implements DeliverySink, SubscriberReconnectMonitor.Liste
         DeadLetters deadLetters = new DeadLetters(term.number(), () -> rules, dispatchers, proposer, context);
         this.isPending = dispatchers::isPending;
         this.reports = new DeliveryProgressProposer(dispatchers, deadLetters, proposer, context.acks(), clocks);
-        RemotePrefetchBuffers buffers = new RemotePrefetchBuffers(term.number(), context.acks());
-        this.inboxes = new SubscriberReconnectMonitor(
-                clocks,
-                tasks,
-                buffers,
-                subscription -> expiring.contains(subscription) || ackDeadlines.of(subscription) != DeadlineQueue.NONE);
-        DeliveryTrace trace = new DeliveryTrace(context.clientOf());
-        this.runner = new DeliveryRunner(
-                term,
-                context,
-                mailbox,
-                new Prefetcher(buffers, mayDeliver, clocks::monotonicNanos),
-                inboxes,
-                trace,
-                mayDeliver);
-        this.groupPrefetcher =
-                new QueueGroupPrefetcher(buffers, new DeliveryPage(context.reader()), runner, counters, trace);
-        groupPrefetcher.setEnabled(settings.queueGroupPrefetch());
+        Prefetcher prefetcher = new Prefetcher(term.number(), context.acks());
+        this.ackDeadlines = new MemberTimers(tasks, this);
+        this.inboxes = new SubscriberReconnectMonitor(clocks, tasks, prefetcher, ackDeadlines::isArmed);
+        this.loop = new SendLoop(term, context, mailbox, mayDeliver);
+        counters.onTermBegun(loop.large().memory());
+        this.stan = new StanDeliveries(loop, context, prefetcher, inboxes, dispatchers.prefetchReports());
+        stan.prefetch().setEnabledForGroups(settings.queueGroupPrefetch());
         this.newJetStream = given -> new JetStreamDeliveries(
-                term,
+                loop,
                 given,
                 new JetStreamDeliveries.Leader(
                         dispatchers,
                         context.reader(),
-                        runner.largeMemory(),
                         clocks,
                         mailbox,
                         tasks,
-                        mayDeliver,
                         command -> proposer.propose(command, reply -> {})));
     }
 
@@ -262,7 +244,7 @@ final class Deliveries implements DeliverySink, SubscriberReconnectMonitor.Liste
     void reconfigure(LeaderSettings changed) {
         assert owner.isCurrent();
         rules = changed.deadLetters();
-        groupPrefetcher.setEnabled(changed.queueGroupPrefetch());
+        stan.prefetch().setEnabledForGroups(changed.queueGroupPrefetch());
         dispatchers.limitMemory(changed.machine().getMaxMemoryBytes());
         dispatchers.onLimitChanged();
     }
@@ -291,7 +273,7 @@ final class Deliveries implements DeliverySink, SubscriberReconnectMonitor.Liste
 
     private void settle(FrameId frame, AckProto ack) {
         if (SequenceRanges.checkPairs(ack.getRangesList()).isEmpty()) { // a faulty peer must not stop this leader
-            onPrefetchAck(ack);
+            stan.prefetch().onAck(ack);
             dispatchers.acknowledge(ack.getAckInbox(), SequenceRanges.fromPairs(ack.getRangesList()));
         }
         countDown(frame);
@@ -304,18 +286,6 @@ final class Deliveries implements DeliverySink, SubscriberReconnectMonitor.Liste
         }
     }
 
-    private void onPrefetchAck(AckProto ack) {
-        groupPrefetcher.onAck(ack, dispatchers.prefetchReports());
-        Prefetcher.Delivered delivered = runner.prefetcher().delivered(ack);
-        if (delivered != null) {
-            dispatchers.prefetchReports().onDelivered(delivered.subscription(), delivered.until());
-        }
-        Prefetcher.Delivered last = runner.prefetcher().deliveredAtClose(ack);
-        if (last != null) {
-            dispatchers.prefetchReports().onEnded(last.subscription(), last.until());
-        }
-    }
-
     /** Does what is due, and a bounded part of what is queued. Returns whether there is more to send now. */
     boolean runOnce() {
         assert owner.isCurrent();
@@ -323,27 +293,26 @@ final class Deliveries implements DeliverySink, SubscriberReconnectMonitor.Liste
             early.forEach(Runnable::run);
             early.clear();
         }
-        long now = clocks.logNanos();
-        for (Long due = ackDeadlines.pollDue(now); due != null; due = ackDeadlines.pollDue(now)) {
-            expireInTurn(due);
-        }
+        ackDeadlines.queueDue(clocks.logNanos());
         inboxes.poll(this);
         tasks.runSlice();
-        runner.retryBackpressured();
-        boolean hasMore = runner.runSlice();
-        hasMore |= jetStream != null && jetStream.runOnce();
+        stan.retryBackpressured();
+        if (jetStream != null) {
+            jetStream.poll();
+        }
+        boolean hasMore = loop.runSlice();
         reports.propose();
         return hasMore || !tasks.isEmpty();
     }
 
-    private void expireInTurn(long subscription) {
-        String account = dispatchers.turns().accountOfSubscription(subscription);
-        if (account != null && expiring.add(subscription)) {
-            tasks.add(account, () -> {
-                expiring.remove(subscription);
-                dispatchers.expire(subscription);
-            });
-        }
+    @Override
+    public @Nullable String accountOf(long subscription) {
+        return dispatchers.turns().accountOfSubscription(subscription);
+    }
+
+    @Override
+    public void onTimer(long subscription) {
+        dispatchers.expire(subscription);
     }
 
     /** The next consumers, see {@link Dispatchers#statusesAfter}, and how many there are in all; empty until the term has begun. */
@@ -359,7 +328,7 @@ final class Deliveries implements DeliverySink, SubscriberReconnectMonitor.Liste
 
     /** Whether messages wait for a subscriber that reads slowly. */
     boolean isAnyBackpressured() {
-        return runner.isAnyBackpressured();
+        return stan.isAnyBackpressured();
     }
 
     /** Monotonic nanoseconds, or {@link DeadlineQueue#NONE}. */
@@ -369,11 +338,13 @@ final class Deliveries implements DeliverySink, SubscriberReconnectMonitor.Liste
 
     /** On the log's clock, or {@link DeadlineQueue#NONE}. */
     long nextAckDeadline() {
-        return Math.min(ackDeadlines.earliest(), jetStream == null ? DeadlineQueue.NONE : jetStream.nextTimer());
+        return Math.min(ackDeadlines.next(), jetStream == null ? DeadlineQueue.NONE : jetStream.nextTimer());
     }
 
     void close() {
-        runner.close();
+        loop.close();
+        counters.onTermEnded(loop.large().memory());
+        stan.close();
         if (jetStream != null) {
             jetStream.close();
         }
@@ -389,7 +360,7 @@ final class Deliveries implements DeliverySink, SubscriberReconnectMonitor.Liste
 
     @Override
     public void deliver(Delivery delivery) {
-        runner.add(delivery).prune(isPending);
+        stan.add(delivery).prune(isPending);
     }
 
     /** A node without JetStream sends nothing. */
@@ -404,30 +375,30 @@ final class Deliveries implements DeliverySink, SubscriberReconnectMonitor.Liste
 
     @Override
     public MemberPrefetchHandle openBuffer(Delivery first, MemberPrefetch owner) {
-        return groupPrefetcher.open(first, owner);
+        return stan.prefetch().open(first, owner);
     }
 
     @Override
     public void cancel(long subscription) {
-        runner.withdraw(subscription);
+        stan.withdraw(subscription);
     }
 
     @Override
     public long endPrefetch(long subscription) {
         if (!dispatchers.has(subscription)) {
-            ackDeadlines.remove(subscription); // the deadline may be years away, and the inbox is monitored until then
+            ackDeadlines.cancel(subscription); // the deadline may be years away, and the inbox is monitored until then
         }
-        return runner.endPrefetch(subscription);
+        return stan.endPrefetch(subscription);
     }
 
     @Override
     public boolean isUnsent(long subscription, long sequence) {
-        return runner.isWaiting(subscription, sequence);
+        return stan.isWaiting(subscription, sequence);
     }
 
     @Override
     public long lastWithSameSendState(long subscription, long sequence) {
-        return runner.lastAlike(subscription, sequence);
+        return stan.lastAlike(subscription, sequence);
     }
 
     @Override
@@ -437,9 +408,7 @@ final class Deliveries implements DeliverySink, SubscriberReconnectMonitor.Liste
 
     @Override
     public void armTimer(long subscription, long deadlineNanos) {
-        if (deadlineNanos < ackDeadlines.of(subscription)) {
-            ackDeadlines.set(subscription, deadlineNanos);
-        }
+        ackDeadlines.arm(subscription, deadlineNanos);
     }
 
     @Override
@@ -458,11 +427,11 @@ final class Deliveries implements DeliverySink, SubscriberReconnectMonitor.Liste
 
     @Override
     public void onPresent(long subscription) {
-        runner.resume(subscription);
+        stan.schedule(subscription);
     }
 
     @Override
     public void onNothingPending(long subscription) {
-        runner.withdraw(subscription);
+        stan.withdraw(subscription);
     }
 }

@@ -76,7 +76,7 @@ final class DeliveryPage implements MessageReader.ReferenceSink {
         channel = QualifiedName.of(delivery.channel()).name();
         channelField = channelField(channel);
         int likely = sizeBefore + sizeBefore / 8; // pages of one subscription are alike
-        bytes = new byte[Math.max(BYTES_MIN, Math.min(likely, 2 * DeliveryRunner.PAGE_BYTES))];
+        bytes = new byte[Math.max(BYTES_MIN, Math.min(likely, 2 * StanDeliveries.PAGE_BYTES))];
         reader.read(channelId, first, last, this);
         if (bytes(count) < bytes.length / 2) {
             // A queued message retains the whole array.

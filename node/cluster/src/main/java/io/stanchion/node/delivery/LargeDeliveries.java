@@ -10,14 +10,14 @@ import io.stanchion.raftsm.store.MessageReader;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers large messages in three steps: it waits for memory, reads the data on another thread, and sends the message. The subscription is
+ * Delivers large messages in three steps: it waits for memory, reads the data on another thread, and sends the message. The target is
  * {@link #isBusy busy} until its connection, or the link to its node, has taken the last byte. So later messages cannot pass the large one, and a
- * subscription holds at most one. Owned by the thread {@code leader-term}.
+ * target holds at most one. A target is any key for what must stay in order: a subscription, or a connection of a JetStream consumer.
+ * Owned by the thread {@code leader-term}.
  */
 final class LargeDeliveries {
     private static final RateLimitedLogger errors =
@@ -26,11 +26,10 @@ final class LargeDeliveries {
     private final MessageReader reader;
     private final FairExecutor loaders;
     private final Executor leader;
-    private final LongConsumer onIdle;
     private final LargeMessageMemory memory;
-    private final Map<Long, Transfer> bySubscription = new HashMap<>();
+    private final Map<Object, Transfer> byTarget = new HashMap<>();
 
-    /** The subscription that waits for a message. */
+    /** The target that waits for a message. */
     interface Receiver {
         /** Whether the message is still the next one, and can be sent now. If not, the caller starts again later. */
         boolean isReady();
@@ -40,37 +39,33 @@ final class LargeDeliveries {
 
         /** The message was deleted, or cannot be sent by this node. */
         void skip();
+
+        /** The target is no longer busy. */
+        void onIdle();
     }
 
     /**
      * @param loaders for reads from the disk
      * @param leader runs a task on the thread that owns this object
-     * @param onIdle receives a subscription that is no longer busy
      */
-    LargeDeliveries(
-            MessageReader reader,
-            LargeMessageMemory memory,
-            FairExecutor loaders,
-            Executor leader,
-            LongConsumer onIdle) {
+    LargeDeliveries(MessageReader reader, LargeMessageMemory memory, FairExecutor loaders, Executor leader) {
         this.memory = memory;
         this.reader = reader;
         this.loaders = loaders;
         this.leader = leader;
-        this.onIdle = onIdle;
     }
 
     LargeMessageMemory memory() {
         return memory;
     }
 
-    /** Whether nothing else may be sent to this subscription at present. */
-    boolean isBusy(long subscription) {
-        return !bySubscription.isEmpty() && bySubscription.containsKey(subscription);
+    /** Whether nothing else may be sent to this target at present. */
+    boolean isBusy(Object target) {
+        return !byTarget.isEmpty() && byTarget.containsKey(target);
     }
 
-    /** Starts a delivery to a subscription that is not busy. */
-    void start(long subscription, Owner owner, LargeMessage message, Receiver receiver) {
+    /** Starts a delivery to a target that is not busy. */
+    void start(Object target, Owner owner, LargeMessage message, Receiver receiver) {
         int bytes = message.record().dataBytes();
         String problem = memory.problem(bytes);
         if (!problem.isEmpty()) {
@@ -82,29 +77,29 @@ final class LargeDeliveries {
             receiver.skip();
             return;
         }
-        Transfer transfer = new Transfer(subscription, owner, message, receiver);
-        bySubscription.put(subscription, transfer);
+        Transfer transfer = new Transfer(target, owner, message, receiver);
+        byTarget.put(target, transfer);
         transfer.waiting = memory.reserve(owner, bytes, granted -> leader.execute(() -> transfer.load(granted)));
     }
 
     /** Drops a delivery that still waits for memory. */
-    void cancel(long subscription) {
-        Transfer transfer = bySubscription.get(subscription);
+    void cancel(Object target) {
+        Transfer transfer = byTarget.get(target);
         if (transfer != null && transfer.waiting != null) {
-            bySubscription.remove(subscription);
+            byTarget.remove(target);
             transfer.waiting.release();
         }
     }
 
     private final class Transfer {
-        private final long subscription;
+        private final Object target;
         private final Owner owner;
         private final LargeMessage message;
         private final Receiver receiver;
         private LargeMessageMemory.@Nullable Reservation waiting;
 
-        Transfer(long subscription, Owner owner, LargeMessage message, Receiver receiver) {
-            this.subscription = subscription;
+        Transfer(Object target, Owner owner, LargeMessage message, Receiver receiver) {
+            this.target = target;
             this.owner = owner;
             this.message = message;
             this.receiver = receiver;
@@ -116,7 +111,7 @@ final class LargeDeliveries {
                 granted.release();
                 leader.execute(this::end);
             });
-            if (bySubscription.get(subscription) == this && receiver.isReady()) {
+            if (byTarget.get(target) == this && receiver.isReady()) {
                 loaders.execute(owner.account(), owner, () -> read(content));
             } else {
                 content.release();
@@ -151,8 +146,8 @@ final class LargeDeliveries {
         }
 
         private void end() {
-            if (bySubscription.remove(subscription, this)) {
-                onIdle.accept(subscription);
+            if (byTarget.remove(target, this)) {
+                receiver.onIdle();
             }
         }
     }

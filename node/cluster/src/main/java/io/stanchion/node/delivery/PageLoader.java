@@ -8,7 +8,6 @@ import io.stanchion.thread.Threads;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,26 +21,25 @@ final class PageLoader {
 
     private final MessageReader reader;
     private final Mailbox mailbox;
-    private final LongConsumer onLoaded;
     private final FairExecutor threads = new FairExecutor(Threads.numberedDaemons("page-loader"), LOADS);
     private final FairQueue<Long> turns = new FairQueue<>(LOADS);
 
-    /** By subscription, for those in {@link #turns}. */
-    private final Map<Long, Page> waiting = new HashMap<>();
+    /** By member, for those in {@link #turns}. */
+    private final Map<Long, Load> waiting = new HashMap<>();
 
-    private record Page(String account, long subscription, long channelId, long first, long last) {}
+    record Page(String account, long member, long channelId, long first, long last) {}
 
-    /** @param onLoaded receives the subscription when its load has ended, successfully or not */
-    PageLoader(MessageReader reader, Mailbox mailbox, LongConsumer onLoaded) {
+    private record Load(Page page, Runnable onEnded) {}
+
+    PageLoader(MessageReader reader, Mailbox mailbox) {
         this.reader = reader;
         this.mailbox = mailbox;
-        this.onLoaded = onLoaded;
     }
 
-    /** Replaces a load for this subscription that has not started yet. */
-    void load(String account, long subscription, long channelId, long first, long last) {
-        waiting.put(subscription, new Page(account, subscription, channelId, first, last));
-        turns.add(account, account, subscription);
+    /** Replaces a load for this member that has not started yet. The callback also runs after a failure. */
+    void load(Page page, Runnable onEnded) {
+        waiting.put(page.member, new Load(page, onEnded));
+        turns.add(page.account, page.account, page.member);
         startNext();
     }
 
@@ -51,9 +49,9 @@ final class PageLoader {
     }
 
     /** Drops a load that has not started yet. */
-    void cancel(long subscription) {
-        waiting.remove(subscription);
-        turns.remove(subscription);
+    void cancel(long member) {
+        waiting.remove(member);
+        turns.remove(member);
     }
 
     /** Returns at once. Running loads end on their own. */
@@ -66,13 +64,13 @@ final class PageLoader {
     private void startNext() {
         for (var next = turns.poll(); next != null; next = turns.poll()) {
             var turn = next;
-            Page page = Objects.requireNonNull(waiting.remove(turn.item()));
-            threads.execute(page.account, () -> preload(page, turn));
+            Load load = Objects.requireNonNull(waiting.remove(turn.item()));
+            threads.execute(load.page.account, () -> preload(load.page, load.onEnded, turn));
         }
     }
 
     /** Runs on a loader thread. After a failure, the leader's thread reads the page itself, and reports the error if it recurs. */
-    private void preload(Page page, FairQueue<Long>.Turn turn) {
+    private void preload(Page page, Runnable onEnded, FairQueue<Long>.Turn turn) {
         long start = System.nanoTime();
         try {
             reader.preload(page.channelId, page.first, page.last);
@@ -83,7 +81,7 @@ final class PageLoader {
             mailbox.post(() -> {
                 turn.end(usedNanos);
                 startNext();
-                onLoaded.accept(page.subscription);
+                onEnded.run();
             });
         }
     }

@@ -1,251 +1,216 @@
 package io.stanchion.node.delivery;
 
+import com.google.protobuf.ByteString;
+import io.stanchion.memory.MemoryPool;
+import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.peer.PrefetchFrame;
-import io.stanchion.raftsm.delivery.Delivery;
+import io.stanchion.proto.peer.PrefetchedMessage;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
-import java.util.Iterator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongBinaryOperator;
-import java.util.function.LongSupplier;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fills the {@link io.stanchion.raftsm.delivery.PrefetchBuffer prefetch buffers} of plain subscriptions. A subscriber
- * gets a buffer when it has more messages than its window allows, and keeps the buffer until it leaves or has acknowledged everything.
- * Owned by the thread {@code leader-term}.
+ * The leader's side of the {@link PrefetchBuffers}. It sends them encoded messages, limits their memory, and passes on the reports of their
+ * gateways. It knows no protocol: the caller decides what a buffer holds. Owned by the thread {@code leader-term}.
+ *
+ * <p>The buffers of a user may grow while they hold less than is still free. So one user gets half of the memory at most,
+ * and the next one half of the rest. A subscriber without room receives each message from the leader.
  */
 final class Prefetcher {
-    /** A buffer is refilled when it holds at most this many messages. */
-    private static final int MESSAGES_LOW = 32;
+    /** The limit for all buffers of the cluster together, and so for each node. */
+    static final long BYTES_MAX = MemoryPool.PREFETCH.fixedBytes();
 
-    /** A gateway clears a buffer that has been idle for twice this time, so the messages of an older buffer are sent again. */
-    static final long TTL_NANOS = 5_000_000_000L;
+    static final int FRAME_BYTES_MAX = 64 << 10;
 
-    private static final int PAGE_MESSAGES_FIRST = 4;
-    private static final int ENDED_MAX = 1_000;
+    /** The heap that a buffered message needs beside its content. */
+    static final int MESSAGE_OVERHEAD_BYTES = 96;
 
-    private final RemotePrefetchBuffers buffers;
-    private final BooleanSupplier mayDeliver;
-    private final LongSupplier nanoTime;
-    private final Map<Long, PrefetchState> bySubscription = new HashMap<>();
-    private final Map<String, PrefetchState> byAckInbox = new HashMap<>();
+    /** With more unanswered closes, the oldest is forgotten. Its gateway is probably gone. */
+    private static final int CLOSED_MAX = 1_000;
 
-    /** Closed buffers and their subscriptions. The gateways have not yet reported how far each buffer was delivered. */
-    private final Map<Long, Long> ended = new LinkedHashMap<>();
+    private final long term;
+    private final DeliveryGateways gateways;
+    private final Map<User, Long> bytesByUser = new HashMap<>();
+    private long bytes;
+    private long lastNumber;
 
-    private static final class PrefetchState {
-        private final RemotePrefetchBuffers.Buffer buffer;
-        private final Delivery first;
-        private final Delivery.Prefetch prefetch;
+    /** The members whose gateway has a buffer. */
+    private final Set<Long> members = new HashSet<>();
 
-        /** Messages up to here were sent to the gateway. */
-        private long sentUntil;
+    /** Their buffers, by number. */
+    private final Map<Long, Buffer> open = new HashMap<>();
 
-        /** The gateway still has the messages up to here, or has delivered them. */
-        private long keptUntil;
+    /** The closed buffers whose gateway has not answered yet, by number, oldest first. */
+    private final Map<Long, Buffer> closed = new LinkedHashMap<>();
 
-        private long sentNanos;
+    /** The subscriber of a buffer. */
+    record Target(
+            long member,
+            String account,
+            String inbox,
+            @Nullable AuthorizedRecipient recipient,
+            String ackInbox,
+            int window) {}
 
-        /** The subscriber has received messages up to here. */
-        private long deliveredUntil;
-
-        /** How many messages to read at a time, so that they fit into a frame. */
-        private int pageMessages = PAGE_MESSAGES_FIRST;
-
-        PrefetchState(RemotePrefetchBuffers.Buffer buffer, Delivery first, Delivery.Prefetch prefetch) {
-            this.buffer = buffer;
-            this.first = first;
-            this.prefetch = prefetch;
-            this.sentUntil = first.first() - 1;
-            this.keptUntil = sentUntil;
-        }
+    /** Receives the reports about one buffer. */
+    interface Listener {
+        /** @param isEnded whether the report answers {@link Buffer#close} */
+        void onReport(Buffer buffer, long deliveredUntil, boolean isEnded);
     }
 
-    /**
-     * The result of a delivery.
-     *
-     * @param last the last message that needs no further sending
-     * @param messages how many were sent to the gateway
-     * @param bytes their size
-     */
-    record Sent(long last, int messages, int bytes) {}
+    /** Some messages of a buffer. */
+    record Held(long first, int messages, int bytes) {}
 
-    /**
-     * Delivery progress reported by a gateway.
-     *
-     * @param subscription the subscription that received messages
-     * @param until the last sequence delivered
-     */
-    record Delivered(long subscription, long until) {}
+    /** @param name empty for all clients that did not have to log in */
+    private record User(String account, String name) {}
 
-    /**
-     * @param mayDeliver asked after messages were read, because another node may have been elected meanwhile
-     * @param nanoTime a monotonic clock
-     */
-    Prefetcher(RemotePrefetchBuffers buffers, BooleanSupplier mayDeliver, LongSupplier nanoTime) {
-        this.buffers = buffers;
-        this.mayDeliver = mayDeliver;
-        this.nanoTime = nanoTime;
+    /** @param term of this leader */
+    Prefetcher(long term, DeliveryGateways gateways) {
+        this.term = term;
+        this.gateways = gateways;
     }
 
-    /**
-     * Delivers messages through the subscriber's prefetch buffer, and refills the buffer.
-     *
-     * @param first the first message of the delivery that is not done
-     * @param readable given the first and last sequence of a page, returns the last one to read now; less than the first to send nothing yet
-     * @return null if this delivery cannot use the buffer
-     */
+    /** Returns a new buffer; null if its user has no room, or its gateway keeps no buffers. A buffer that has sent nothing need not be closed. */
     @Nullable
-    Sent send(Delivery delivery, long first, DeliveryPage page, LongBinaryOperator readable) {
-        Delivery.Prefetch prefetch = delivery.prefetch();
-        PrefetchState prefetchState = bySubscription.get(delivery.subscription());
-        if (prefetch == null) {
-            if (prefetchState != null) {
-                discardUpTo(prefetchState, delivery.last());
-            }
+    Buffer tryOpen(Target target, Listener listener) {
+        AuthorizedRecipient recipient = target.recipient;
+        User user = new User(
+                target.account, recipient == null ? "" : recipient.login().user());
+        String gateway = hasRoom(user) ? gateways.prefetchNode(target.account, target.inbox) : null;
+        if (gateway == null) {
             return null;
         }
-        if (prefetchState == null) {
-            prefetchState = begin(delivery, prefetch);
-        } else if (nanoTime.getAsLong() - prefetchState.sentNanos > TTL_NANOS) {
-            // The buffer stays open, because only its gateway knows for certain what was delivered.
-            prefetchState.keptUntil = Math.min(prefetchState.keptUntil, prefetchState.deliveredUntil);
+        PrefetchFrame.Builder header = PrefetchFrame.newBuilder()
+                .setNumber(term << Integer.SIZE | ++lastNumber)
+                .setTerm(term)
+                .setAckInbox(target.ackInbox)
+                .setWindow(target.window)
+                .setInbox(target.inbox)
+                .setAccount(user.account);
+        if (recipient != null) {
+            header.setRecipient(recipient.toProto());
         }
-        return prefetchState == null ? null : send(prefetchState, delivery, prefetch.until(), first, page, readable);
+        return new Buffer(target.member, gateway, user, header, listener);
     }
 
-    /** A redelivery may have replaced a first delivery that was still waiting. The buffer must not deliver that message afterwards. */
-    private void discardUpTo(PrefetchState prefetchState, long redelivered) {
-        long last = Math.min(redelivered, prefetchState.sentUntil);
-        if (last > prefetchState.deliveredUntil) {
-            advance(prefetchState, last);
-            prefetchState.buffer.send(prefetchState.buffer.newFrame().setFirst(last + 1));
+    boolean isOpen(long member) {
+        return members.contains(member);
+    }
+
+    private boolean hasRoom(User user) {
+        return bytesByUser.getOrDefault(user, 0L) < BYTES_MAX - bytes;
+    }
+
+    /** Passes on the report that came with these acks, if there is one. */
+    void onAck(AckProto ack) {
+        long number = ack.getPrefetch();
+        Buffer buffer = ack.getPrefetchEnded() ? closed.remove(number) : open.getOrDefault(number, closed.get(number));
+        if (buffer != null) {
+            buffer.listener.onReport(buffer, ack.getDeliveredUntil(), ack.getPrefetchEnded());
         }
     }
 
-    private @Nullable PrefetchState begin(Delivery delivery, Delivery.Prefetch prefetch) {
-        RemotePrefetchBuffers.Buffer buffer =
-                prefetch.until() > delivery.last() ? buffers.tryOpen(delivery, prefetch) : null;
-        if (buffer == null) {
-            return null;
-        }
-        PrefetchState begun = new PrefetchState(buffer, delivery, prefetch);
-        bySubscription.put(delivery.subscription(), begun);
-        byAckInbox.put(prefetch.ackInbox(), begun);
-        return begun;
+    /** Ignores further reports about the closed buffers of a member. */
+    void forgetClosed(long member) {
+        closed.values().removeIf(buffer -> buffer.member == member);
     }
 
-    private @Nullable Sent send(
-            PrefetchState prefetchState,
-            Delivery delivery,
-            long prefetchUntil,
-            long first,
-            DeliveryPage page,
-            LongBinaryOperator readable) {
-        boolean isLow = prefetchState.keptUntil - delivery.last() <= MESSAGES_LOW && prefetchState.buffer.mayGrow();
-        long wanted = isLow ? Math.max(delivery.last(), prefetchUntil) : delivery.last();
-        long from = Math.max(first, prefetchState.keptUntil + 1);
-        if (wanted < from && prefetchState.deliveredUntil >= delivery.last()) {
-            return new Sent(delivery.last(), 0, 0); // the gateway has delivered these already, and its buffer is full
+    /** One buffer. Its gateway creates it with the first frame that has messages. */
+    final class Buffer {
+        private final long member;
+        private final String gateway;
+        private final User user;
+        private final Listener listener;
+
+        /** The next frame. */
+        private final PrefetchFrame.Builder frame;
+
+        /** One entry for each message that is not known to be delivered, ascending. */
+        private final Deque<Held> held = new ArrayDeque<>();
+
+        private long size;
+
+        /** What the next frame adds to the size. */
+        private long addedBytes;
+
+        private Buffer(long member, String gateway, User user, PrefetchFrame.Builder frame, Listener listener) {
+            this.member = member;
+            this.gateway = gateway;
+            this.user = user;
+            this.frame = frame;
+            this.listener = listener;
         }
-        PrefetchFrame.Builder frame = prefetchState.buffer.newFrame().setFirst(first);
-        int messages = 0;
-        if (from <= wanted) {
-            long until = readable.applyAsLong(from, Math.min(wanted, from + prefetchState.pageMessages - 1));
-            if (until < from) {
-                return new Sent(first - 1, 0, 0);
+
+        /** Whether the buffer may take another frame. */
+        boolean mayGrow() {
+            return hasRoom(user);
+        }
+
+        /** In bytes. */
+        long size() {
+            return size;
+        }
+
+        /** Adds a message to the next frame. A message that is sent again is charged once. */
+        void add(long sequence, ByteString content) {
+            frame.addMessages(
+                    PrefetchedMessage.newBuilder().setSequence(sequence).setContent(content));
+            if (held.isEmpty() || sequence > held.getLast().first) {
+                held.add(new Held(sequence, 1, content.size()));
+                addedBytes += content.size() + MESSAGE_OVERHEAD_BYTES;
             }
-            page.load(delivery, from, until);
-            if (page.largeAt(first) != null) {
-                return null; // the buffer has delivered all earlier messages, and gets later ones only afterwards
+        }
+
+        /** Sends the frame. The gateway drops the messages before {@code first}, and delivers those up to {@code deliverUntil}. */
+        void send(long first, long deliverUntil) {
+            charge(addedBytes);
+            addedBytes = 0;
+            members.add(member);
+            open.put(frame.getNumber(), this);
+            gateways.sendPrefetch(
+                    gateway, frame.setFirst(first).setDeliverUntil(deliverUntil).build());
+            frame.clearMessages();
+        }
+
+        /** Frees and returns the messages up to this sequence, which the gateway has delivered or dropped. */
+        Held removeUpTo(long last) {
+            long first = held.isEmpty() ? 0 : held.element().first;
+            int messages = 0;
+            int contentBytes = 0;
+            for (; !held.isEmpty() && held.element().first <= last; messages++) {
+                contentBytes += held.remove().bytes;
             }
-            if (!mayDeliver.getAsBoolean()) {
-                return new Sent(first - 1, 0, 0);
+            if (!frame.getEnd()) {
+                charge(-contentBytes - (long) messages * MESSAGE_OVERHEAD_BYTES);
             }
-            messages = RemotePrefetchBuffers.fill(frame, page);
-            prefetchState.keptUntil = messages == page.count() ? page.end(until) : page.sequence(messages) - 1;
-            prefetchState.sentUntil = Math.max(prefetchState.sentUntil, prefetchState.keptUntil);
+            return new Held(first, messages, contentBytes);
         }
-        int size = page.bytes(messages);
-        long last = Math.min(delivery.last(), prefetchState.keptUntil);
-        prefetchState.deliveredUntil = Math.max(prefetchState.deliveredUntil, last);
-        if (messages > 0) {
-            prefetchState.pageMessages =
-                    Math.max(1, Math.min(MESSAGES_LOW, RemotePrefetchBuffers.FRAME_BYTES_MAX / (size / messages)));
-            prefetchState.buffer.resize((prefetchState.sentUntil - last)
-                    * (size / messages + RemotePrefetchBuffers.MESSAGE_OVERHEAD_BYTES));
-        }
-        prefetchState.sentNanos = nanoTime.getAsLong();
-        prefetchState.buffer.send(frame.setDeliverUntil(last));
-        return new Sent(last, messages, size);
-    }
 
-    /**
-     * Infers from an ack how far the prefetch buffer has delivered. An ack of a buffered message proves its delivery, even if the gateway's
-     * own report is lost or late.
-     *
-     * @return null if the ack shows no progress
-     */
-    @Nullable
-    Delivered delivered(AckProto ack) {
-        PrefetchState prefetchState = byAckInbox.get(ack.getAckInbox());
-        if (prefetchState == null) {
-            return null;
+        /** The gateway frees the messages, and reports the last delivered sequence with its next acks. */
+        void close() {
+            frame.setEnd(true);
+            send(0, 0);
+            charge(-size);
+            members.remove(member);
+            open.remove(frame.getNumber());
+            closed.put(frame.getNumber(), this);
+            if (closed.size() > CLOSED_MAX) {
+                closed.remove(closed.keySet().iterator().next());
+            }
         }
-        int ranges = ack.getRangesCount();
-        long acknowledged = ranges == 0 ? 0 : ack.getRanges(ranges - 2) + ack.getRanges(ranges - 1);
-        long reported = ack.getPrefetch() == prefetchState.buffer.number() ? ack.getDeliveredUntil() : 0;
-        long until = Math.min(prefetchState.sentUntil, Math.max(acknowledged, reported));
-        if (until <= prefetchState.deliveredUntil) {
-            return null;
+
+        private void charge(long change) {
+            size += change;
+            bytes += change;
+            if (bytesByUser.merge(user, change, Long::sum) == 0) {
+                bytesByUser.remove(user);
+            }
         }
-        advance(prefetchState, until);
-        return new Delivered(prefetchState.first.subscription(), until);
-    }
-
-    /** Removes the messages up to this sequence from the buffer's accounting. */
-    private void advance(PrefetchState prefetchState, long until) {
-        prefetchState.buffer.resize(prefetchState.buffer.size()
-                * (prefetchState.sentUntil - until)
-                / (prefetchState.sentUntil - prefetchState.deliveredUntil));
-        prefetchState.deliveredUntil = until;
-        prefetchState.keptUntil = Math.max(prefetchState.keptUntil, until);
-    }
-
-    /** How far a closed buffer has delivered. Returns null if this ack does not show that, or if another buffer was closed since. */
-    @Nullable
-    Delivered deliveredAtClose(AckProto ack) {
-        Long subscription = ack.getPrefetchEnded() ? ended.remove(ack.getPrefetch()) : null;
-        return subscription == null ? null : new Delivered(subscription, ack.getDeliveredUntil());
-    }
-
-    /**
-     * Closes the prefetch buffer of a subscription, because the subscriber has left or its connection has broken.
-     *
-     * @return the last message that was sent to the buffer; 0 if there is none
-     */
-    long close(long subscription) {
-        PrefetchState prefetchState = bySubscription.get(subscription);
-        if (prefetchState == null) {
-            return 0;
-        }
-        ended.values().remove(subscription);
-        ended.put(prefetchState.buffer.number(), subscription);
-        if (ended.size() > ENDED_MAX) {
-            Iterator<Long> oldest = ended.keySet().iterator(); // its gateway is gone
-            oldest.next();
-            oldest.remove();
-        }
-        prefetchState.buffer.close();
-        forget(prefetchState);
-        return prefetchState.sentUntil;
-    }
-
-    private void forget(PrefetchState prefetchState) {
-        bySubscription.remove(prefetchState.first.subscription());
-        byAckInbox.remove(prefetchState.prefetch.ackInbox());
     }
 }

@@ -23,7 +23,7 @@ final class SubscriberReconnectMonitor {
 
     private final LeaderClocks clocks;
     private final LongPredicate isAwaited;
-    private final RemotePrefetchBuffers buffers;
+    private final Prefetcher prefetcher;
     private final TimeSlicedQueue<Runnable> turns;
     private final Map<Long, InboxState> inboxes = new HashMap<>();
     private long nextPoll;
@@ -75,11 +75,8 @@ final class SubscriberReconnectMonitor {
 
     /** @param isAwaited whether anything is pending at a subscription; others are not watched any longer */
     SubscriberReconnectMonitor(
-            LeaderClocks clocks,
-            TimeSlicedQueue<Runnable> turns,
-            RemotePrefetchBuffers buffers,
-            LongPredicate isAwaited) {
-        this.buffers = buffers;
+            LeaderClocks clocks, TimeSlicedQueue<Runnable> turns, Prefetcher prefetcher, LongPredicate isAwaited) {
+        this.prefetcher = prefetcher;
         this.turns = turns;
         this.clocks = clocks;
         this.isAwaited = isAwaited;
@@ -127,7 +124,7 @@ final class SubscriberReconnectMonitor {
      */
     private boolean hasMoved(long subscription, InboxState inboxState) {
         return inboxState.poll() != inboxState.destination
-                || (buffers.isOpen(subscription)
+                || (prefetcher.isOpen(subscription)
                         && inboxState.bus instanceof Router router
                         && router.isOnSeveralNodes(inboxState.inbox, inboxState.recipient));
     }

@@ -136,7 +136,7 @@ final class SubscriptionBacklog {
     /** Marks the first delivery as done up to {@code lastDone}, and records how many messages and bytes were sent. */
     void advance(long lastDone, int messages, int bytes) {
         if (messages > 0) {
-            pageMessages = Math.max(1, Math.min(PAGE_MESSAGES_MAX, DeliveryRunner.PAGE_BYTES / (bytes / messages)));
+            pageMessages = Math.max(1, Math.min(PAGE_MESSAGES_MAX, StanDeliveries.PAGE_BYTES / (bytes / messages)));
         }
         Delivery first = first();
         if (lastDone >= first.last()) {

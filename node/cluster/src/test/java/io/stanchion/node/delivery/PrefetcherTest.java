@@ -2,257 +2,81 @@ package io.stanchion.node.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.SubscriptionHandle;
-import io.stanchion.gateway.core.SubscriptionScope;
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import io.stanchion.proto.command.AckProto;
-import io.stanchion.proto.peer.AcksFrame;
-import io.stanchion.proto.peer.PrefetchFrame;
-import io.stanchion.proto.peer.PrefetchedMessage;
-import io.stanchion.proto.stan.MsgProto;
-import io.stanchion.raftsm.delivery.Delivery;
-import io.stanchion.raftsm.delivery.state.ConsumerState;
-import io.stanchion.raftsm.delivery.state.MemberState;
-import io.stanchion.raftsm.effect.Effect;
-import io.stanchion.raftsm.effect.Effect.MemberChanged;
+import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class PrefetcherTest {
+    private static final ByteString FULL_FRAME =
+            ByteString.copyFrom(new byte[Prefetcher.FRAME_BYTES_MAX - Prefetcher.MESSAGE_OVERHEAD_BYTES]);
+
     private final LeaderFixture leader = new LeaderFixture();
+    private final Prefetcher prefetcher = new Prefetcher(LeaderFixture.TERM, leader);
+    private final List<Prefetcher.Buffer> opened = new ArrayList<>();
+    private final List<String> reports = new ArrayList<>();
 
-    /** What the gateway has sent to the subscriber, when the leader has nothing more to do with it. */
-    private final List<MsgProto> received = leader.subscribe("inbox");
-
-    @BeforeEach
-    void begin() {
-        leader.run();
+    private Prefetcher.Buffer tryOpen(String user) {
         leader.prefetchNode = "b";
-        leader.perform(new Effect.TermBegun(0, List.of()));
+        AuthorizedRecipient recipient = new AuthorizedRecipient(new Login(user, false), "orders", "", "ack");
+        return prefetcher.tryOpen(
+                new Prefetcher.Target(1, "", "inbox", recipient, "ack", 1),
+                (buffer, until, isEnded) -> reports.add(until + (isEnded ? " ended" : "")));
     }
 
-    private void store(int last, int bytes) {
-        for (int i = 1; i <= last; i++) {
-            leader.store(i, "", "x".repeat(bytes));
+    /** Opens full buffers until the user has no room, and returns their bytes. */
+    private long takeAll(String user) {
+        long bytes = 0;
+        for (var next = tryOpen(user); next != null; next = tryOpen(user)) {
+            next.add(1, FULL_FRAME);
+            next.send(0, 0);
+            bytes += next.size();
+            opened.add(next);
         }
-    }
-
-    /** A client subscribes that takes one message at a time, and begins at the first one. */
-    private static MemberChanged subscribed(long last, String ackInbox) {
-        return new MemberChanged(
-                new ConsumerState(1, 9, "orders", 1, last, "d", "", 0, 4_096),
-                new MemberState(1, 1, "inbox", ackInbox, 1, 30 * LeaderFixture.SECOND, true, false));
+        return bytes;
     }
 
     @Test
-    void shouldFillABufferInOrderFromTheDisk() {
-        store(10, 10);
-        leader.disk.holds(1, 10);
-        leader.perform(subscribed(10, "ack"));
-        assertThat(leader.reads).isEmpty();
-        assertThat(leader.stocked).isEmpty();
-
-        leader.disk.release();
-        leader.runUntil(() -> !leader.stocked.isEmpty());
-        assertThat(leader.stocked.get(0).getFirst()).isEqualTo(1);
-        assertThat(leader.stocked.get(0).getDeliverUntil()).isEqualTo(1);
-    }
-
-    private void acknowledge(long sequence, long buffer, long givenUntil) {
-        leader.term.acknowledge(
-                "b",
-                AcksFrame.newBuilder()
-                        .setNumber(sequence)
-                        .addAcks(AckProto.newBuilder()
-                                .setAckInbox("ack")
-                                .addRanges(sequence)
-                                .addRanges(0)
-                                .setPrefetch(buffer)
-                                .setDeliveredUntil(givenUntil))
-                        .build());
-        leader.run();
-    }
-
-    private static List<Long> sequences(PrefetchFrame frame) {
-        return frame.getMessagesList().stream()
-                .map(PrefetchedMessage::getSequence)
-                .toList();
-    }
-
-    private PrefetchFrame lastFrame() {
-        return leader.stocked.get(leader.stocked.size() - 1);
-    }
-
-    @Test
-    void shouldSendTheNextMessagesToTheGatewayOfASubscriberWithASmallWindow() {
-        store(6, 10);
-        leader.perform(subscribed(6, "ack"));
-
-        assertThat(received).as("messages that take the usual way").isEmpty();
-        assertThat(leader.stocked).hasSize(1);
-        assertThat(lastFrame().getDeliverUntil()).isEqualTo(1);
-        assertThat(lastFrame().getEnd()).isFalse();
-        assertThat(sequences(lastFrame())).containsExactly(1L, 2L, 3L, 4L);
-    }
-
-    @Test
-    void shouldFillTheBufferWhileTheGatewayGivesMessagesByItself() {
-        store(200, 10);
-        leader.perform(subscribed(200, "ack"));
-        long number = lastFrame().getNumber();
-        for (int i = 1; i < 200; i++) {
-            acknowledge(i, number, i + 1);
+    void shouldChargeAndFreeEachMessageOnce() {
+        Prefetcher.Buffer buffer = tryOpen("alice");
+        for (long sequence : new long[] {1, 2, 1, 2, 3}) {
+            buffer.add(sequence, FULL_FRAME);
+            buffer.send(0, 0);
         }
-        acknowledge(200, 0, 0);
+        buffer.removeUpTo(1);
+        assertThat(buffer.size()).isEqualTo(2L * Prefetcher.FRAME_BYTES_MAX);
 
-        assertThat(leader.stocked.stream().flatMap(frame -> sequences(frame).stream()))
-                .as("every message, once and in order")
-                .hasSize(200)
-                .isSorted()
-                .doesNotHaveDuplicates();
-        assertThat(leader.stocked).as("frames").hasSizeLessThan(20).allMatch(frame -> frame.getNumber() == number);
-        assertThat(lastFrame().getEnd()).isFalse();
-        leader.pass(31 * LeaderFixture.SECOND);
-        assertThat(lastFrame().getEnd()).as("the subscriber has everything").isTrue();
+        buffer.close();
+        assertThat(buffer.removeUpTo(3)).isEqualTo(new Prefetcher.Held(2, 2, 2 * FULL_FRAME.size()));
+        assertThat(buffer.size()).isZero();
     }
 
     @Test
-    void shouldGiveAMessageWhenTheAckCameThroughAnotherGateway() {
-        store(3, 10);
-        leader.perform(subscribed(3, "ack"));
-        acknowledge(1, 0, 0);
+    void shouldPassOnReportsUntilTheGatewayHasAnsweredTheClose() {
+        Prefetcher.Buffer buffer = tryOpen("alice");
+        buffer.send(0, 0);
+        AckProto.Builder ack =
+                AckProto.newBuilder().setPrefetch(leader.stocked.get(0).getNumber());
 
-        assertThat(leader.stocked).hasSize(2);
-        assertThat(lastFrame().getDeliverUntil()).isEqualTo(2);
-        assertThat(lastFrame().getMessagesList()).as("it has them already").isEmpty();
+        prefetcher.onAck(ack.setDeliveredUntil(1).build());
+        buffer.close();
+        prefetcher.onAck(ack.setDeliveredUntil(2).build());
+        prefetcher.onAck(ack.setDeliveredUntil(3).setPrefetchEnded(true).build());
+        prefetcher.onAck(ack.build());
+
+        assertThat(reports).containsExactly("1", "2", "3 ended");
     }
 
     @Test
-    void shouldNotBelieveAGatewayThatSpeaksOfAFormerBuffer() {
-        store(6, 10);
-        leader.perform(subscribed(6, "ack"));
-        acknowledge(1, lastFrame().getNumber() - 1, 5);
+    void shouldLeaveRoomForOtherUsers() {
+        assertThat(takeAll("alice")).isEqualTo(Prefetcher.BYTES_MAX / 2);
+        assertThat(takeAll("bob")).isEqualTo(Prefetcher.BYTES_MAX / 4);
+        assertThat(opened.get(0).mayGrow()).isFalse();
 
-        assertThat(lastFrame().getDeliverUntil()).isEqualTo(2);
-    }
-
-    @Test
-    void shouldSendLargeMessagesOneByOne() {
-        store(5, 100_000);
-        leader.perform(subscribed(5, "ack"));
-
-        assertThat(sequences(lastFrame())).containsExactly(1L);
-    }
-
-    @Test
-    void shouldEndTheBufferWhenTheSubscriptionEnds() {
-        store(6, 10);
-        leader.perform(subscribed(6, "ack"));
-        leader.perform(new Effect.MemberLeft(1, false));
-
-        assertThat(lastFrame().getEnd()).isTrue();
-    }
-
-    @Test
-    void shouldTakeAnAckAsProofThatAMessageWasGivenFromTheBuffer() {
-        store(6, 10);
-        leader.perform(subscribed(6, "ack"));
-        acknowledge(2, 0, 0); // the gateway's own word is on its way, with the ack of the first message
-        acknowledge(1, lastFrame().getNumber(), 2);
-
-        assertThat(lastFrame().getDeliverUntil()).isEqualTo(3);
-    }
-
-    @Test
-    void shouldSendTheMessagesAgainThatTheGatewayMayHaveDropped() {
-        store(6, 10);
-        long[] now = {0};
-        Prefetcher prefetcher =
-                new Prefetcher(new RemotePrefetchBuffers(LeaderFixture.TERM, leader), () -> true, () -> now[0]);
-        DeliveryPage page = new DeliveryPage(leader);
-        Delivery.Prefetch prefetch = new Delivery.Prefetch("ack", 1, 6);
-        prefetcher.send(new Delivery(1, "inbox", 9, "orders", 1, 1, 0, prefetch), 1, page, Math::max);
-        long number = lastFrame().getNumber();
-        now[0] = Prefetcher.TTL_NANOS + 1;
-        prefetcher.send(new Delivery(1, "inbox", 9, "orders", 2, 2, 0, prefetch), 2, page, Math::max);
-
-        assertThat(lastFrame().getNumber())
-                .as("only this buffer knows what it has given")
-                .isEqualTo(number);
-        assertThat(sequences(lastFrame())).containsExactly(2L, 3L, 4L, 5L, 6L);
-    }
-
-    @Test
-    void shouldTakeAMessageOutOfTheBufferBeforeItsRedelivery() {
-        store(6, 10);
-        leader.perform(subscribed(6, "ack"));
-
-        leader.deliver(new Delivery(1, "inbox", 9, "orders", 2, 2, 1, null));
-
-        assertThat(lastFrame().getFirst()).isEqualTo(3);
-        assertThat(lastFrame().getDeliverUntil()).isZero();
-        assertThat(received).extracting(MsgProto::getSequence).containsExactly(2L);
-    }
-
-    @Test
-    void shouldNotRepeatAPrefetchedMessageWhenTheBufferEndsWhileTheLeaderMayNotDeliver() {
-        acknowledgeBothWhileTheLeaderMayNotDeliver(31);
-
-        assertThat(lastFrame().getEnd()).isTrue();
-        assertThat(received).isEmpty();
-    }
-
-    @Test
-    void shouldNotRepeatAPrefetchedMessageWhenTheBufferExpiresWhileTheLeaderMayNotDeliver() {
-        acknowledgeBothWhileTheLeaderMayNotDeliver(6);
-
-        assertThat(leader.stocked).hasSize(1);
-        assertThat(received).isEmpty();
-    }
-
-    /** The gateway delivers the second of two messages by itself. */
-    private void acknowledgeBothWhileTheLeaderMayNotDeliver(int seconds) {
-        store(2, 10);
-        leader.perform(subscribed(2, "ack"));
-        leader.isHeard = false;
-        leader.pass(LeaderFixture.SECOND);
-        acknowledge(1, lastFrame().getNumber(), 2);
-        acknowledge(2, 0, 0);
-        leader.pass(seconds * LeaderFixture.SECOND);
-        leader.isHeard = true;
-        leader.pass(LeaderFixture.SECOND);
-    }
-
-    @Test
-    void shouldBeginAnotherBufferWhenTheSubscriberHasReconnected() {
-        store(6, 10);
-        SubscriptionHandle second =
-                leader.router.subscribe(Subject.of("second"), null, SubscriptionScope.CLUSTER, message -> true);
-        leader.perform(new MemberChanged(
-                new ConsumerState(1, 9, "orders", 1, 6, "d", "", 0, 4_096),
-                new MemberState(1, 1, "second", "ack", 1, 30 * LeaderFixture.SECOND, true, false)));
-        long number = lastFrame().getNumber();
-        second.close();
-        leader.pass(LeaderFixture.SECOND);
-        leader.router.subscribe(Subject.of("second"), null, SubscriptionScope.CLUSTER, message -> true);
-        leader.pass(LeaderFixture.SECOND);
-
-        assertThat(lastFrame().getNumber()).isEqualTo(number);
-        assertThat(lastFrame().getEnd()).as("the former buffer ends").isTrue();
-        acknowledge(1, number, 2);
-        assertThat(leader.stocked)
-                .as("messages that may have arrived are flagged, and take the usual way")
-                .hasSize(2);
-    }
-
-    @Test
-    void shouldSendMessagesTheUsualWayIfTheGatewayKeepsNoBuffers() {
-        leader.prefetchNode = null;
-        store(6, 10);
-        leader.perform(subscribed(6, "ack"));
-
-        assertThat(leader.stocked).isEmpty();
-        assertThat(received).extracting(MsgProto::getSequence).containsExactly(1L);
+        opened.forEach(Prefetcher.Buffer::close);
+        assertThat(takeAll("bob")).isEqualTo(Prefetcher.BYTES_MAX / 2);
     }
 }

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-class DeliveryRunnerTest {
+class StanDeliveriesTest {
     private final LeaderFixture leader = new LeaderFixture();
 
     @Test

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A queue group with a backlog, whose member takes one message at a time and acknowledges it at once. */
-class QueueGroupPrefetcherTest {
+class GroupPrefetchSettingTest {
     private static final int MESSAGES = 100;
 
     private final LeaderFixture leader = new LeaderFixture();

@@ -1,0 +1,232 @@
+package io.stanchion.node.delivery;
+
+import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.core.JetStreamDelivery;
+import io.stanchion.gateway.core.JetStreamPageFormat;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.MessagePage;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.proto.LargeMessageReference;
+import io.stanchion.raftsm.delivery.jetstream.Destination;
+import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
+import io.stanchion.raftsm.delivery.jetstream.StatusMessage;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes what JetStream members send, and publishes it: in order for each member and connection. Small messages to the same destination are
+ * collected in a page. A connection gets nothing while a large message is on its way to it. Owned by the thread {@code leader-term}.
+ */
+final class JetStreamEncoder {
+    /** Statuses are not charged to anybody. So they are dropped while this many items wait, and their requests time out. */
+    private static final int WAITING_ITEMS_MAX = 1_024;
+
+    private final SendLoop loop;
+    private final Function<String, Router> routers;
+
+    /** Only those that have something to send, or wait for their large message. */
+    private final Map<OutboxKey, Outbox> outboxes = new LinkedHashMap<>();
+
+    private long lastOutboxId;
+
+    // The page that is being filled. One is enough, because one member sends at a time.
+    private long pageMember;
+    private @Nullable Destination pageDestination;
+    private byte[] bytes = new byte[1024];
+    private int[] ends = new int[16];
+    private int count;
+
+    private record OutboxKey(long member, int connection) {}
+
+    /** What one member has yet to send to one connection. */
+    private final class Outbox {
+        final long id = ++lastOutboxId;
+
+        /** Each item publishes something. */
+        final Deque<Runnable> items = new ArrayDeque<>();
+
+        boolean isWaiting;
+
+        /** Returns whether all was sent. */
+        boolean tryFlush() {
+            while (!items.isEmpty() && !loop.large().isBusy(this) && loop.mayDeliver()) {
+                if (items.element() instanceof LargeItem large) {
+                    large.run();
+                } else {
+                    items.remove().run();
+                }
+            }
+            isWaiting |= !items.isEmpty();
+            return items.isEmpty() && !loop.large().isBusy(this);
+        }
+    }
+
+    /** @param routers by the name of the account */
+    JetStreamEncoder(SendLoop loop, Function<String, Router> routers) {
+        this.loop = loop;
+        this.routers = routers;
+    }
+
+    Destination.Reach reach(long member, Destination to) {
+        Router router = routers.apply(to.account());
+        Subject subject = subjectOf(to);
+        Object found = router.destination(subject, to.recipient());
+        if (found == null
+                || (!to.queueGroup().isEmpty() && !router.hasGroupMember(subject, Subject.of(to.queueGroup())))) {
+            return Destination.Reach.ABSENT;
+        }
+        Outbox outbox = outboxes.get(new OutboxKey(member, to.connection()));
+        boolean isBusy = outbox != null && loop.large().isBusy(outbox);
+        return !isBusy && router.isWritable(subject, found) ? Destination.Reach.READY : Destination.Reach.CONGESTED;
+    }
+
+    void add(long member, Destination to, OutgoingMessage message) {
+        LargeMessageReference large = message.large();
+        if (large == null && message.size() <= SendLoop.SMALL_BYTES_MAX) {
+            addToPage(member, to, message);
+            return;
+        }
+        endPage();
+        Outbox outbox = outboxOf(member, to);
+        Subject reply = JetStreamDelivery.reply(
+                ByteBuffer.wrap(message.ackSubject(), 0, message.ackSubjectLength()),
+                message.subject().asReadOnlyByteBuffer());
+        ByteString headers = message.headers();
+        if (large != null) {
+            var unread = new LargeMessage(message.stream(), message.sequence(), headers, large, ByteString.EMPTY);
+            outbox.items.add(new LargeItem(outbox, to, reply, unread));
+        } else {
+            int headerBytes = headers.size();
+            byte[] content = new byte[headerBytes + message.data().size()];
+            write(message.data(), content, write(headers, content, 0));
+            outbox.items.add(() -> publish(to, reply, headerBytes, Unpooled.wrappedBuffer(content)));
+        }
+    }
+
+    void add(long member, Destination to, StatusMessage status) {
+        endPage();
+        Outbox outbox = outboxOf(member, to);
+        if (!outbox.isWaiting || outbox.items.size() < WAITING_ITEMS_MAX) {
+            byte[] block = status.toHeaderBlock();
+            Subject reply = status.reply().isEmpty() ? null : Subject.of(status.reply());
+            outbox.items.add(() -> publish(to, reply, block.length, Unpooled.wrappedBuffer(block)));
+        }
+    }
+
+    /** Publishes all that need not wait. */
+    void flush() {
+        endPage();
+        if (!outboxes.isEmpty()) {
+            outboxes.values().removeIf(Outbox::tryFlush);
+        }
+    }
+
+    private void addToPage(long member, Destination to, OutgoingMessage message) {
+        if (member != pageMember || !Objects.equals(to, pageDestination)) {
+            endPage();
+        }
+        pageMember = member;
+        pageDestination = to;
+        int start = count == 0 ? 0 : ends[count - 1];
+        int end = start + JetStreamPageFormat.LENGTHS_BYTES + message.size();
+        if (end > bytes.length) {
+            bytes = Arrays.copyOf(bytes, 2 * end);
+        }
+        int ackBytes = message.ackSubjectLength();
+        int at = JetStreamPageFormat.writeLengths(
+                bytes,
+                start,
+                message.subject().size(),
+                ackBytes,
+                message.headers().size());
+        at = write(message.subject(), bytes, at);
+        System.arraycopy(message.ackSubject(), 0, bytes, at, ackBytes);
+        write(message.data(), bytes, write(message.headers(), bytes, at + ackBytes));
+        if (count == ends.length) {
+            ends = Arrays.copyOf(ends, 2 * count);
+        }
+        ends[count++] = end;
+    }
+
+    /** Moves the page to its outbox. */
+    private void endPage() {
+        Destination to = pageDestination;
+        if (to != null) {
+            byte[] content = Arrays.copyOf(bytes, ends[count - 1]);
+            var page = new MessagePage(subjectOf(to), content, Arrays.copyOf(ends, count), loop.term(), to.recipient());
+            outboxOf(pageMember, to).items.add(() -> routers.apply(to.account()).publish(page));
+            pageDestination = null;
+            count = 0;
+        }
+    }
+
+    private Outbox outboxOf(long member, Destination to) {
+        return outboxes.computeIfAbsent(new OutboxKey(member, to.connection()), first -> new Outbox());
+    }
+
+    private void publish(Destination to, @Nullable Subject reply, int headerBytes, ByteBuf content) {
+        routers.apply(to.account())
+                .publish(new Message(subjectOf(to), reply, headerBytes, content, loop.term(), null, to.recipient()));
+    }
+
+    private static Subject subjectOf(Destination to) {
+        return Subject.ofBytes(to.subject().toByteArray());
+    }
+
+    private static int write(ByteString part, byte[] target, int at) {
+        part.copyTo(target, at);
+        return at + part.size();
+    }
+
+    /** A message whose data is not read yet. It stays the first item of its outbox until it is sent. */
+    private final class LargeItem implements Runnable, LargeDeliveries.Receiver {
+        private final Outbox outbox;
+        private final Destination to;
+        private final Subject reply;
+        private final LargeMessage message;
+
+        LargeItem(Outbox outbox, Destination to, Subject reply, LargeMessage message) {
+            this.outbox = outbox;
+            this.to = to;
+            this.reply = reply;
+            this.message = message;
+        }
+
+        @Override
+        public void run() {
+            Owner owner = Owner.of(to.account(), to.recipient().login().user(), outbox.id);
+            loop.large().start(outbox, owner, message, this);
+        }
+
+        @Override
+        public boolean isReady() {
+            return loop.mayDeliver();
+        }
+
+        @Override
+        public void send(ByteBuf content) {
+            publish(to, reply, message.head().size(), content);
+            skip();
+        }
+
+        @Override
+        public void skip() {
+            outbox.items.remove();
+        }
+
+        /** Each iteration flushes the outboxes, and the consumers poll a congested destination. */
+        @Override
+        public void onIdle() {}
+    }
+}
