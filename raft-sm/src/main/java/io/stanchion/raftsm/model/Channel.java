@@ -294,6 +294,14 @@ public final class Channel extends StoredRow {
         deliverable = last();
     }
 
+    /** Deletes each run that has a message after this one. */
+    void truncateAfter(long sequence) {
+        while (last() > sequence) {
+            messages.dropLastRun();
+        }
+        deliverable = Math.min(deliverable, last());
+    }
+
     /** Deletes messages beyond the limits. Returns false if the rest is left to the next tick. */
     public boolean enforce(EffectCollector out) {
         boolean isFinished = enforce(RUNS_DROPPED_MAX, out) > 0;

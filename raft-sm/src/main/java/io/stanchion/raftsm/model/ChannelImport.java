@@ -96,6 +96,17 @@ public final class ChannelImport {
         }
     }
 
+    /**
+     * Lets the import continue in a channel without consumers, whose messages up to this one the other store has too. Deletes each run with a
+     * later message. Not for apply: after such a deletion, the store must be flushed and reopened.
+     */
+    public void resumeAfter(long sequence) {
+        channel.truncateAfter(sequence);
+        if (!hasOnlyImported()) {
+            channel.restoredUntil(channel.lastTimestampNanos());
+        }
+    }
+
     /** The timestamp of the message before is unknown, and counts as 0. */
     private void skipTo(long sequence) {
         channel.beginAt(sequence);

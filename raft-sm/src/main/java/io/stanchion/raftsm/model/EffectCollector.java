@@ -25,7 +25,7 @@ public final class EffectCollector {
     }
 
     /** The log's clock without the time between terms. */
-    long activeNanos() {
+    public long activeNanos() {
         return activeNanos;
     }
 

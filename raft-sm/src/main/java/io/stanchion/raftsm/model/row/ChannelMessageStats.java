@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.record.ChannelRecord;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
+import java.util.BitSet;
 import java.util.List;
 
 /**
@@ -205,6 +206,19 @@ public final class ChannelMessageStats {
             }
         }
         return dropBelow(keepFrom, runsMax);
+    }
+
+    /** Deletes the newest run, so that its sequences are used again. Not for apply: the store must be reopened before the next append. */
+    public void dropLastRun() {
+        Run run = runs.runContaining(last);
+        long from = Math.max(first, run.first());
+        long dropped = run.bytes() - run.bytesBefore(from);
+        runs.shrink(run.first(), run.count(), new BitSet());
+        totals.add(from - 1 - last, -dropped);
+        bytes -= dropped;
+        last = from - 1;
+        lastTimestampNanos = first > last ? 0 : runs.runContaining(last).timestampNanos();
+        row.changed();
     }
 
     /** Requires a stored message. */
