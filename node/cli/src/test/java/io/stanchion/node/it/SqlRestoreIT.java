@@ -91,13 +91,36 @@ class SqlRestoreIT {
         startStore(SqlDialect.POSTGRES);
         publish("orders", "b", "c");
         node.stopAbruptly();
-        Files.deleteIfExists(node.data().resolve("sql-cache/stamp")); // as invalid as after a reboot
-        tables.database().execute("DELETE FROM Messages WHERE seq = 2");
+        startIn(elsewhere);
+        publish("orders", "d", "e");
+        node.stopAbruptly();
+        tables.database().execute("DELETE FROM Messages WHERE seq = 4");
 
         for (int attempt = 0; attempt < 2; attempt++) {
-            assertThatThrownBy(node::start).hasMessageContaining("lacks message 2");
+            assertThatThrownBy(node::start).hasMessageContaining("lacks message 4");
             assertThat(keptCaches()).hasSize(1);
         }
+    }
+
+    @Test
+    void shouldReuseTheMessagesOfACacheWithoutAStamp() throws Exception {
+        startStore(SqlDialect.POSTGRES);
+        publish("orders", "b", "c");
+        tables.database().execute("DELETE FROM Messages WHERE seq = 2");
+
+        restartWithout("stamp"); // as after a reboot
+
+        assertThat(node.storedMessages()).isEqualTo(3);
+    }
+
+    @Test
+    void shouldLoadEverythingIfTheCacheIsDamaged() throws Exception {
+        startStore(SqlDialect.POSTGRES);
+
+        restartWithout("stamp", "db/CURRENT");
+
+        assertThat(node.storedMessages()).isOne();
+        assertThat(keptCaches()).isEmpty();
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.nats.streaming.Options;
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.SubscriptionOptions;
 import io.stanchion.node.cli.Main;
+import io.stanchion.node.sql.DatabaseServer;
 import io.stanchion.node.sql.SqlDialect;
 import io.stanchion.node.sql.TestDatabase;
 import io.stanchion.raftsm.store.Directories;
@@ -24,8 +25,10 @@ import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.Signals;
 import io.stanchion.testkit.Suite;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -44,6 +47,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @InSuite(Suite.MODES)
 class SqlStoreProcessIT {
     private static final String READY = "Streaming Server is ready";
+    private static final String CAUGHT_UP = "this standby has caught up";
 
     private final int firstPort = LoopbackPorts.free(2);
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
@@ -151,6 +155,81 @@ class SqlStoreProcessIT {
         assertThat(tables.messages("orders")).containsExactly("1a", "2b");
         assertThat(start(file(tables, 0, ""), "in use by another server").awaitExit(1, TIMEOUT))
                 .doesNotContain(TestDatabase.PASSWORD);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldReadNoMessageAgainWhenMembersTakeOverInTurn(SqlDialect dialect) throws Exception {
+        SqlTables tables = new SqlTables(TestDatabase.create(dialect));
+        Path withDirectory = file(tables, 0, "ft_group: g, dir: \"" + directory.resolve("data") + "\"");
+        ChildProcess first = start(withDirectory, READY);
+        publish(connect("first", 0), "orders", "a");
+        ChildProcess second = start(file(tables, 1, "ft_group: g"), CAUGHT_UP);
+        forbidReading(tables);
+
+        publish(connect("late", 0), "orders", "b");
+        Signals.send("TERM", first.pid());
+        second.awaitOutput(READY);
+        publish(connect("second", 1), "orders", "c");
+        ChildProcess third = start(withDirectory, CAUGHT_UP);
+        forbidReading(tables);
+        Signals.send("KILL", second.pid());
+
+        third.awaitOutput(READY);
+        replay(0).awaitTexts("a", "b", "c");
+    }
+
+    @Test
+    void shouldKeepATemporaryCacheDuringAnOutage() throws Exception {
+        DatabaseServer databases = DatabaseServer.start(SqlDialect.POSTGRES);
+        opened.push(databases);
+        SqlTables tables = new SqlTables(databases.newDatabase());
+        ChildProcess server = start(file(tables, 0, "ft_group: g"), READY);
+        try (StreamingConnection session = connect("client", 0)) {
+            publish(session, "orders", "a");
+        }
+        forbidReading(tables);
+
+        databases.stop();
+        server.awaitOutput("starting again in this process");
+        databases.restart();
+
+        await().until(server::output, output -> output.indexOf(READY) < output.lastIndexOf(READY));
+        replay(0).awaitTexts("a");
+    }
+
+    @Test
+    void shouldKeepTheCacheOfAStandbyAsAFileStoreIfTheDatabaseLosesMessages() throws Exception {
+        SqlTables tables = new SqlTables(TestDatabase.create(SqlDialect.POSTGRES));
+        Path data = directory.resolve("data");
+        ChildProcess first = start(file(tables, 0, "ft_group: g"), READY);
+        publish(connect("client", 0), "orders", "a", "b");
+        ChildProcess second = start(file(tables, 1, "ft_group: g, dir: \"" + data + "\""), CAUGHT_UP);
+
+        tables.database().execute("DELETE FROM Messages WHERE seq = 2");
+        Signals.send("KILL", first.pid());
+        assertThat(second.awaitOutput(READY)).contains("may be the last copy");
+
+        try (DirectoryStream<Path> kept = Files.newDirectoryStream(data, "sql-cache-quarantined-*")) {
+            Path file = file(tables, 0, "dir: \"" + kept.iterator().next() + "\"");
+            start(Files.writeString(file, Files.readString(file).replace("store: SQL", "store: FILE")), READY);
+        }
+        replay(0).awaitTexts("a", "b");
+    }
+
+    /** A server that loads one of the present messages fails. */
+    private static void forbidReading(SqlTables tables) throws SQLException {
+        tables.database().execute("UPDATE Messages SET data = 'unreadable'");
+    }
+
+    private Received replay(int member) throws Exception {
+        Received received = new Received();
+        connect("reader", member)
+                .subscribe(
+                        "orders",
+                        received,
+                        new SubscriptionOptions.Builder().deliverAllAvailable().build());
+        return received;
     }
 
     @ParameterizedTest

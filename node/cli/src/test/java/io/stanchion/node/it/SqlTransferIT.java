@@ -22,6 +22,7 @@ import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.node.sql.ChannelRow;
+import io.stanchion.node.sql.DatabaseSnapshot;
 import io.stanchion.node.sql.DirectoryLoader;
 import io.stanchion.node.sql.PayloadEncryption;
 import io.stanchion.node.sql.SqlDialect;
@@ -323,7 +324,11 @@ class SqlTransferIT {
         node.loseData();
         NodeConfig config =
                 new ConfigLoader(ProgramName.STANCHION).loadAny(node.file().toString());
-        new DirectoryLoader(config, node.data()).load(database.sqlSource(), "", List.of());
+        try (DatabaseSnapshot snapshot = new DatabaseSnapshot(database.sqlSource(), "");
+                DirectoryLoader loader = new DirectoryLoader(config, node.data())) {
+            loader.load(snapshot, List.of());
+            loader.finish();
+        }
         node.start();
         node.awaitReady();
     }

@@ -65,6 +65,34 @@ public final class DataDirectoryRestorer {
         }
     }
 
+    /**
+     * Like {@link #create}, for a directory that has the database already, and no other part. After a failure, the database may be in the
+     * subdirectory; see {@link #recoverDatabase}.
+     */
+    public void createAround(OfflineDatabaseReader.Content database) throws IOException, InterruptedException {
+        try (DirectoryLock lock = DirectoryLock.take(root)) {
+            Path work = root.resolve(WORK);
+            build(work, 0, (target, encryption) -> {
+                FileOperations.rename(DataDirectory.databaseIn(root), DataDirectory.databaseIn(target));
+                return database;
+            });
+            moveIn(work);
+        }
+    }
+
+    /** Moves the database of an interrupted {@link #createAround} back. The caller holds the lock of the directory. */
+    public static void recoverDatabase(Path root) throws IOException {
+        Path moved = DataDirectory.databaseIn(root.resolve(WORK));
+        if (Files.exists(moved) && !Files.exists(DataDirectory.databaseIn(root))) {
+            FileOperations.rename(moved, DataDirectory.databaseIn(root));
+        }
+    }
+
+    /** The file without which no node starts with this directory. */
+    public static Path identityIn(Path root) {
+        return root.resolve(IDENTITY);
+    }
+
     private OfflineDatabaseReader.Content build(Path work, long lastTerm, Filler filler)
             throws IOException, InterruptedException {
         String clusterId = config.streaming().clusterId();

@@ -14,6 +14,7 @@ import io.stanchion.node.sql.SqlConstraints;
 import io.stanchion.node.sql.SqlMirror;
 import io.stanchion.node.sql.SqlSource;
 import io.stanchion.node.sql.SqlStore;
+import io.stanchion.node.sql.TemporaryCache;
 import io.stanchion.node.storage.StoreLock;
 import io.stanchion.raftsm.cipher.Aead;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
@@ -44,20 +45,23 @@ public final class NodeSqlDatabase {
     private @Nullable ExternalCommitBarrier gate;
     private @Nullable SqlMirror mirror;
 
-    private NodeSqlDatabase(NodeConfig config, NodeEventListener events, CloseStack closeStack) throws IOException {
+    private NodeSqlDatabase(
+            NodeConfig config, TemporaryCache temporaryCache, NodeEventListener events, CloseStack closeStack)
+            throws IOException {
         this.config = config;
         this.events = events;
         this.closeStack = closeStack;
         source = config.sql().isOn() ? sourceOf(config) : null;
         store = source != null && config.store() == NodeConfig.Store.SQL
-                ? SqlStore.open(config, source, this::restart)
+                ? SqlStore.open(config, source, temporaryCache, this::restart)
                 : null;
     }
 
     /** @throws IOException if the source is malformed, or the database of a store cannot be used */
-    public static NodeSqlDatabase open(NodeConfig config, NodeEventListener events, CloseStack closeStack)
+    public static NodeSqlDatabase open(
+            NodeConfig config, TemporaryCache temporaryCache, NodeEventListener events, CloseStack closeStack)
             throws IOException {
-        return new NodeSqlDatabase(config, events, closeStack);
+        return new NodeSqlDatabase(config, temporaryCache, events, closeStack);
     }
 
     /**

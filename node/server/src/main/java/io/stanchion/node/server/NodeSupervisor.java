@@ -3,6 +3,7 @@ package io.stanchion.node.server;
 import io.stanchion.node.cluster.QuarantinedException;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.lifecycle.NodeEventListener;
+import io.stanchion.node.sql.TemporaryCache;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -24,6 +25,7 @@ public final class NodeSupervisor {
     private static final Logger log = LoggerFactory.getLogger(NodeSupervisor.class);
 
     private final Host host;
+    private final TemporaryCache temporaryCache = new TemporaryCache();
 
     /** Makes a request and its interrupt atomic, so that the interrupt never reaches the next node. */
     private final Lock lock = new ReentrantLock();
@@ -66,7 +68,7 @@ public final class NodeSupervisor {
      * @throws InterruptedException if the stop came while no node was serving; no node is left open
      */
     public StanchionNode run() throws IOException, InterruptedException {
-        try {
+        try (temporaryCache) {
             while (true) {
                 StanchionNode last = runNode();
                 if (last != null) {
@@ -84,7 +86,7 @@ public final class NodeSupervisor {
         beginStart();
         try {
             NodeConfig config = host.nextConfig();
-            StanchionNode node = StanchionNode.start(config, host);
+            StanchionNode node = StanchionNode.start(config, temporaryCache, host);
             serve(node);
             if (isStopRequested) {
                 return node;

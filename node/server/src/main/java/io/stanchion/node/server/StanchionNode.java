@@ -18,6 +18,7 @@ import io.stanchion.node.monitor.MonitorServer;
 import io.stanchion.node.monitor.NodeInfo;
 import io.stanchion.node.monitor.NodeView;
 import io.stanchion.node.peer.AdminCalls;
+import io.stanchion.node.sql.TemporaryCache;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DirectorySize;
 import io.stanchion.node.system.SystemServices;
@@ -72,12 +73,12 @@ public final class StanchionNode implements AutoCloseable {
      * @param events receives each event at most once
      * @throws IOException if, for example, the data directory cannot be used or a port is taken
      */
-    public static StanchionNode start(NodeConfig config, NodeEventListener events)
+    public static StanchionNode start(NodeConfig config, TemporaryCache temporaryCache, NodeEventListener events)
             throws IOException, InterruptedException {
         CloseStack closeStack = new CloseStack();
         try {
             HeapRequirement.check(config);
-            StanchionNode node = new StanchionNode(config, events, closeStack);
+            StanchionNode node = new StanchionNode(config, temporaryCache, events, closeStack);
             node.run();
             return node;
         } catch (IOException | InterruptedException | RuntimeException | LinkageError e) {
@@ -89,7 +90,8 @@ public final class StanchionNode implements AutoCloseable {
         }
     }
 
-    private StanchionNode(NodeConfig config, NodeEventListener events, CloseStack closeStack)
+    private StanchionNode(
+            NodeConfig config, TemporaryCache temporaryCache, NodeEventListener events, CloseStack closeStack)
             throws IOException, InterruptedException {
         String streamingId = Nuid.next(); // of this run of the streaming server
         log.info("STREAM: ServerID: {}", streamingId);
@@ -97,7 +99,7 @@ public final class StanchionNode implements AutoCloseable {
         this.reloadedConfig = config;
         this.events = events;
         this.closeStack = closeStack;
-        NodeSqlDatabase database = NodeSqlDatabase.open(config, events, closeStack);
+        NodeSqlDatabase database = NodeSqlDatabase.open(config, temporaryCache, events, closeStack);
         this.group = FaultToleranceMember.awaitTurn(config, streamingId, database.lock(), events, closeStack);
         this.storage = NodeStorage.open(config, database, closeStack);
         this.timers = newTimers(closeStack);

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
+import io.stanchion.node.sql.TemporaryCache;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.Store;
@@ -24,7 +25,7 @@ class ProcessExitIT {
 
     @Test
     void shouldFlushTheDatabaseBeforeTheProcessMayEnd() throws Exception {
-        StanchionNode node = StanchionNode.start(config(), recordingNodeEvents);
+        StanchionNode node = StanchionNode.start(config(), new TemporaryCache(), recordingNodeEvents);
         await().until(() -> node.notReadyReason().isEmpty());
 
         node.closeForExit();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
+import io.stanchion.node.sql.TemporaryCache;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
 import java.io.IOException;
@@ -67,7 +68,7 @@ class StopDuringStartIT {
     }
 
     private void startAndClose(NodeConfig config) {
-        try (StanchionNode node = StanchionNode.start(config, recordingNodeEvents)) {
+        try (StanchionNode node = StanchionNode.start(config, new TemporaryCache(), recordingNodeEvents)) {
             assertThat(node.clientPort()).isPositive();
         } catch (IOException | InterruptedException | RuntimeException e) {
             // that is how an interrupted start ends

@@ -1,9 +1,9 @@
 package io.stanchion.node.sql;
 
+import io.stanchion.node.cluster.DataDirectoryRestorer;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
 import io.stanchion.node.storage.DirectoryLock;
-import io.stanchion.node.storage.MemoryStore;
 import io.stanchion.node.storage.PrivateDirectory;
 import io.stanchion.node.storage.QuarantineDirectory;
 import io.stanchion.platform.Platform;
@@ -17,28 +17,28 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The data directory of a node whose store is a database. A stamp in it names the origin that the database had while the two were in sync.
  *
- * <p>The log of a cache is not forced to disk, so the stamp is only valid until the machine restarts. Each start removes the stamp, and the
- * first commit writes a new one. So a cache that makes a start fail is not used again.
+ * <p>The log of a cache is not forced to disk, so the stamp is only valid until the machine restarts. Without a valid stamp, only the messages in
+ * RocksDB are reused. Each start replaces the stamp with the file {@code suspect}, and the first commit reverses that. So a cache that makes a
+ * start fail is not used again.
  *
- * <p>The file {@code position} has the last commit of this cache. It tells whether the database still has everything that was acknowledged.
+ * <p>The file {@code position} has the last commit that this cache has made or loaded. It tells whether the database still has everything that
+ * was acknowledged.
  */
 final class CacheDirectory implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(CacheDirectory.class);
+    private static final String SUSPECT = "suspect";
     private static final String STAMP = "stamp";
     private static final String POSITION = "position";
     private static final String BOOT_ID = Platform.bootId().orElse("");
 
     private final Path root;
-    private final @Nullable MemoryStore temporary;
-    private final String foundStamp;
+    private @Nullable DirectoryLock lock;
 
     /** Not a channel, which an interrupt of the mirror's thread would close. */
     private @Nullable RandomAccessFile positionFile;
@@ -48,29 +48,25 @@ final class CacheDirectory implements AutoCloseable {
         static final int BYTES = 2 * Long.BYTES;
     }
 
-    private CacheDirectory(Path root, @Nullable MemoryStore temporary, String foundStamp) {
+    private CacheDirectory(Path root) {
         this.root = root;
-        this.temporary = temporary;
-        this.foundStamp = foundStamp;
     }
 
-    /** An empty directory that is deleted when it is closed, or by the next process if this one is killed. */
-    static CacheDirectory temporary() throws IOException {
-        MemoryStore store = MemoryStore.create(Path.of(System.getProperty("java.io.tmpdir")));
-        return new CacheDirectory(store.directory(), store, "");
-    }
-
-    /** Creates the directory if it is missing. If a frozen former owner still uses it, the cache is a temporary one. */
+    /**
+     * Creates the directory if it is missing, and locks it.
+     *
+     * @throws DataDirectoryException if another process uses it
+     */
     static CacheDirectory open(Path root) throws IOException {
         PrivateDirectory.create(root);
-        try (DirectoryLock unused = DirectoryLock.take(root)) {
-            Path file = root.resolve(STAMP);
-            String stamp = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
-            Files.deleteIfExists(file);
-            return new CacheDirectory(root, null, stamp);
-        } catch (DataDirectoryException inUse) {
-            log.warn("STREAM: sql: another process uses {}, so the cache is a temporary directory", root);
-            return temporary();
+        CacheDirectory directory = new CacheDirectory(root);
+        directory.lock = DirectoryLock.take(root);
+        try {
+            DataDirectoryRestorer.recoverDatabase(root);
+            return directory;
+        } catch (IOException e) {
+            directory.close();
+            throw e;
         }
     }
 
@@ -79,17 +75,29 @@ final class CacheDirectory implements AutoCloseable {
     }
 
     /** Whether this is the cache that has written the database with this origin, and is intact. */
-    boolean isCacheOf(long origin) {
-        return !BOOT_ID.isEmpty() && foundStamp.equals(stampOf(origin));
+    boolean isCacheOf(long origin) throws IOException {
+        Path file = root.resolve(STAMP);
+        return !BOOT_ID.isEmpty()
+                && Files.exists(file)
+                && Files.readString(file, StandardCharsets.ISO_8859_1).equals(stampOf(origin));
     }
 
     void stamp(long origin) throws IOException {
-        if (temporary == null && !BOOT_ID.isEmpty()) {
-            Files.writeString(root.resolve(STAMP), stampOf(origin));
-        }
+        Files.deleteIfExists(root.resolve(SUSPECT));
+        Files.writeString(root.resolve(STAMP), stampOf(origin));
     }
 
-    /** The next start loads the database. */
+    /** Nothing of this cache is reused, unless it gets a stamp. */
+    void markSuspect() throws IOException {
+        invalidate();
+        Files.writeString(root.resolve(SUSPECT), "");
+    }
+
+    boolean isSuspect() {
+        return Files.exists(root.resolve(SUSPECT)) || Files.exists(root.resolve(QuarantineDirectory.MARK));
+    }
+
+    /** The next start compares the messages with the database, and loads everything else. */
     void invalidate() throws IOException {
         Files.deleteIfExists(root.resolve(STAMP));
     }
@@ -98,9 +106,14 @@ final class CacheDirectory implements AutoCloseable {
         return origin + " " + BOOT_ID;
     }
 
-    /** Whether a node has ever been able to start with this directory. */
-    boolean hasData() {
-        return Files.exists(DataDirectory.logIn(root)) && !Files.exists(root.resolve(DataDirectory.UNFINISHED_RESTORE));
+    /** Whether a node can start with this directory. The cache of a standby has no Raft log. */
+    boolean isComplete() {
+        return Files.exists(DataDirectoryRestorer.identityIn(root)) && Files.exists(DataDirectory.logIn(root));
+    }
+
+    boolean hasData() throws IOException {
+        return isComplete()
+                || (Files.exists(DataDirectory.databaseIn(root)) && position().isPresent());
     }
 
     /** Empty if the file is missing or damaged. */
@@ -127,30 +140,58 @@ final class CacheDirectory implements AutoCloseable {
 
     /** Leaves an empty cache, and returns where the data is now. */
     Path quarantine(String reason) throws IOException {
+        close();
         Path real = root.toRealPath();
         Path kept = QuarantineDirectory.setAside(real, reason, Instant.now());
         PrivateDirectory.create(real);
+        lock = DirectoryLock.take(root);
         return kept;
     }
 
-    void clear() throws IOException {
+    /** Deletes the Raft log and all else that {@link DirectoryLoader} creates anew. */
+    void keepOnlyDatabase() throws IOException {
+        invalidate();
+        Files.deleteIfExists(DataDirectoryRestorer.identityIn(root)); // so that a half-deleted log is never used
+        Set<Path> kept = Set.of(
+                DataDirectory.databaseIn(root),
+                root.resolve(POSITION),
+                root.resolve(SUSPECT),
+                root.resolve(DirectoryLock.FILE));
         List<Path> files;
         try (Stream<Path> listed = Files.list(root)) {
-            files = listed.filter(file -> !file.endsWith(DirectoryLock.FILE)).toList();
+            files = listed.filter(file -> !kept.contains(file)).toList();
         }
-        Directories.delete(DataDirectory.logIn(root)); // first, so that a half-deleted cache counts as empty
         for (Path file : files) {
             Directories.delete(file);
         }
     }
 
-    @Override
-    public synchronized void close() throws IOException {
+    void clear() throws IOException {
+        keepOnlyDatabase();
+        closePosition();
+        Files.deleteIfExists(root.resolve(POSITION)); // so that a half-deleted database counts as empty
+        Directories.delete(DataDirectory.databaseIn(root));
+        Files.deleteIfExists(root.resolve(SUSPECT));
+    }
+
+    /** Leaves the lock to the code that opens this as a data directory. */
+    void unlock() throws IOException {
+        if (lock != null) {
+            lock.close();
+            lock = null;
+        }
+    }
+
+    private synchronized void closePosition() throws IOException {
         if (positionFile != null) {
             positionFile.close();
+            positionFile = null;
         }
-        if (temporary != null) {
-            temporary.close();
-        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        closePosition();
+        unlock();
     }
 }

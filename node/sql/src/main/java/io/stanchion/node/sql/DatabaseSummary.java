@@ -27,7 +27,7 @@ final class DatabaseSummary {
 
     private DatabaseSummary() {}
 
-    /** Reads in the open transaction. Nobody may write meanwhile. */
+    /** Reads in the open transaction. Nobody may write meanwhile, unless that transaction reads a snapshot. */
     static DatabaseSummary scan(SqlConnection connection) throws SQLException {
         DatabaseSummary content = new DatabaseSummary();
         connection.forEach(CHANNELS, content::addChannel);
@@ -99,10 +99,15 @@ final class DatabaseSummary {
         return channels.values().stream().mapToLong(MirroredChannel::checksum).sum();
     }
 
-    /** Whether messages are missing between the first and the last one of a channel. Unlike the summary, this scans all messages. */
-    boolean hasGaps(SqlConnection connection) throws SQLException {
+    /**
+     * Whether messages are missing between the first and the last one of a channel. Unlike the summary, this scans the messages.
+     *
+     * @param skipped by the name of a channel, the last message that need not be scanned
+     */
+    boolean hasGaps(SqlConnection connection, Map<String, Long> skipped) throws SQLException {
         for (MirroredChannel channel : channels.values()) {
-            for (long first = channel.first; first <= channel.last; first += COUNTED_MESSAGES_MAX) {
+            long begin = Math.max(channel.first, skipped.getOrDefault(channel.name, 0L) + 1);
+            for (long first = begin; first <= channel.last; first += COUNTED_MESSAGES_MAX) {
                 long end = Math.min(channel.last + 1, first + COUNTED_MESSAGES_MAX);
                 String sql = "SELECT COUNT(*) FROM Messages WHERE id = " + channel.id + " AND seq >= " + first
                         + " AND seq < " + end;

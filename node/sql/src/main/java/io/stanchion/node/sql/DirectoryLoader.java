@@ -3,16 +3,15 @@ package io.stanchion.node.sql;
 import io.stanchion.gateway.stan.StanSubjects;
 import io.stanchion.node.cluster.DataDirectoryRestorer;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.oldstore.ImportBatcher;
-import io.stanchion.node.oldstore.MessageBatch;
 import io.stanchion.node.oldstore.StoredConsumer;
-import io.stanchion.node.oldstore.StoredMessage;
-import io.stanchion.proto.LargeMessageReference;
-import io.stanchion.proto.QualifiedName;
-import io.stanchion.proto.command.ImportReply;
+import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.filestore.ServerInfo;
 import io.stanchion.raftsm.command.Command;
 import io.stanchion.raftsm.model.Channel;
+import io.stanchion.raftsm.model.EffectCollector;
+import io.stanchion.raftsm.model.ImportPhase;
+import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,69 +27,145 @@ import java.util.concurrent.TimeUnit;
  * Creates the data directory of a single node from a database, while the node does not run. Messages keep their sequences and timestamps,
  * consumers their positions, and sessions continue. Channels and subscriptions get new IDs, in the home account. The database is only read,
  * and only a few megabytes of its messages, or two large ones, are in memory at a time.
+ *
+ * <p>The directory may have the RocksDB of an earlier load or node. Its messages are reused, and the rest of its state is replaced. One thread
+ * at a time calls {@link #follow} any number of times, then {@link #load} and {@link #finish}.
  */
-public final class DirectoryLoader {
+public final class DirectoryLoader implements AutoCloseable {
     /** The clock of the previous writer may have been ahead of ours. If it was by more than this, timestamps are not kept. */
     private static final long CLOCK_SKEW_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
 
+    /** A long snapshot keeps the database from removing old versions of rows, which slows the active server down. */
+    private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /**
+     * A server that lost the database may have trimmed messages without committing that. The next active server usually trims them soon. If it
+     * has not within this number of steps since the cache was opened, their channel is loaded again.
+     */
+    private static final int OVERTRIMMED_STEPS_MAX = 30;
+
     private final NodeConfig config;
     private final DataDirectoryRestorer directory;
+    private final OfflineReplica replica;
+    private long steps;
 
-    /** @param root empty or missing */
-    public DirectoryLoader(NodeConfig config, Path root) {
+    /** The result of one step of a standby. */
+    enum Step {
+        UP_TO_DATE,
+        /** More messages can be loaded at once. */
+        BEHIND,
+        /** The active server must change the database first. */
+        WAITING
+    }
+
+    /** Opens or creates {@code root/db}. The caller deletes the other parts of a data directory before it loads anything. */
+    public DirectoryLoader(NodeConfig config, Path root) throws IOException {
         this.config = config;
         directory = new DataDirectoryRestorer(config, root);
+        replica = new OfflineReplica(
+                root, config.streaming().encryption().derive(config.streaming().clusterId()));
+    }
+
+    /** Whether the database lacks a message that {@link #load} needs. Changes nothing. */
+    boolean hasGaps(DatabaseSnapshot database) throws SQLException {
+        MessageLoader messages = new MessageLoader(replica, database);
+        messages.replaceOvertrimmed();
+        return messages.hasGaps();
+    }
+
+    /** Loads only messages, for a limited time. After an {@link SQLException}, the loader can still be used. */
+    Step follow(DatabaseSnapshot database) throws SQLException, IOException, InterruptedException {
+        MessageLoader messages = begin(database);
+        if (steps > OVERTRIMMED_STEPS_MAX) {
+            messages.replaceOvertrimmed();
+        }
+        long beginNanos = System.nanoTime();
+        if (!messages.load(() -> System.nanoTime() - beginNanos > STEP_NANOS)) {
+            return Step.BEHIND;
+        }
+        return messages.hasOvertrimmed() ? Step.WAITING : Step.UP_TO_DATE;
     }
 
     /**
-     * Blocks until the directory is complete. After a failure no node starts with it, and the call can be repeated.
+     * Loads the remaining messages, the sessions and the consumers.
      *
-     * @param passphrase of the payloads in the database; empty if they are not encrypted
      * @param afterwards applied to the loaded state, which has no limits
-     * @throws IOException also if the database fails, belongs to another cluster, or lacks messages
+     * @throws SQLException also if the database belongs to another cluster, or lacks messages
      */
-    public OfflineDatabaseReader.Content load(SqlSource source, String passphrase, List<Command> afterwards)
-            throws IOException, InterruptedException {
-        return directory.create(0, (root, encryption) -> {
-            try (SqlReader reader = SqlReader.open(source);
-                    OfflineReplica replica = new OfflineReplica(root, encryption, timeNanos(reader))) {
-                load(reader, passphrase, replica);
-                afterwards.forEach(replica::apply);
-                return replica.finish();
-            } catch (SQLException e) {
-                throw new IOException("cannot load " + source + ": " + SqlSource.reason(e), e);
-            }
-        });
-    }
-
-    private static long timeNanos(SqlReader reader) throws SQLException {
-        long now = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
-        return Math.max(now, Math.min(reader.newestTimestampNanos(), now + CLOCK_SKEW_NANOS_MAX));
-    }
-
-    private void load(SqlReader reader, String passphrase, OfflineReplica replica)
+    public void load(DatabaseSnapshot database, List<Command> afterwards)
             throws SQLException, IOException, InterruptedException {
-        StanSubjects subjects = new StanSubjects(
-                config.streaming().clusterId(), config.streaming().discoverPrefix());
-        Optional<ServerInfo> server = reader.serverInfo();
+        SqlReader reader = database.reader();
+        List<ChannelRow> channels = reader.channels();
+        MessageLoader messages = begin(database);
+        messages.replaceOvertrimmed();
+        messages.load(() -> false);
+        Map<String, List<SubscriptionRow>> subscriptions = new LinkedHashMap<>();
+        for (ChannelRow channel : channels) {
+            List<SubscriptionRow> rows = reader.subscriptions(channel);
+            subscriptions.put(channel.name(), rows);
+            long last =
+                    rows.stream().mapToLong(row -> row.state().getLastSent()).reduce(channel.lastSequence(), Math::max);
+            messages.continueAfter(channel, last);
+        }
+        loadConsumers(reader, subscriptions);
+        afterwards.forEach(replica::apply);
+    }
+
+    /** Closes this loader, and adds a Raft log to what it has loaded. No node starts with the directory before that. */
+    public void finish() throws IOException, InterruptedException {
+        // The database does not say when a channel was last used, so its inactivity begins now.
+        long activeNanos = replica.newEffectCollector().activeNanos();
+        replica.state().channels().forEach(channel -> channel.touch(activeNanos));
+        replica.state().markRestored(nowNanos());
+        replica.endEntry();
+        OfflineDatabaseReader.Content content = replica.content();
+        replica.close();
+        directory.createAround(content);
+    }
+
+    private MessageLoader begin(DatabaseSnapshot database) throws SQLException, IOException {
+        Optional<ServerInfo> server = database.reader().serverInfo();
         if (server.isPresent()) {
             check(server.get());
         }
-        Map<String, List<SubscriptionRow>> subscriptions = new LinkedHashMap<>();
-        try (ImportBatcher batcher = new ImportBatcher(replica)) {
-            for (ChannelRow channel : reader.channels()) {
-                List<SubscriptionRow> rows = reader.subscriptions(channel);
-                subscriptions.put(channel.name(), rows);
-                long last = rows.stream()
-                        .mapToLong(row -> row.state().getLastSent())
-                        .reduce(channel.lastSequence(), Math::max);
-                loadMessages(channel, last, reader.messages(channel, passphrase), batcher);
-            }
-            batcher.flush();
+        long now = nowNanos();
+        replica.advanceClock(
+                Math.max(now, Math.min(database.reader().newestTimestampNanos(), now + CLOCK_SKEW_NANOS_MAX)));
+        if (steps++ == 0) {
+            keepOnlyMessages();
         }
+        return new MessageLoader(replica, database);
+    }
+
+    private static long nowNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
+    }
+
+    /** Outdated limits would delete messages that the database keeps. */
+    private void keepOnlyMessages() throws IOException {
+        MachineState state = replica.state();
+        if (state.importPhase() == ImportPhase.AWAITED) {
+            throw new IOException("it waits for an import that may have ended");
+        }
+        EffectCollector out = replica.newEffectCollector();
+        OwnLimitsProto none = OwnLimitsProto.getDefaultInstance();
+        state.patternLimits().byPattern().keySet().forEach(pattern -> state.limit(pattern, none, true));
+        state.configure(ReplicatedSettings.NONE, out);
+        for (Channel channel : state.channels()) {
+            state.limit(channel, none, out);
+            List.copyOf(channel.consumers()).forEach(state.subscriptions()::remove);
+        }
+        List.copyOf(state.sessionTable().all()).forEach(session -> state.closeSession(session, out));
+        replica.endEntry();
+    }
+
+    private void loadConsumers(SqlReader reader, Map<String, List<SubscriptionRow>> subscriptions) throws SQLException {
+        StanSubjects subjects = new StanSubjects(
+                config.streaming().clusterId(), config.streaming().discoverPrefix());
         ConsumerLoader consumers = new ConsumerLoader(replica.state(), replica.newEffectCollector());
         // Versions before 0.25 may have told their clients other subjects.
-        if (server.filter(info -> info.getPublish().equals(subjects.publishes()))
+        if (reader.serverInfo()
+                .filter(info -> info.getPublish().equals(subjects.publishes()))
                 .isPresent()) {
             consumers.openSessions(
                     reader.clients(), subscriptions.values().stream().flatMap(List::stream), subjects);
@@ -114,46 +189,9 @@ public final class DirectoryLoader {
         }
     }
 
-    /** @param last the last sequence that was used */
-    private static void loadMessages(ChannelRow channel, long last, MessageCursor messages, ImportBatcher batcher)
-            throws SQLException, IOException, InterruptedException {
-        if (channel.name().isEmpty() || !QualifiedName.of(channel.name()).name().equals(channel.name())) {
-            throw new SQLException(
-                    "\"" + channel.name() + "\" is no valid name of a channel; correct it in table Channels");
-        }
-        StoredMessage next = messages.next(1);
-        if (next == null) {
-            add(MessageBatch.continuingAt(channel.name(), last + 1), batcher);
-            return;
-        }
-        MessageBatch batch = new MessageBatch(channel.name(), 0);
-        for (long expected = next.sequence(); expected <= last; expected++) {
-            if (next == null || next.sequence() != expected) {
-                throw new SQLException("channel " + channel.name() + " lacks message " + expected
-                        + "; restore the database, or give up the earlier messages with \"UPDATE Channels SET maxseq = "
-                        + last
-                        + " WHERE id = " + channel.id() + "; DELETE FROM Messages WHERE id = " + channel.id()
-                        + " AND seq < "
-                        + expected + "\"");
-            } else if (next.data().length > LargeMessageReference.DATA_BYTES_MAX) {
-                throw new SQLException("message " + expected + " of channel " + channel.name() + " has "
-                        + next.data().length + " bytes, and at most " + LargeMessageReference.DATA_BYTES_MAX
-                        + " can be stored; delete it and the earlier messages of that channel from table Messages");
-            } else if (!batch.hasCapacityFor(next)) {
-                add(batch, batcher);
-                batch = new MessageBatch(channel.name(), batch.lastNanos());
-            }
-            batch.add(next);
-            next = messages.next(expected + 1);
-        }
-        add(batch, batcher);
-    }
-
-    private static void add(MessageBatch batch, ImportBatcher batcher) throws IOException, InterruptedException {
-        batcher.add(batch.toCommand(), 1 + batch.messages(), reply -> {
-            if (!reply.hasRestore() || reply.getRestore().getOutcome() != ImportReply.Outcome.DONE) {
-                throw new IllegalStateException("a new database without limits has refused messages: " + reply);
-            }
-        });
+    /** Keeps the loaded messages for the next loader. */
+    @Override
+    public void close() throws IOException {
+        replica.close();
     }
 }

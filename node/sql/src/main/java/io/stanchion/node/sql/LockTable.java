@@ -3,6 +3,7 @@ package io.stanchion.node.sql;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,23 @@ final class LockTable {
     /** What this process writes into the table. */
     String id() {
         return id;
+    }
+
+    /** The origin with which this process writes the database. It differs with each start. */
+    long origin() {
+        return originOf(id);
+    }
+
+    /** The {@link #origin} of the lock's owner; empty if the lock is free, or nats-streaming-server has it. */
+    static OptionalLong originOfOwner(SqlConnection database) throws SQLException {
+        return read(database, "").stream()
+                .filter(row -> row.owner.startsWith(PREFIX))
+                .mapToLong(row -> originOf(row.owner))
+                .findFirst();
+    }
+
+    private static long originOf(String owner) {
+        return DatabaseSummary.hash(owner.chars().asLongStream().toArray());
     }
 
     Attempt tryAcquire() throws SQLException {

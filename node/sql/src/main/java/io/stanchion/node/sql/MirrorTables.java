@@ -73,9 +73,17 @@ final class MirrorTables {
 
     /** Reads the row and locks it. So this waits for a former writer that is about to commit. */
     Optional<State> lockState() throws SQLException {
+        return readState(" FOR UPDATE");
+    }
+
+    Optional<State> state() throws SQLException {
+        return readState("");
+    }
+
+    private Optional<State> readState(String locking) throws SQLException {
         return connection
                 .list(
-                        "SELECT origin, term, writer, logindex, checksum FROM StanchionMirror FOR UPDATE",
+                        "SELECT origin, term, writer, logindex, checksum FROM StanchionMirror" + locking,
                         row -> new State(
                                 row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4), row.getLong(5)))
                 .stream()

@@ -10,6 +10,7 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.command.Command;
 import io.stanchion.raftsm.command.EntryMetadata;
+import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.store.LogPosition;
@@ -19,66 +20,98 @@ import io.stanchion.raftsm.store.StoreSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 
-/** A new database to which entries are applied without a Raft log, all at one time. No limits are set. One thread at a time uses it. */
+/**
+ * A database to which entries are applied without a Raft log, in a term of their own. One thread at a time uses it, but an interrupted load may
+ * close it during {@link #append}.
+ */
 final class OfflineReplica implements ImportBatcher.Log, AutoCloseable {
-    private static final long TERM = 1;
-
     /** No node has this ID. */
     private static final String GATEWAY = "offline load";
 
-    private final Store store;
-    private final MachineState state;
-    private final long timeNanos;
+    private final Path root;
+    private final Encryption encryption;
+    private final long term;
+    private Store store;
+    private boolean isOpen = true;
     private long index;
     private long batches;
 
-    /** @param timeNanos of all entries; imported timestamps cannot be later */
-    OfflineReplica(Path root, Encryption encryption, long timeNanos) throws IOException {
-        store = Store.open(root, StoreSettings.defaults(), encryption, fault -> {}); // the flush fails, too
-        state = store.machine();
-        this.timeNanos = state.advanceClock(TERM, timeNanos);
+    /** Opens or creates {@code root/db}. */
+    OfflineReplica(Path root, Encryption encryption) throws IOException {
+        this.root = root;
+        this.encryption = encryption;
+        store = open(root, encryption);
+        term = store.position().term() + 1;
+        index = Math.max(0, store.position().index());
+    }
+
+    private static Store open(Path root, Encryption encryption) throws IOException {
+        return Store.open(root, StoreSettings.defaults(), encryption, fault -> {}); // the flush fails, too
+    }
+
+    /** Sets the time of the following entries. Imported timestamps cannot be later. */
+    void advanceClock(long timeNanos) {
+        state().advanceClock(term, timeNanos);
     }
 
     @Override
-    public List<ReplyProto> append(List<CommandProto> commands) throws IOException {
+    public synchronized List<ReplyProto> append(List<CommandProto> commands) throws IOException {
         Batch batch = Batch.newBuilder()
                 .setGateway(GATEWAY)
-                .setIncarnation(1)
+                .setIncarnation(term)
                 .setNumber(++batches)
-                .setTimeNanos(timeNanos)
+                .setTimeNanos(state().clockNanos())
                 .addAllCommands(commands)
                 .build();
-        ByteString reply = BatchApplier.apply(TERM, ++index, batch, state).reply();
-        store.applied(state, new LogPosition(TERM, index), batch.getSerializedSize());
+        ByteString reply = BatchApplier.apply(term, ++index, batch, state()).reply();
+        store.applied(state(), new LogPosition(term, index), batch.getSerializedSize());
         return BatchReply.parseFrom(reply).getRepliesList();
     }
 
     /** Applies a command as an entry of its own. */
     void apply(Command command) {
-        command.apply(new EntryMetadata(TERM, ++index, timeNanos), state);
-        store.applied(state, new LogPosition(TERM, index), 0);
+        command.apply(new EntryMetadata(term, index + 1, state().clockNanos()), state());
+        endEntry();
     }
 
-    /** For changes that no command makes. They are stored by {@link #finish}. */
+    /** For changes that no command makes. Call {@link #endEntry} after them. */
     MachineState state() {
-        return state;
+        return store.machine();
     }
 
     EffectCollector newEffectCollector() {
-        return state.effectCollector(TERM, timeNanos);
+        return state().effectCollector(term, state().clockNanos());
+    }
+
+    void endEntry() {
+        store.applied(state(), new LogPosition(term, ++index), 0);
+    }
+
+    /** Requires a stored message. */
+    long timestampNanos(Channel channel, long sequence) {
+        return Objects.requireNonNull(store.runs().runAt(channel.id(), sequence), "a stored message is missing")
+                .timestampNanos();
+    }
+
+    OfflineDatabaseReader.Content content() {
+        return OfflineDatabaseReader.Content.of(state(), store.position());
+    }
+
+    /** Makes the store forget the runs that it has in memory. Replaces the {@link #state}. */
+    synchronized void reopen() throws IOException {
+        close();
+        store = open(root, encryption);
+        isOpen = true;
     }
 
     /** Returns when everything is on disk. */
-    OfflineDatabaseReader.Content finish() throws IOException {
-        LogPosition end = new LogPosition(TERM, ++index);
-        store.applied(state, end, 0);
-        store.flush(state);
-        return OfflineDatabaseReader.Content.of(state, end);
-    }
-
     @Override
-    public void close() {
-        store.close();
+    public synchronized void close() throws IOException {
+        if (isOpen) {
+            isOpen = false;
+            store.close(state());
+        }
     }
 }

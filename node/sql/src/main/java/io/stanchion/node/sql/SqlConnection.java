@@ -16,6 +16,10 @@ import org.slf4j.LoggerFactory;
 final class SqlConnection implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SqlConnection.class);
     private static final int FETCHED_ROWS = 1_000;
+    private static final int IDLE_SECONDS_MAX = 5;
+
+    /** A reader locks no rows, and may wait for its disk between two queries. */
+    private static final int READER_IDLE_SECONDS_MAX = 300;
 
     private final SqlSource source;
     private final Connection jdbc;
@@ -37,13 +41,24 @@ final class SqlConnection implements AutoCloseable {
 
     /** @param timeoutMillis for each answer of the database */
     static SqlConnection open(SqlSource source, int timeoutMillis) throws SQLException {
+        return open(source, timeoutMillis, IDLE_SECONDS_MAX, Connection.TRANSACTION_READ_COMMITTED);
+    }
+
+    /** Each transaction sees the database as it was at one moment, and may be idle for five minutes. */
+    static SqlConnection openForSnapshots(SqlSource source, int timeoutMillis) throws SQLException {
+        return open(source, timeoutMillis, READER_IDLE_SECONDS_MAX, Connection.TRANSACTION_REPEATABLE_READ);
+    }
+
+    private static SqlConnection open(SqlSource source, int timeoutMillis, int idleSeconds, int isolation)
+            throws SQLException {
         SqlConnection connection = new SqlConnection(source, source.connect());
         try {
             connection.jdbc.setNetworkTimeout(Runnable::run, timeoutMillis);
+            connection.jdbc.setTransactionIsolation(isolation);
             connection.update(
                     source.dialect() == SqlDialect.POSTGRES
-                            ? "SET idle_in_transaction_session_timeout = 5000"
-                            : "SET SESSION wait_timeout = 5");
+                            ? "SET idle_in_transaction_session_timeout = " + idleSeconds * 1_000
+                            : "SET SESSION wait_timeout = " + idleSeconds);
             connection.commit();
             return connection;
         } catch (SQLException e) {

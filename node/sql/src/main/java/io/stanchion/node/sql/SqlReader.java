@@ -155,6 +155,13 @@ public final class SqlReader implements AutoCloseable {
         return number("SELECT MAX(timestamp) FROM Messages");
     }
 
+    /** Unix nanoseconds; -1 if there is no such message. */
+    long timestampNanos(int channelId, long sequence) throws SQLException {
+        String sql = "SELECT timestamp FROM Messages WHERE id = ? AND seq = ?";
+        List<Long> found = query(sql, row -> row.getLong(1), channelId, sequence);
+        return found.isEmpty() ? -1 : found.get(0);
+    }
+
     /** The size of all encoded messages. */
     public long messageBytes() throws SQLException {
         return number("SELECT SUM(size) FROM Messages");

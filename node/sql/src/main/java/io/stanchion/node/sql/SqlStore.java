@@ -1,19 +1,12 @@
 package io.stanchion.node.sql;
 
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.config.io.IoErrors;
 import io.stanchion.node.sql.CacheDirectory.Position;
 import io.stanchion.node.sql.MirrorTables.State;
 import io.stanchion.node.storage.StoreLock;
-import io.stanchion.raftsm.command.Command;
-import io.stanchion.raftsm.command.SetChannelLimits;
-import io.stanchion.raftsm.command.SetPatternLimits;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -38,21 +31,25 @@ public final class SqlStore implements StoreLock {
     private final SqlSource source;
     private final LockTable lock;
     private final Consumer<String> restart;
+    private final SqlCache cache;
 
     /** Differs with each start, so a cache is reused only if no other one has written since. */
-    private final long origin = new SecureRandom().nextLong();
+    private final long origin;
 
     private volatile boolean isOwner;
     private volatile long renewedNanos;
+    private volatile @Nullable CacheFollower follower;
     private volatile @Nullable Prepared prepared;
 
     private record Prepared(CacheDirectory cache, boolean isLoaded, ColumnLimits capacity) {}
 
-    private SqlStore(NodeConfig config, SqlSource source, Consumer<String> restart) {
+    private SqlStore(NodeConfig config, SqlSource source, TemporaryCache temporaryCache, Consumer<String> restart) {
         this.config = config;
         this.source = source;
         this.restart = restart;
         lock = new LockTable(source, System::nanoTime);
+        origin = lock.origin();
+        cache = new SqlCache(config, source, temporaryCache);
     }
 
     /**
@@ -61,8 +58,10 @@ public final class SqlStore implements StoreLock {
      * @param restart makes this process a standby again, with the reason
      * @throws IOException if the database cannot be used; it is unchanged then
      */
-    public static SqlStore open(NodeConfig config, SqlSource source, Consumer<String> restart) throws IOException {
-        SqlStore store = new SqlStore(config, source, restart);
+    public static SqlStore open(
+            NodeConfig config, SqlSource source, TemporaryCache temporaryCache, Consumer<String> restart)
+            throws IOException {
+        SqlStore store = new SqlStore(config, source, temporaryCache, restart);
         try (SqlConnection connection = SqlConnection.open(source, ANSWER_MILLIS_MAX)) {
             store.checkTables(connection);
         } catch (SQLException e) {
@@ -115,7 +114,11 @@ public final class SqlStore implements StoreLock {
 
     @Override
     public boolean tryAcquire() throws IOException {
-        return attempt() == LockTable.Attempt.ACQUIRED;
+        LockTable.Attempt attempt = attempt();
+        if (attempt == LockTable.Attempt.OWNER_ALIVE && follower == null) {
+            follower = CacheFollower.start(cache);
+        }
+        return attempt == LockTable.Attempt.ACQUIRED;
     }
 
     private LockTable.Attempt attempt() throws IOException {
@@ -131,120 +134,50 @@ public final class SqlStore implements StoreLock {
 
     @Override
     public void prepareStore() throws IOException, InterruptedException {
-        CacheDirectory cache = openCache();
+        stopFollowing();
+        cache.open();
         try {
-            prepared = prepare(cache);
+            prepared = prepare();
+            cache.directory().markSuspect(); // until the first commit
         } catch (SQLException e) {
             throw failure(e);
-        } finally {
-            if (prepared == null) {
-                cache.close();
-            }
         }
     }
 
-    private CacheDirectory openCache() throws IOException {
-        if (!config.sql().hasDirectory()) {
-            return CacheDirectory.temporary();
-        }
-        Path root = config.streaming().directory();
-        try {
-            return CacheDirectory.open(root);
-        } catch (IOException e) {
-            throw new IOException(
-                    config.streaming().directoryLocation() + ": cannot use " + root + " as the cache: "
-                            + IoErrors.ofWriting(e) + "; choose another dir, or remove it",
-                    e);
+    private void stopFollowing() {
+        CacheFollower running = follower;
+        if (running != null) {
+            running.close();
+            follower = null;
         }
     }
 
-    private Prepared prepare(CacheDirectory cache) throws SQLException, IOException, InterruptedException {
+    private Prepared prepare() throws SQLException, IOException, InterruptedException {
         Optional<State> found;
-        boolean isReusable;
-        String loss;
-        long checksum;
         ColumnLimits capacity;
-        List<Command> limits;
         try (SqlConnection connection = SqlConnection.open(source, ANSWER_MILLIS_MAX)) {
             checkTables(connection);
             MirrorTables tables = new MirrorTables(connection);
             tables.create();
             tables.createHistory();
             found = tables.lockState();
-            DatabaseSummary content = DatabaseSummary.scan(connection);
-            checksum = content.checksum();
-            isReusable = found.isPresent()
-                    && found.get().checksum() == checksum
-                    && cache.isCacheOf(found.get().origin());
-            loss = cache.hasData() ? possibleLoss(cache, isReusable, tables, checksum) : "";
-            // Only JetStream deletes single messages, and an SQL store has none. So each gap is a loss.
-            if (loss.isEmpty() && cache.hasData() && !isReusable && content.hasGaps(connection)) {
-                loss = "has gaps between its messages";
-            }
             capacity = ColumnLimits.of(connection);
-            limits = limitsIn(tables);
         }
         warnOfSmallColumn(capacity);
-        if (isReusable) {
-            if (loss.isEmpty()) {
-                log.info("STREAM: sql: the cache in {} is up to date", cache.root());
-            } else {
-                log.warn("STREAM: sql: {} {}; writing what it lacks from {}", source, loss, cache.root());
+        long checksum;
+        try (DatabaseSnapshot database = cache.newSnapshot()) {
+            checksum = database.summary().checksum();
+            if (found.isPresent() && cache.tryReuse(database)) {
+                record(new State(origin, found.get().term(), 0, found.get().logIndex(), checksum), false);
+                return new Prepared(cache.directory(), false, capacity);
             }
-            record(new State(origin, found.get().term(), 0, found.get().logIndex(), checksum), false);
-            return new Prepared(cache, false, capacity);
+            cache.load(database);
+        } catch (SQLException e) {
+            throw new SQLException("cannot load " + source + ": " + SqlSource.reason(e), e);
         }
-        if (!loss.isEmpty()) {
-            quarantine(cache, source + " " + loss);
-        }
-        log.info("STREAM: sql: loading {} into the cache in {}", source, cache.root());
-        cache.clear();
-        new DirectoryLoader(config, cache.root())
-                .load(source, config.streaming().encryption().passphrase(), limits);
         record(new State(origin, 0, 0, -1, checksum), true);
-        cache.setPosition(new Position(origin, -1));
-        return new Prepared(cache, true, capacity);
-    }
-
-    /** Why the database may lack something that was committed through this cache; empty if it has continued from the last such commit. */
-    private static String possibleLoss(CacheDirectory cache, boolean isReusable, MirrorTables tables, long checksum)
-            throws SQLException, IOException {
-        Optional<Position> committed = cache.position();
-        if (committed.isEmpty()) {
-            // Earlier builds recorded no position. Nothing is at risk if their cache stays in use.
-            return isReusable ? "" : "cannot be compared with the cache, whose last commit is unknown";
-        } else if (tables.lockState()
-                .filter(state -> state.checksum() == checksum)
-                .isEmpty()) {
-            return "was changed or replaced by another program";
-        } else if (!tables.hasReached(committed.get().origin(), committed.get().logIndex())) {
-            return "lacks the last commit of this server, for example because an older dump was restored";
-        }
-        return "";
-    }
-
-    private static void quarantine(CacheDirectory cache, String reason) throws IOException {
-        try {
-            log.warn(
-                    "STREAM: sql: {}. The cache may be the last copy of acknowledged messages, so it is kept in {};"
-                            + " to read them, start a server with store: FILE and that dir, otherwise delete it",
-                    reason,
-                    cache.quarantine(reason));
-        } catch (IOException e) {
-            throw new IOException(
-                    reason + ". The cache " + cache.root()
-                            + " may be the last copy of acknowledged messages, and cannot be" + " renamed: "
-                            + IoErrors.ofWriting(e) + "; move its content away",
-                    e);
-        }
-    }
-
-    /** Without them, the configured limits would delete messages that an administrator has chosen to keep. */
-    private static List<Command> limitsIn(MirrorTables tables) throws SQLException {
-        List<Command> commands = new ArrayList<>();
-        tables.channelLimits().forEach(limits -> commands.add(SetChannelLimits.from(limits)));
-        tables.patternLimits().forEach(limits -> commands.add(SetPatternLimits.from(limits)));
-        return commands;
+        cache.directory().setPosition(new Position(origin, -1));
+        return new Prepared(cache.directory(), true, capacity);
     }
 
     private void warnOfSmallColumn(ColumnLimits capacity) {
@@ -330,7 +263,7 @@ public final class SqlStore implements StoreLock {
         return prepared().cache.root();
     }
 
-    /** Whether the cache was loaded from the database at this start. */
+    /** Whether the cache was loaded or updated from the database at this start. */
     public boolean isLoaded() {
         return prepared().isLoaded;
     }
@@ -349,7 +282,7 @@ public final class SqlStore implements StoreLock {
         prepared().cache.setPosition(new Position(origin, logIndex));
     }
 
-    /** Sets whether the next start may use this cache. */
+    /** Sets whether the next start may use this cache as it is. */
     public void setCacheValid(boolean isValid) throws IOException {
         if (isValid) {
             prepared().cache.stamp(origin);
@@ -368,10 +301,8 @@ public final class SqlStore implements StoreLock {
             log.info("STREAM: sql: the lock of {} was not released, and expires: {}", source, SqlSource.reason(e));
         } finally {
             lock.disconnect();
-            Prepared used = prepared;
-            if (used != null) {
-                used.cache.close();
-            }
+            stopFollowing();
+            cache.close();
         }
     }
 }

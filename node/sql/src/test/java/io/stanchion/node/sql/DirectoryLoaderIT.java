@@ -7,10 +7,14 @@ import com.google.protobuf.ByteString;
 import io.stanchion.gateway.stan.StanSubjects;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
+import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.filestore.ClientInfo;
 import io.stanchion.proto.filestore.SubState;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.cipher.Encryption;
+import io.stanchion.raftsm.command.Command;
+import io.stanchion.raftsm.command.SetChannelLimits;
+import io.stanchion.raftsm.command.SetPatternLimits;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.store.OfflineDatabaseReader;
@@ -83,10 +87,46 @@ class DirectoryLoaderIT {
         return database;
     }
 
-    private void load(TestDatabase database, String clusterId, String key) throws Exception {
+    private DirectoryLoader newLoader(String clusterId) throws Exception {
+        try (CacheDirectory directory = CacheDirectory.open(root)) {
+            directory.keepOnlyDatabase();
+        }
         ConfigLoader.Run run = (ConfigLoader.Run)
                 new ConfigLoader(ProgramName.STANCHION).load(new String[] {"-cid", clusterId, "-dir", root.toString()});
-        new DirectoryLoader(run.config(), root).load(database.sqlSource(), key, List.of());
+        return new DirectoryLoader(run.config(), root);
+    }
+
+    private void load(TestDatabase database, String clusterId, String key, Command... afterwards) throws Exception {
+        try (DatabaseSnapshot snapshot = new DatabaseSnapshot(database.sqlSource(), key);
+                DirectoryLoader loader = newLoader(clusterId)) {
+            loader.load(snapshot, List.of(afterwards));
+            loader.finish();
+        }
+    }
+
+    @Test
+    void shouldReuseNothingButTheMessagesOfAnEarlierLoad() throws Exception {
+        TestDatabase database = fill(
+                List.of(ALICE),
+                List.of(row(online(1, "alice").setDurableName("d").setIsDurable(true), 150, 150)));
+        OwnLimitsProto limits = OwnLimitsProto.newBuilder().setMaxMessages(LAST).build();
+        load(
+                database,
+                "prod",
+                KEY,
+                new SetChannelLimits("orders", 0, limits, false),
+                new SetPatternLimits(">", limits, false));
+
+        database.execute("DELETE FROM Clients", "DELETE FROM Subscriptions", "UPDATE Messages SET data = 'unreadable'");
+        load(database, "prod", KEY);
+
+        OfflineDatabaseReader.read(root.resolve("db"), Encryption.off(), (state, messages) -> {
+            assertThat(state.sessionCount()).isZero();
+            assertThat(state.channel("orders").consumers()).isEmpty();
+            assertThat(state.channel("orders").limits().limitMessages()).isFalse();
+            assertThat(state.totals().messages()).isEqualTo(LAST - 99);
+            return state;
+        });
     }
 
     @Test
