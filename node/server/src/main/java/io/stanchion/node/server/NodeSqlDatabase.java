@@ -198,12 +198,12 @@ public final class NodeSqlDatabase {
             gate.onCommitted(index);
         }
 
-        /** If a cache differs right after it was loaded, loading it again would not help. */
+        /** If a cache differs right after a full load, another would not help. A restart before the first commit causes a full load. */
         @Override
         public void onConflict(String reason) {
             assert owner.isCurrent();
             setCacheValid(false);
-            if (store.isLoaded() && !hasCommitted) {
+            if (store.isFullyLoaded() && !hasCommitted) {
                 fail("the database cannot be the store", reason + "; stop other programs that write it");
             } else {
                 restart("the cache must be loaded again: " + reason);

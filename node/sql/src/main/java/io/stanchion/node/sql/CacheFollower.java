@@ -5,8 +5,8 @@ import io.stanchion.node.sql.MirrorTables.State;
 import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.sql.SQLException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +31,10 @@ final class CacheFollower implements AutoCloseable {
 
     private final SqlCache cache;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    /** The right to use the cache. The thread connects without it, because nothing can abort that. */
+    private final Semaphore cacheAccess = new Semaphore(1);
+
     private volatile @Nullable DatabaseSnapshot connection;
 
     // Owned by the thread
@@ -57,8 +60,6 @@ final class CacheFollower implements AutoCloseable {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } finally {
-            ended.complete(null);
         }
     }
 
@@ -66,7 +67,12 @@ final class CacheFollower implements AutoCloseable {
     private long tryFollow() throws InterruptedException {
         try (DatabaseSnapshot database = cache.newSnapshot()) {
             connection = database;
-            follow(database);
+            cacheAccess.acquire();
+            try {
+                follow(database);
+            } finally {
+                cacheAccess.release();
+            }
         } catch (SQLException e) {
             if (++failures == LOGGED_FAILURE) {
                 warn(SqlSource.reason(e));
@@ -83,7 +89,7 @@ final class CacheFollower implements AutoCloseable {
         Step step = Step.BEHIND;
         while (!closed.await(step == Step.BEHIND ? 0 : pollMillis, TimeUnit.MILLISECONDS)) {
             State state = database.stateOfActiveServer().orElse(null);
-            step = state == null || state.equals(loaded) ? Step.WAITING : step(database);
+            step = state == null || state.equals(loaded) ? Step.WAITING : step(database, state.origin());
             database.release();
             failures = 0;
             if (step == Step.UP_TO_DATE) {
@@ -96,9 +102,9 @@ final class CacheFollower implements AutoCloseable {
         }
     }
 
-    /** The active server has opened its directory by now, so a standby with the same {@code dir} cannot take it away. */
-    private Step step(DatabaseSnapshot database) throws SQLException, IOException, InterruptedException {
-        if (cache.tryOpen()) {
+    private Step step(DatabaseSnapshot database, long activeOrigin)
+            throws SQLException, IOException, InterruptedException {
+        if (cache.tryOpenAsStandby(activeOrigin)) {
             long beginNanos = System.nanoTime();
             var unused = database.summary(); // the snapshot keeps it
             pollMillis = Math.max(
@@ -115,7 +121,7 @@ final class CacheFollower implements AutoCloseable {
         log.warn("STREAM: sql: the cache of this standby falls behind, so a takeover will be slower: {}", reason);
     }
 
-    /** Aborts the current step, and waits for the thread. */
+    /** Aborts the current step, and waits until the thread has stopped using the cache. */
     @Override
     public void close() {
         closed.countDown();
@@ -123,6 +129,7 @@ final class CacheFollower implements AutoCloseable {
         if (open != null) {
             open.close();
         }
-        ended.join();
+        cacheAccess.acquireUninterruptibly();
+        cacheAccess.release();
     }
 }

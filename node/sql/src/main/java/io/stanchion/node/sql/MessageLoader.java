@@ -129,6 +129,8 @@ final class MessageLoader {
                 }
             }
         }
+        // A channel that grows faster than it is loaded must not starve the others.
+        missing.sort(Comparator.comparingLong(each -> each.channel.lastSequence() - each.first));
         try (ImportBatcher batcher = new ImportBatcher(replica)) {
             boolean isFinished = true;
             try {

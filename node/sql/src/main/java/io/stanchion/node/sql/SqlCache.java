@@ -46,8 +46,24 @@ final class SqlCache implements AutoCloseable {
         return new DatabaseSnapshot(source, config.streaming().encryption().passphrase());
     }
 
+    /**
+     * Like {@link #tryOpen}, but also returns false for the directory of the active server. That server has just died then, and the member that
+     * takes over needs the directory.
+     */
+    boolean tryOpenAsStandby(long activeOrigin) throws IOException {
+        if (tryOpen() && directory().isComplete() && hasPositionOf(activeOrigin)) {
+            close();
+            directory = null;
+        }
+        return directory != null;
+    }
+
+    private boolean hasPositionOf(long origin) throws IOException {
+        return directory().position().filter(last -> last.origin() == origin).isPresent();
+    }
+
     /** Opens the directory, unless it is open. Returns false if another process uses it. */
-    boolean tryOpen() throws IOException {
+    private boolean tryOpen() throws IOException {
         if (directory != null) {
             return true;
         } else if (!config.sql().hasDirectory()) {
@@ -97,8 +113,7 @@ final class SqlCache implements AutoCloseable {
         }
         String loss = possibleLoss(database);
         if (!loss.isEmpty()) {
-            long origin = state.get().origin();
-            if (directory().position().filter(last -> last.origin() == origin).isPresent()) {
+            if (hasPositionOf(state.get().origin())) {
                 return Step.WAITING; // the active server has these commits, and writes them again
             }
             setAside(loss);
@@ -133,8 +148,12 @@ final class SqlCache implements AutoCloseable {
         return true;
     }
 
-    /** Loads what the cache lacks, so that a node can start with it. Nobody may write the database any more. */
-    void load(DatabaseSnapshot database) throws SQLException, IOException, InterruptedException {
+    /**
+     * Loads what the cache lacks, so that a node can start with it. Nobody may write the database any more.
+     *
+     * @return whether it has loaded everything, into an empty cache
+     */
+    boolean load(DatabaseSnapshot database) throws SQLException, IOException, InterruptedException {
         String loss = possibleLoss(database);
         if (!loss.isEmpty()) {
             setAside(loss);
@@ -148,6 +167,7 @@ final class SqlCache implements AutoCloseable {
         try {
             loaderFor(database).load(database, limits);
             finish();
+            return !wasUsable;
         } catch (IOException | RuntimeException e) {
             if (!wasUsable || Thread.currentThread().isInterrupted()) {
                 throw e;
@@ -159,6 +179,7 @@ final class SqlCache implements AutoCloseable {
             directory().markSuspect();
             loaderFor(database).load(database, limits);
             finish();
+            return true;
         }
     }
 

@@ -41,7 +41,7 @@ public final class SqlStore implements StoreLock {
     private volatile @Nullable CacheFollower follower;
     private volatile @Nullable Prepared prepared;
 
-    private record Prepared(CacheDirectory cache, boolean isLoaded, ColumnLimits capacity) {}
+    private record Prepared(CacheDirectory cache, boolean isFullyLoaded, ColumnLimits capacity) {}
 
     private SqlStore(NodeConfig config, SqlSource source, TemporaryCache temporaryCache, Consumer<String> restart) {
         this.config = config;
@@ -165,19 +165,20 @@ public final class SqlStore implements StoreLock {
         }
         warnOfSmallColumn(capacity);
         long checksum;
+        boolean isFullyLoaded;
         try (DatabaseSnapshot database = cache.newSnapshot()) {
             checksum = database.summary().checksum();
             if (found.isPresent() && cache.tryReuse(database)) {
                 record(new State(origin, found.get().term(), 0, found.get().logIndex(), checksum), false);
                 return new Prepared(cache.directory(), false, capacity);
             }
-            cache.load(database);
+            isFullyLoaded = cache.load(database);
         } catch (SQLException e) {
             throw new SQLException("cannot load " + source + ": " + SqlSource.reason(e), e);
         }
         record(new State(origin, 0, 0, -1, checksum), true);
         cache.directory().setPosition(new Position(origin, -1));
-        return new Prepared(cache.directory(), true, capacity);
+        return new Prepared(cache.directory(), isFullyLoaded, capacity);
     }
 
     private void warnOfSmallColumn(ColumnLimits capacity) {
@@ -263,9 +264,9 @@ public final class SqlStore implements StoreLock {
         return prepared().cache.root();
     }
 
-    /** Whether the cache was loaded or updated from the database at this start. */
-    public boolean isLoaded() {
-        return prepared().isLoaded;
+    /** Whether this start has loaded the whole database, and reused nothing of an earlier cache. */
+    public boolean isFullyLoaded() {
+        return prepared().isFullyLoaded;
     }
 
     public ColumnLimits capacity() {

@@ -136,7 +136,22 @@ class MessageLoaderIT {
         assertThat(loaded()).hasSize(4_502).endsWith("4500c", "4501d", "4502e");
     }
 
+    @Test
+    void shouldLoadTheSmallestBacklogFirst() throws Exception {
+        add(5, 9, "c");
+        add(new ChannelRow(2, "quiet", 0, 0, 0, 0), 1, 1, "q");
+        int[] checks = {0};
+
+        assertThat(load(() -> ++checks[0] > 1)).isFalse();
+
+        assertThat(replica.state().channel("quiet").last()).isOne();
+    }
+
     private void add(long first, long last, String text) throws Exception {
+        add(ORDERS, first, last, text);
+    }
+
+    private void add(ChannelRow channel, long first, long last, String text) throws Exception {
         ByteString record = MsgProto.newBuilder()
                 .setData(ByteString.copyFromUtf8(text))
                 .build()
@@ -145,9 +160,9 @@ class MessageLoaderIT {
         try (Connection connection = database.sqlSource().connect();
                 SqlRowWriter writer =
                         new SqlRowWriter(database.sqlSource(), connection, new PayloadEncryption("", false))) {
-            writer.putChannels(List.of(ORDERS));
+            writer.putChannels(List.of(channel));
             for (long sequence = first; sequence <= last; sequence++) {
-                writer.addMessage(ORDERS, sequence, nanos, record);
+                writer.addMessage(channel, sequence, nanos, record);
             }
             writer.flush();
             connection.commit();
