@@ -27,6 +27,8 @@ public final class MemoryStore implements RunIndex, IndexStore {
     /** By channel, the last run since the last write that came after a gap. */
     private final Map<Long, Long> afterGap = new TreeMap<>();
 
+    private int indexReads;
+
     public void write(ChangeSet changes) {
         changes.runs().forEach(this::put);
         changes.trims().forEach(trim -> {
@@ -50,12 +52,17 @@ public final class MemoryStore implements RunIndex, IndexStore {
                         .clear());
     }
 
+    public int indexReads() {
+        return indexReads;
+    }
+
     public int indexRows() {
         return index.size();
     }
 
     @Override
     public @Nullable ByteString get(IndexKey key) {
+        indexReads++;
         return index.get(key);
     }
 
@@ -72,6 +79,11 @@ public final class MemoryStore implements RunIndex, IndexStore {
     @Override
     public ByteString keyOf(ByteString name, int start, int end) {
         return name.substring(start, end);
+    }
+
+    @Override
+    public boolean hashesNames() {
+        return false;
     }
 
     /** An import may skip sequences once its channel is empty. The trim that has emptied it comes after the runs of the same write.

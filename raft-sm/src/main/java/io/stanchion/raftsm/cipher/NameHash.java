@@ -10,14 +10,15 @@ public final class NameHash {
     /** Among 2^40 names, the probability of a collision is below 2^-48. */
     private static final int LENGTH = 16;
 
-    private final byte[] key;
+    /** Reused, because creating one costs more than a hash. */
+    @SuppressWarnings("ThreadLocalUsage") // each database has its own key
+    private final ThreadLocal<Mac> macs;
 
     NameHash(byte[] key) {
-        this.key = key;
+        macs = ThreadLocal.withInitial(() -> DataKey.mac(key));
     }
 
     public byte[] of(byte[] name) {
-        Mac mac = DataKey.mac(key);
-        return Arrays.copyOf(mac.doFinal(name), LENGTH);
+        return Arrays.copyOf(macs.get().doFinal(name), LENGTH);
     }
 }

@@ -152,7 +152,7 @@ public final class ChannelBackedStream extends Stream {
         long first = channel().first();
         long last = channel().last();
         if (last > reported.last && !isPublishing) {
-            ids().onStored(ByteString.EMPTY, last, 0, out.timeNanos());
+            ids().onStored(MessageDeduplicationIndex.Candidate.NONE, last, 0, out.timeNanos());
         }
         if (first > reported.first || last > reported.last) {
             report(

@@ -62,6 +62,28 @@ final class MessageDeduplicationIndex {
         }
     }
 
+    /** The ID of one message, between {@link #find} and {@link #onStored}. */
+    static final class Candidate {
+        static final Candidate NONE = new Candidate(ByteString.EMPTY, ByteString.EMPTY);
+
+        private final ByteString id;
+
+        /** Stands for the ID in the keys of all generations. */
+        private final ByteString name;
+
+        /** No generation has the ID, so storing it needs no second lookup. */
+        private boolean isAbsent;
+
+        private Candidate(ByteString id, ByteString name) {
+            this.id = id;
+            this.name = name;
+        }
+
+        boolean isEmpty() {
+            return id.isEmpty();
+        }
+    }
+
     private static final class Row extends IndexRow {
         private long sequence;
         private long timeNanos;
@@ -107,10 +129,19 @@ final class MessageDeduplicationIndex {
         return row.build();
     }
 
-    /** The form in which all other methods take an ID: bounded, and not a slice of its entry. */
-    static ByteString normalize(ByteString id) {
+    /** @param id empty if the message has none */
+    Candidate candidate(ByteString id) {
+        if (id.isEmpty()) {
+            return Candidate.NONE;
+        }
+        ByteString normalized = normalize(id);
+        return new Candidate(normalized, index.keyOf(normalized, 0, normalized.size()));
+    }
+
+    /** The form in which an ID is kept: bounded, and not a slice of its entry. */
+    private static ByteString normalize(ByteString id) {
         if (id.size() < ID_BYTES_MAX) {
-            return id.isEmpty() ? ByteString.EMPTY : UnsafeByteOperations.unsafeWrap(id.toByteArray());
+            return UnsafeByteOperations.unsafeWrap(id.toByteArray());
         }
         try {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(id.toByteArray());
@@ -123,7 +154,7 @@ final class MessageDeduplicationIndex {
     }
 
     boolean isLast(ByteString id) {
-        return lastId.equals(id);
+        return lastId.equals(normalize(id));
     }
 
     /** The ID of the last message, for an error text. */
@@ -143,34 +174,33 @@ final class MessageDeduplicationIndex {
     }
 
     /** The sequence of the message that had this ID within the window; 0 if there was none. */
-    long find(ByteString id, long windowNanos, long nowNanos) {
+    long find(Candidate candidate, long windowNanos, long nowNanos) {
         for (int i = generations.size() - 1; i >= 0; i--) {
             IndexSpace space = generations.get(i).space;
-            Row row = index.get(space, key(space, id), Row::decode);
+            Row row = index.getUncached(space, IndexKey.of(space, KIND, candidate.name), Row::decode);
             if (row != null) {
                 return nowNanos - row.timeNanos < windowNanos ? row.sequence : 0;
             }
         }
+        candidate.isAbsent = true;
         return 0;
     }
 
-    /** @param id empty if the message has none */
-    void onStored(ByteString id, long sequence, long windowNanos, long nowNanos) {
-        lastId = id;
-        if (id.isEmpty() || windowNanos <= 0) {
+    void onStored(Candidate candidate, long sequence, long windowNanos, long nowNanos) {
+        lastId = candidate.id;
+        if (candidate.isEmpty() || windowNanos <= 0) {
             return;
         }
         Generation generation = openGeneration(windowNanos, nowNanos);
-        IndexKey key = key(generation.space, id);
-        Row row = index.get(generation.space, key, Row::decode);
+        IndexKey key = IndexKey.of(generation.space, KIND, candidate.name);
+        Row row = candidate.isAbsent ? null : index.getUncached(generation.space, key, Row::decode);
         if (row == null) {
             row = new Row(generation.space, key);
-            index.add(row);
-            generation.bytes += ROW_BYTES + id.size();
+            generation.bytes += ROW_BYTES + candidate.id.size();
         }
         row.sequence = sequence;
         row.timeNanos = nowNanos;
-        index.changed(row);
+        index.putUncached(row);
         generation.lastNanos = nowNanos;
     }
 
@@ -182,10 +212,6 @@ final class MessageDeduplicationIndex {
                     .build()));
         }
         return generations.get(generations.size() - 1);
-    }
-
-    private IndexKey key(IndexSpace space, ByteString id) {
-        return IndexKey.of(space, KIND, index.keyOf(id, 0, id.size()));
     }
 
     /** Drops the generations that have expired. Returns whether there were any. */

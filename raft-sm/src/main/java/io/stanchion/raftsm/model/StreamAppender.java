@@ -12,6 +12,7 @@ import io.stanchion.proto.stream.PublishConditions.Rollup;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.proto.stream.UnstoredRecords;
 import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
+import io.stanchion.raftsm.model.MessageDeduplicationIndex.Candidate;
 import io.stanchion.raftsm.model.ReplicaEvent.MessagesToRepublish;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -120,7 +121,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
     /** A duplicate is recognized before the expectations are checked, so that a retry is safe. */
     private void publish(int index, PublishConditions conditions) {
         editor.work().grant(WORK_PER_MESSAGE);
-        ByteString id = MessageDeduplicationIndex.normalize(conditions.getMessageId());
+        Candidate id = stream.ids().candidate(conditions.getMessageId());
         ApiError error = checkMessage(conditions);
         long duplicateOf = error != null || id.isEmpty()
                 ? 0
@@ -141,7 +142,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
         return conditions.getWrongStream() ? JetStreamError.WRONG_STREAM.toProto() : null;
     }
 
-    private @Nullable ApiError checkAndStore(PublishConditions conditions, ByteString id) {
+    private @Nullable ApiError checkAndStore(PublishConditions conditions, Candidate id) {
         Rollup rollup = conditions.getRollup();
         if (config.getMaxMsgsPerSubject() > 0 || rollup != Rollup.NONE || conditions.hasExpectedLastSubjectSequence()) {
             stream.enforceTotals(editor);
@@ -179,7 +180,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
             }
         }
         ByteString expectedId = conditions.getExpectedLastMessageId();
-        return expectedId.isEmpty() || stream.ids().isLast(MessageDeduplicationIndex.normalize(expectedId))
+        return expectedId.isEmpty() || stream.ids().isLast(expectedId)
                 ? null
                 : JetStreamError.WRONG_LAST_MESSAGE_ID.with(stream.ids().describeLast());
     }
@@ -206,7 +207,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
         return stream.neededOf(about);
     }
 
-    private @Nullable ApiError checkRoom(ByteString id, boolean isNeeded) {
+    private @Nullable ApiError checkRoom(Candidate id, boolean isNeeded) {
         if (!id.isEmpty() && room.idBytes() <= 0) {
             if (exceptions.isEmpty()) {
                 out.add(new TrimUnfinished()); // a tick drops the expired IDs of the other streams

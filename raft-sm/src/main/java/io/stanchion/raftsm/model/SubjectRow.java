@@ -50,6 +50,9 @@ final class SubjectRow extends IndexRow {
     }
 
     static IndexKey key(StreamRowCache index, IndexSpace space, ByteString subject) {
+        if (!index.hashesNames()) {
+            return IndexKey.of(space, KIND, subject);
+        }
         List<ByteString> parts = new ArrayList<>();
         int end = addTokens(index, subject, parts);
         parts.add(index.keyOf(subject, end, subject.size()));

@@ -43,6 +43,9 @@ final class ColumnFamilies implements AutoCloseable {
     /** One lookup in a hundred reads a block for a key that a table does not have. */
     private static final int BLOOM_BITS_PER_KEY = 10;
 
+    /** The part of the index's memtable that is a Bloom filter: about 10 bits for each message ID. Nearly all lookups of an ID find nothing. */
+    private static final double MEMTABLE_BLOOM_RATIO = 0.02;
+
     /**
      * A seek steps over each tombstone, and an idle database keeps them for ever. So a table file is compacted as soon as it has this many
      * tombstones among twice as many consecutive keys.
@@ -89,6 +92,8 @@ final class ColumnFamilies implements AutoCloseable {
                 .setTargetFileSizeBase(4 << 20)
                 .setMaxBytesForLevelBase(8 << 20);
         add(RocksDB.DEFAULT_COLUMN_FAMILY, settings.memtableBytes() / 2)
+                .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_RATIO)
+                .setMemtableWholeKeyFiltering(true)
                 .setTableFormatConfig(new BlockBasedTableConfig()
                         .setBlockSize(INDEX_BLOCK_BYTES)
                         .setBlockCache(blockCache)

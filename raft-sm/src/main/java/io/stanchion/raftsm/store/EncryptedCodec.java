@@ -83,6 +83,11 @@ final class EncryptedCodec implements StorageCodec {
     }
 
     @Override
+    public boolean hashesNames() {
+        return true;
+    }
+
+    @Override
     public byte[] indexValue(byte[] key, ByteString value) {
         return index.encrypt(value.toByteArray(), key);
     }

@@ -153,4 +153,9 @@ final class IndexTable implements IndexStore {
     public ByteString keyOf(ByteString name, int start, int end) {
         return codec.indexKey(name, start, end);
     }
+
+    @Override
+    public boolean hashesNames() {
+        return codec.hashesNames();
+    }
 }

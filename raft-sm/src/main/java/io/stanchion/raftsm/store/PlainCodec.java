@@ -30,6 +30,11 @@ final class PlainCodec implements StorageCodec {
     }
 
     @Override
+    public boolean hashesNames() {
+        return false;
+    }
+
+    @Override
     public byte[] indexValue(byte[] key, ByteString value) {
         return value.toByteArray();
     }

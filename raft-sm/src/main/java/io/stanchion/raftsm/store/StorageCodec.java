@@ -21,6 +21,9 @@ interface StorageCodec {
     /** See {@link io.stanchion.raftsm.model.row.IndexStore#keyOf}. */
     ByteString indexKey(ByteString name, int start, int end);
 
+    /** False if {@link #indexKey} returns each part itself. */
+    boolean hashesNames();
+
     /** Encodes the value of a row of the index of streams. */
     byte[] indexValue(byte[] key, ByteString value);
 

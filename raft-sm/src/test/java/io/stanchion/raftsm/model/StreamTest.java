@@ -119,6 +119,22 @@ class StreamTest {
     }
 
     @Test
+    void shouldReadTheStoreOnceForANewIdAndKeepTheSubjectsCached() {
+        apply(StreamCommands.create(config().setDuplicateWindowNanos(100)));
+        apply(publish(MANY, i -> "s." + i));
+        int readsBefore = store.indexReads();
+        int moreIdsThanTheCacheHolds = 50_000;
+
+        apply(StreamCommands.publish(IntStream.range(0, moreIdsThanTheCacheHolds)
+                .mapToObj(i -> PublishConditions.newBuilder().setMessageId(StreamCommands.utf8("id" + i)))
+                .map(Message.of("s.0", "")::with)
+                .toList()));
+        apply(publish(MANY, i -> "s." + i));
+
+        assertThat(store.indexReads() - readsBefore).isEqualTo(moreIdsThanTheCacheHolds);
+    }
+
+    @Test
     void shouldApplyTheRulesForCreatingAndUpdating() {
         assertThat(errorOf(update(config()))).isEqualTo("STREAM_NOT_FOUND");
         assertThat(apply(StreamCommands.create(config())).getExisted()).isFalse();

@@ -1,7 +1,6 @@
 package io.stanchion.raftsm.model.row;
 
 import com.google.protobuf.ByteString;
-import java.nio.ByteBuffer;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 
@@ -38,10 +37,10 @@ public final class Fingerprint {
 
     /** Copies through one reused array, because each checksum would copy a read-only buffer into a new array. */
     private void add(ByteString bytes) {
-        ByteBuffer in = bytes.asReadOnlyByteBuffer();
-        while (in.hasRemaining()) {
-            int length = Math.min(CHUNK_BYTES, in.remaining());
-            in.get(chunk, 0, length);
+        for (int start = 0; start < bytes.size(); start += CHUNK_BYTES) {
+            int length = Math.min(CHUNK_BYTES, bytes.size() - start);
+            ByteString part = length == bytes.size() ? bytes : bytes.substring(start, start + length);
+            part.copyTo(chunk, 0);
             one.update(chunk, 0, length);
             other.update(chunk, 0, length);
         }

@@ -1,7 +1,6 @@
 package io.stanchion.raftsm.model.row;
 
 import com.google.protobuf.ByteString;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +8,13 @@ import org.jspecify.annotations.Nullable;
 public final class IndexKey implements Comparable<IndexKey> {
     private static final int KIND_AT = Long.BYTES;
 
+    /** With 31, as in {@link Arrays#hashCode}, many keys of nearby sequences would have the same hash. */
+    private static final int HASH_FACTOR = 0x01000193;
+
     private final byte[] bytes;
+
+    /** Computed on first use; 0 until then. */
+    private int hash;
 
     private IndexKey(byte[] bytes) {
         this.bytes = bytes;
@@ -22,23 +27,37 @@ public final class IndexKey implements Comparable<IndexKey> {
 
     /** The lower bound of all keys of a space. */
     public static IndexKey startOf(long spaceId) {
-        return new IndexKey(ByteBuffer.allocate(Long.BYTES).putLong(spaceId).array());
+        byte[] key = new byte[Long.BYTES];
+        putLong(key, 0, spaceId);
+        return new IndexKey(key);
     }
 
     public static IndexKey of(IndexSpace space, char kind, long... numbers) {
-        ByteBuffer key = ByteBuffer.allocate(KIND_AT + 1 + numbers.length * Long.BYTES);
-        key.putLong(space.id()).put((byte) kind);
-        for (long number : numbers) {
-            key.putLong(number);
+        byte[] key = allocate(space, kind, numbers.length * Long.BYTES);
+        for (int i = 0; i < numbers.length; i++) {
+            putLong(key, KIND_AT + 1 + i * Long.BYTES, numbers[i]);
         }
-        return new IndexKey(key.array());
+        return new IndexKey(key);
     }
 
     public static IndexKey of(IndexSpace space, char kind, ByteString name) {
-        ByteBuffer key = ByteBuffer.allocate(KIND_AT + 1 + name.size());
-        key.putLong(space.id()).put((byte) kind);
-        name.copyTo(key);
-        return new IndexKey(key.array());
+        byte[] key = allocate(space, kind, name.size());
+        name.copyTo(key, KIND_AT + 1);
+        return new IndexKey(key);
+    }
+
+    private static byte[] allocate(IndexSpace space, char kind, int restBytes) {
+        byte[] key = new byte[KIND_AT + 1 + restBytes];
+        putLong(key, 0, space.id());
+        key[KIND_AT] = (byte) kind;
+        return key;
+    }
+
+    /** Big-endian. Without the C2 compiler, a ByteBuffer for each key is slow. */
+    private static void putLong(byte[] key, int at, long number) {
+        for (int i = 0; i < Long.BYTES; i++) {
+            key[at + i] = (byte) (number >>> (Byte.SIZE * (Long.BYTES - 1 - i)));
+        }
     }
 
     /** The smallest key after this one. */
@@ -78,6 +97,13 @@ public final class IndexKey implements Comparable<IndexKey> {
 
     @Override
     public int hashCode() {
-        return Arrays.hashCode(bytes);
+        int result = hash;
+        if (result == 0) {
+            for (byte b : bytes) {
+                result = HASH_FACTOR * result + b;
+            }
+            hash = result;
+        }
+        return result;
     }
 }

@@ -26,6 +26,11 @@ public interface IndexStore {
         public ByteString keyOf(ByteString name, int start, int end) {
             return name.substring(start, end);
         }
+
+        @Override
+        public boolean hashesNames() {
+            return false;
+        }
     };
 
     /** A null value deletes the row. Only a change has one. */
@@ -51,4 +56,7 @@ public interface IndexStore {
      * the order of names differs between stores, and apply must not depend on it.
      */
     ByteString keyOf(ByteString name, int start, int end);
+
+    /** False if {@link #keyOf} returns each part itself. */
+    boolean hashesNames();
 }

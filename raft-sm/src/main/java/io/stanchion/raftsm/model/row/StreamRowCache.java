@@ -72,6 +72,11 @@ public final class StreamRowCache {
         return store.keyOf(name, start, end);
     }
 
+    /** See {@link IndexStore#hashesNames}. */
+    public boolean hashesNames() {
+        return store.hashesNames();
+    }
+
     public <R extends IndexRow> @Nullable R get(IndexSpace space, IndexKey key, Decoder<R> decoder) {
         R cached = cached(key);
         if (cached != null) {
@@ -79,6 +84,27 @@ public final class StreamRowCache {
         }
         ByteString value = undrained.get(key);
         return value == null ? null : load(space, key, value, decoder);
+    }
+
+    /** Reads a row that {@link #putUncached} has written. */
+    public <R extends IndexRow> @Nullable R getUncached(IndexSpace space, IndexKey key, Decoder<R> decoder) {
+        ByteString value = undrained.get(key);
+        if (value == null) {
+            return null;
+        }
+        R row = decoder.decode(space, key, new IndexRowReader(value));
+        row.counted = fingerprintOf(key, value);
+        return row;
+    }
+
+    /**
+     * Writes a row that is unlikely to be read again, so that it does not evict others from the cache. Its space may only be used with this
+     * method, {@link #getUncached} and {@link #drop}.
+     *
+     * @param row the result of {@link #getUncached} if the key exists
+     */
+    public void putUncached(IndexRow row) {
+        undrained.putUnsorted(row.key, encode(row));
     }
 
     /** See {@link IndexStore#scan}. The rows must not be changed: they are not cached, so that a long scan takes little memory. */
@@ -171,7 +197,7 @@ public final class StreamRowCache {
         for (IndexRow row : changed) {
             row.isChanged = false;
             if (!row.isRemoved && !row.space.isDropped) {
-                write(row);
+                undrained.put(row.key, encode(row));
             }
             if (!row.isRemoved) {
                 measure(row);
@@ -185,13 +211,14 @@ public final class StreamRowCache {
         }
     }
 
-    private void write(IndexRow row) {
+    /** Also updates the digest of the row's space. */
+    private ByteString encode(IndexRow row) {
         row.encode(writer);
         ByteString value = writer.finish();
         long counted = fingerprintOf(row.key, value);
         row.space.digest += counted - row.counted;
         row.counted = counted;
-        undrained.put(row.key, value);
+        return value;
     }
 
     /** The heap that the changes since the last drain take. */

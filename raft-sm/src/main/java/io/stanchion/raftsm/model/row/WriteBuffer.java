@@ -2,21 +2,28 @@ package io.stanchion.raftsm.model.row;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Changes of the index that the store may not have written yet. Reads see them on top of the rows below. Not thread-safe. */
 final class WriteBuffer implements IndexStore {
-    /** A node of the map, the change, and the objects and arrays of its key and value. */
-    private static final int CHANGE_OVERHEAD_BYTES = 160;
+    /** The nodes of the map and the set, the change, and the objects and arrays of its key and value. */
+    private static final int CHANGE_OVERHEAD_BYTES = 192;
 
     private static final int PAGE_ROWS_MAX = 4_096;
 
-    private final TreeMap<IndexKey, Change> changes = new TreeMap<>();
+    private final Map<IndexKey, Change> changes = new LinkedHashMap<>();
+
+    /** The keys of the changes that a scan must find. Searching a tree is slow, so only the first change of a row does it. */
+    private final NavigableSet<IndexKey> sortedKeys = new TreeSet<>();
+
     private IndexStore below;
     private long bytes;
 
@@ -49,9 +56,15 @@ final class WriteBuffer implements IndexStore {
         set(key, new Change(value, isNew(key)));
     }
 
+    /** For a space whose rows are only read with {@link #get}, and never deleted one by one. Scans and copies do not see the row. */
+    void putUnsorted(IndexKey key, ByteString value) {
+        replace(key, new Change(value, false));
+    }
+
     void delete(IndexKey key) {
         if (isNew(key)) {
             bytes -= bytesOf(key, changes.remove(key));
+            sortedKeys.remove(key);
         } else {
             set(key, new Change(null, false));
         }
@@ -63,7 +76,16 @@ final class WriteBuffer implements IndexStore {
     }
 
     private void set(IndexKey key, Change change) {
-        bytes += bytesOf(key, change) - bytesOf(key, changes.put(key, change));
+        if (replace(key, change) == null) {
+            sortedKeys.add(key);
+        }
+    }
+
+    /** Returns the previous change of the row. */
+    private @Nullable Change replace(IndexKey key, Change change) {
+        Change previous = changes.put(key, change);
+        bytes += bytesOf(key, change) - bytesOf(key, previous);
+        return previous;
     }
 
     private static long bytesOf(IndexKey key, @Nullable Change change) {
@@ -74,21 +96,27 @@ final class WriteBuffer implements IndexStore {
         return CHANGE_OVERHEAD_BYTES + key.bytes().length + (value == null ? 0L : value.size());
     }
 
+    /** Unsorted rows remain. The store deletes them with their space. */
     void discard(IndexSpace space) {
-        Map<IndexKey, Change> discarded = changesOf(space);
-        discarded.forEach((key, change) -> bytes -= bytesOf(key, change));
+        Set<IndexKey> discarded = keysOf(space);
+        discarded.forEach(key -> bytes -= bytesOf(key, changes.remove(key)));
         discarded.clear();
     }
 
     /** Copies the changes of one space, on top of other rows. */
     WriteBuffer copy(IndexSpace space, IndexStore otherBelow) {
         WriteBuffer copy = new WriteBuffer(otherBelow);
-        copy.changes.putAll(changesOf(space));
+        copy.sortedKeys.addAll(keysOf(space));
+        copy.sortedKeys.forEach(key -> copy.changes.put(key, changeOf(key)));
         return copy;
     }
 
-    private Map<IndexKey, Change> changesOf(IndexSpace space) {
-        return changes.subMap(IndexKey.startOf(space.id()), IndexKey.startOf(space.id() + 1));
+    private Change changeOf(IndexKey sortedKey) {
+        return Objects.requireNonNull(changes.get(sortedKey));
+    }
+
+    private Set<IndexKey> keysOf(IndexSpace space) {
+        return sortedKeys.subSet(IndexKey.startOf(space.id()), IndexKey.startOf(space.id() + 1));
     }
 
     List<Entry> entries() {
@@ -126,7 +154,7 @@ final class WriteBuffer implements IndexStore {
     /** The beginning of a range, with at most this many changes. */
     private KeyRange throughChanges(KeyRange range, int count) {
         int left = count;
-        for (IndexKey key : range.select(changes.navigableKeySet())) {
+        for (IndexKey key : range.select(sortedKeys)) {
             if (--left == 0) {
                 return range.through(key);
             }
@@ -135,12 +163,9 @@ final class WriteBuffer implements IndexStore {
     }
 
     private void merge(List<Entry> page, KeyRange range, List<Entry> found, int max, LongConsumer onDeleted) {
-        NavigableMap<IndexKey, Change> changed = changes.subMap(range.from(), true, range.to(), false);
         int sign = range.isAscending() ? 1 : -1;
         int next = 0;
-        for (Map.Entry<IndexKey, Change> change :
-                (range.isAscending() ? changed : changed.descendingMap()).entrySet()) {
-            IndexKey key = change.getKey();
+        for (IndexKey key : range.select(sortedKeys)) {
             while (next < page.size() && sign * page.get(next).key().compareTo(key) <= 0) {
                 Entry stored = page.get(next++);
                 if (found.size() < max && !stored.key().equals(key)) {
@@ -150,8 +175,9 @@ final class WriteBuffer implements IndexStore {
             if (found.size() == max) {
                 return;
             }
-            if (change.getValue().value != null) {
-                found.add(new Entry(key, change.getValue().value));
+            ByteString value = changeOf(key).value;
+            if (value != null) {
+                found.add(new Entry(key, value));
             } else {
                 onDeleted.accept(1);
             }
@@ -162,5 +188,10 @@ final class WriteBuffer implements IndexStore {
     @Override
     public ByteString keyOf(ByteString name, int start, int end) {
         return below.keyOf(name, start, end);
+    }
+
+    @Override
+    public boolean hashesNames() {
+        return below.hashesNames();
     }
 }
