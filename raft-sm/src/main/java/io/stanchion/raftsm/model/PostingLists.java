@@ -7,7 +7,7 @@ import io.stanchion.raftsm.model.row.IndexRowWriter;
 import io.stanchion.raftsm.model.row.IndexSpace;
 import io.stanchion.raftsm.model.row.IndexStore.Order;
 import io.stanchion.raftsm.model.row.StreamRowCache;
-import java.util.Arrays;
+import io.stanchion.raftsm.model.row.SequenceList;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -25,26 +25,27 @@ final class PostingLists {
     /** Never empty. */
     private static final class Page extends IndexRow {
         private final long bound;
-        private long[] runs;
+        private final SequenceList runs;
 
-        private Page(IndexSpace space, IndexKey key, long bound, long[] runs) {
+        private Page(IndexSpace space, IndexKey key, long bound, SequenceList runs) {
             super(space, key);
             this.bound = bound;
             this.runs = runs;
         }
 
         private Page(IndexSpace space, IndexKey key, IndexRowReader value) {
-            this(space, key, value.number(), value.ascending());
+            this(space, key, value.number(), new SequenceList(value));
         }
 
         @Override
         protected void encode(IndexRowWriter value) {
-            value.number(bound).ascending(runs);
+            value.number(bound);
+            runs.encode(value);
         }
 
         @Override
         protected int heapBytes() {
-            return 32 + Long.BYTES * runs.length;
+            return 16 + runs.heapBytes();
         }
     }
 
@@ -55,36 +56,29 @@ final class PostingLists {
 
     /** The first run of a subject that begins at this sequence or later; 0 if there is none. */
     long ceiling(SubjectRow subject, long from) {
-        Page page = from < subject.runs[0] ? pageFrom(subject, from) : null;
-        if (page != null && ceiling(page.runs, from) == 0) {
+        Page page = from < subject.runs.first() ? pageFrom(subject, from) : null;
+        if (page != null && page.runs.last() < from) {
             page = pageFrom(subject, page.bound + 1);
         }
-        return ceiling(page == null ? subject.runs : page.runs, from);
-    }
-
-    private static long ceiling(long[] runs, long from) {
-        int found = Arrays.binarySearch(runs, from);
-        int at = found >= 0 ? found : -found - 1;
-        return at < runs.length ? runs[at] : 0;
+        return (page == null ? subject.runs : page.runs).ceiling(from);
     }
 
     /** Adds a run after all others. The caller reports the change of the subject's row. */
     void add(SubjectRow subject, long run) {
-        if (subject.runs.length == 2 * PAGE_RUNS) {
-            long bound = subject.runs[PAGE_RUNS - 1];
-            index.add(new Page(space, key(subject, bound), bound, Arrays.copyOf(subject.runs, PAGE_RUNS)));
-            subject.runs = Arrays.copyOfRange(subject.runs, PAGE_RUNS, subject.runs.length);
+        if (subject.runs.size() == 2 * PAGE_RUNS) {
+            SequenceList oldest = subject.runs.removeFirst(PAGE_RUNS);
+            long bound = oldest.last();
+            index.add(new Page(space, key(subject, bound), bound, oldest));
             subject.firstPage = subject.firstPage == 0 ? bound : subject.firstPage;
         }
-        subject.runs = Arrays.copyOf(subject.runs, subject.runs.length + 1);
-        subject.runs[subject.runs.length - 1] = run;
+        subject.runs.add(run);
     }
 
     /** Removes a run of a subject that has others. The caller reports the change of the subject's row. */
     void remove(SubjectRow subject, long run) {
-        if (run >= subject.runs[0]) {
-            subject.runs = without(subject.runs, run);
-            if (subject.runs.length == 0) {
+        if (run >= subject.runs.first()) {
+            subject.runs.remove(run);
+            if (subject.runs.size() == 0) {
                 Page newest = Objects.requireNonNull(
                         index.first(space, key(subject, subject.firstPage), end(subject), Order.DESCENDING, Page::new));
                 subject.runs = newest.runs;
@@ -93,9 +87,9 @@ final class PostingLists {
             return;
         }
         Page page = Objects.requireNonNull(pageFrom(subject, run));
-        page.runs = without(page.runs, run);
+        page.runs.remove(run);
         index.changed(page);
-        if (page.runs.length == 0) {
+        if (page.runs.size() == 0) {
             removePage(subject, page);
         }
     }
@@ -106,13 +100,6 @@ final class PostingLists {
             Page next = pageFrom(subject, page.bound + 1);
             subject.firstPage = next == null ? 0 : next.bound;
         }
-    }
-
-    private static long[] without(long[] runs, long run) {
-        int at = Arrays.binarySearch(runs, run);
-        long[] rest = Arrays.copyOf(runs, runs.length - 1);
-        System.arraycopy(runs, at + 1, rest, at, rest.length - at);
-        return rest;
     }
 
     /** The first page with this bound or a higher one. */

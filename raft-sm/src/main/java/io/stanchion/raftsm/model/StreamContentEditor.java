@@ -228,7 +228,7 @@ final class StreamContentEditor {
             content.postings.remove(subject, leftRun);
         }
         if (sequence == subject.last) {
-            subject.last = content.run(subject.runs[subject.runs.length - 1]).lastOf(subject.subject);
+            subject.last = content.run(subject.runs.last()).lastOf(subject.subject);
         }
     }
 

@@ -7,6 +7,7 @@ import io.stanchion.raftsm.model.row.IndexRowReader;
 import io.stanchion.raftsm.model.row.IndexRowWriter;
 import io.stanchion.raftsm.model.row.IndexSpace;
 import io.stanchion.raftsm.model.row.StreamRowCache;
+import io.stanchion.raftsm.model.row.SequenceList;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,7 +30,7 @@ final class SubjectRow extends IndexRow {
     long keepFrom;
 
     /** The newest postings; never empty. */
-    long[] runs = {};
+    SequenceList runs = new SequenceList();
 
     /** The bound of the oldest page of postings; 0 if {@link #runs} has all of them. */
     long firstPage;
@@ -46,7 +47,7 @@ final class SubjectRow extends IndexRow {
         last = value.number();
         keepFrom = value.number();
         firstPage = value.number();
-        runs = value.ascending();
+        runs = new SequenceList(value);
     }
 
     static IndexKey key(StreamRowCache index, IndexSpace space, ByteString subject) {
@@ -81,11 +82,12 @@ final class SubjectRow extends IndexRow {
     @Override
     protected void encode(IndexRowWriter value) {
         value.name(subject).number(id).number(messages).number(last).number(keepFrom);
-        value.number(firstPage).ascending(runs);
+        value.number(firstPage);
+        runs.encode(value);
     }
 
     @Override
     protected int heapBytes() {
-        return 112 + subject.size() + Long.BYTES * runs.length;
+        return 96 + subject.size() + runs.heapBytes();
     }
 }

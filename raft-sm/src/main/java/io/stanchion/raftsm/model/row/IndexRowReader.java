@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.model.row;
 
 import com.google.protobuf.ByteString;
+import java.util.Arrays;
 
 /** Decodes what a {@link IndexRowWriter} has written. The store has verified the checksum of the value. */
 public final class IndexRowReader {
@@ -8,7 +9,11 @@ public final class IndexRowReader {
     private int position;
 
     IndexRowReader(ByteString value) {
-        this.value = value.toByteArray();
+        this(value.toByteArray());
+    }
+
+    IndexRowReader(byte[] value) {
+        this.value = value;
     }
 
     public boolean hasMore() {
@@ -36,13 +41,12 @@ public final class IndexRowReader {
         return ByteString.copyFrom(value, position - length, length);
     }
 
-    public long[] ascending() {
-        long[] values = new long[smallNumber()];
-        long previous = 0;
-        for (int i = 0; i < values.length; i++) {
-            previous += number();
-            values[i] = previous;
-        }
-        return values;
+    int position() {
+        return position;
+    }
+
+    /** A copy of the bytes that were read since an earlier {@link #position}. */
+    byte[] bytesSince(int start) {
+        return Arrays.copyOfRange(value, start, position);
     }
 }

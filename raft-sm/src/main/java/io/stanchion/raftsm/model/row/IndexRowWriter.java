@@ -25,14 +25,11 @@ public final class IndexRowWriter {
         return this;
     }
 
-    public IndexRowWriter ascending(long[] values) {
-        number(values.length);
-        long previous = 0;
-        for (long value : values) {
-            number(value - previous);
-            previous = value;
-        }
-        return this;
+    /** Adds the beginning of an array, which is encoded already. */
+    void bytes(byte[] encoded, int count) {
+        reserve(count);
+        System.arraycopy(encoded, 0, buffer, length, count);
+        length += count;
     }
 
     private void reserve(int bytes) {
