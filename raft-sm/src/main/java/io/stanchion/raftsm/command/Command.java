@@ -11,6 +11,7 @@ public sealed interface Command
                 UpdateStream,
                 DeleteStream,
                 PurgeStream,
+                ExpectStream,
                 DeleteMessage,
                 StreamAppend,
                 CopyMessages,

@@ -15,7 +15,8 @@ record DeleteConsumer(DeleteConsumerProto proto) implements Command {
     @Override
     public CommandResult apply(EntryMetadata context, MachineState state) {
         Stream stream = state.streams().get(proto.getAccount(), proto.getStream());
-        if (stream == null) {
+        long expectedId = proto.getExpectedStreamId();
+        if (stream == null || (expectedId != 0 && expectedId != stream.channel().id())) {
             return PutConsumer.refused(JetStreamError.STREAM_NOT_FOUND.toProto());
         }
         JetStreamMembers members = JetStreamMembers.of(state, stream);

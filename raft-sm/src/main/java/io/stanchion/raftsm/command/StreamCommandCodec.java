@@ -33,6 +33,14 @@ final class StreamCommandCodec {
 
     static Command decode(CommandProto proto) {
         StreamCommand command = proto.getStream();
+        Command action = decodeAction(proto);
+        return command.getExpectedStreamId() == 0
+                ? action
+                : new ExpectStream(command.getAccount(), command.getName(), command.getExpectedStreamId(), action);
+    }
+
+    private static Command decodeAction(CommandProto proto) {
+        StreamCommand command = proto.getStream();
         String account = command.getAccount();
         String name = command.getName();
         return switch (command.getActionCase()) {

@@ -21,6 +21,7 @@ import io.stanchion.proto.jetstream.ConsumerCommandReply;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.PutConsumerProto;
 import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.proto.jetstream.StreamSource;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.PurgeProto;
@@ -28,6 +29,7 @@ import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.MemoryStore;
 import io.stanchion.raftsm.StreamCommands;
 import io.stanchion.raftsm.StreamCommands.Message;
+import io.stanchion.raftsm.StreamLog;
 import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
@@ -264,6 +266,42 @@ class StreamTest {
         assertThat(store.indexRows())
                 .as("the runs, and the other subject with its pages")
                 .isEqualTo(400 + 1 + 5);
+    }
+
+    @Test
+    void shouldLeaveALaterStreamOfTheSameNameAlone() {
+        apply(StreamCommands.create(config()));
+        long formerId = stream().channel().id();
+        apply(StreamCommands.delete());
+        apply(StreamCommands.create(config()));
+        apply(publish(2, i -> "s.a"));
+        apply(StreamLog.put("C", ConsumerConfig.newBuilder().setDurableName("C")));
+
+        for (CommandProto command : List.of(
+                StreamLog.delete("C"),
+                update(config().setMaxMsgs(1)),
+                StreamCommands.purge(PurgeProto.newBuilder()),
+                StreamCommands.delete())) {
+            List<StreamInfo> before = infos();
+            assertThat(errorOf(expecting(formerId, command))).isEqualTo(command.hasStream() ? "STREAM_NOT_FOUND" : "");
+            assertThat(infos()).isEqualTo(before);
+            apply(expecting(stream().channel().id(), command));
+            assertThat(infos()).isNotEqualTo(before);
+        }
+    }
+
+    private List<StreamInfo> infos() {
+        return state.streams().all().stream().map(Stream::info).toList();
+    }
+
+    private static CommandProto expecting(long streamId, CommandProto command) {
+        CommandProto.Builder builder = command.toBuilder();
+        if (command.hasStream()) {
+            builder.getStreamBuilder().setExpectedStreamId(streamId);
+        } else {
+            builder.getDeleteConsumerBuilder().setExpectedStreamId(streamId);
+        }
+        return builder.build();
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stanchion.proto.admin.AdminReply;
+import io.stanchion.proto.admin.DeleteConsumerRequest;
 import io.stanchion.proto.admin.DeleteStreamRequest;
 import io.stanchion.proto.admin.LimitStreamRequest;
 import io.stanchion.proto.admin.PurgeStreamRequest;
@@ -12,8 +13,10 @@ import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.PurgeProgress;
 import io.stanchion.proto.stream.StreamReply;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +26,8 @@ class StreamCommandsTest {
     private final StoredStreams streams = new StoredStreams();
     private final List<CommandProto> appended = new ArrayList<>();
     private final Queue<StreamReply.Builder> replies = new ArrayDeque<>();
-    private final StreamCommands commands = new StreamCommands(streams.inventory(), command -> {
+    private int level = FeatureLevel.known();
+    private final StreamCommands commands = new StreamCommands(streams.inventory(), needed -> needed <= level, command -> {
         appended.add(command.build());
         return ReplyProto.newBuilder().setStream(replies.remove()).build();
     });
@@ -44,6 +48,22 @@ class StreamCommandsTest {
         assertThatThrownBy(() -> commands.deleteStream(DeleteStreamRequest.getDefaultInstance()))
                 .hasMessage("name a stream");
         assertThat(appended).isEmpty();
+    }
+
+    @Test
+    void shouldLetApplyCheckTheIdOfTheStreamOnceAllNodesCan() throws Exception {
+        long id = streams.add("A", "S").id();
+        replies.addAll(Collections.nCopies(3, StreamReply.newBuilder()));
+        DeleteStreamRequest delete = DeleteStreamRequest.newBuilder().setStream("S").build();
+
+        commands.deleteConsumer(DeleteConsumerRequest.newBuilder().setStream("S").setName("C").build());
+        commands.deleteStream(delete);
+        level = FeatureLevel.EXPECTED_STREAM_ID - 1;
+        commands.deleteStream(delete);
+
+        assertThat(appended.get(0).getDeleteConsumer().getExpectedStreamId()).isEqualTo(id);
+        assertThat(appended.get(1).getStream().getExpectedStreamId()).isEqualTo(id);
+        assertThat(appended.get(2).getStream().getExpectedStreamId()).isZero();
     }
 
     @Test

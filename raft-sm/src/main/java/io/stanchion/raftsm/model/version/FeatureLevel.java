@@ -26,11 +26,14 @@ public final class FeatureLevel {
     /** Each account has its own limit of work in an entry, which also counts bytes. Sources cannot multiply a message without limit. */
     public static final int WORK_SHARES = 4;
 
+    /** A command of an administrator names the ID of its stream, and apply checks it. */
+    public static final int EXPECTED_STREAM_ID = 5;
+
     private FeatureLevel() {}
 
     /** The first version of the program that knows each level, from the first level on. */
     private static List<String> versions() {
-        return List.of("0.1.0", "0.1.0 with links", "0.1.0 with JetStream", "0.1.0 with work shares");
+        return List.of("0.1.0", "0.1.0 with links", "0.1.0 with JetStream", "0.1.0 with work shares", "0.1.0 with stream IDs");
     }
 
     /** The level that a command needs, if it is not the first one. */
