@@ -6,8 +6,8 @@ import io.stanchion.raftsm.model.row.IndexRowReader;
 import io.stanchion.raftsm.model.row.IndexRowWriter;
 import io.stanchion.raftsm.model.row.IndexSpace;
 import io.stanchion.raftsm.model.row.IndexStore.Order;
-import io.stanchion.raftsm.model.row.StreamRowCache;
 import io.stanchion.raftsm.model.row.SequenceList;
+import io.stanchion.raftsm.model.row.StreamRowCache;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -133,7 +133,8 @@ class StreamTest {
                 .toList()));
         apply(publish(MANY, i -> "s." + i));
 
-        assertThat(store.indexReads() - readsBefore).isEqualTo(moreIdsThanTheCacheHolds);
+        // The first ID has no generation to search.
+        assertThat(store.indexReads() - readsBefore).isEqualTo(moreIdsThanTheCacheHolds - 1);
     }
 
     @Test

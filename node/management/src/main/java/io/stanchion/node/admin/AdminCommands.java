@@ -85,7 +85,8 @@ public final class AdminCommands {
         this.opening = opening;
         this.level = level;
         this.replica = replica;
-        this.streams = new StreamCommands(streams, needed -> level.rejectionReason(needed).isEmpty(), this::appendForStream);
+        this.streams = new StreamCommands(
+                streams, needed -> level.rejectionReason(needed).isEmpty(), this::appendForStream);
         this.publishRefusal = publishRefusal;
         this.payloadBytesMax = payloadBytesMax;
         this.accounts = accounts;

@@ -27,10 +27,11 @@ class StreamCommandsTest {
     private final List<CommandProto> appended = new ArrayList<>();
     private final Queue<StreamReply.Builder> replies = new ArrayDeque<>();
     private int level = FeatureLevel.known();
-    private final StreamCommands commands = new StreamCommands(streams.inventory(), needed -> needed <= level, command -> {
-        appended.add(command.build());
-        return ReplyProto.newBuilder().setStream(replies.remove()).build();
-    });
+    private final StreamCommands commands =
+            new StreamCommands(streams.inventory(), needed -> needed <= level, command -> {
+                appended.add(command.build());
+                return ReplyProto.newBuilder().setStream(replies.remove()).build();
+            });
 
     @Test
     void shouldDeleteNothingIfTheStreamIsNotClearlyNamed() {
@@ -54,9 +55,11 @@ class StreamCommandsTest {
     void shouldLetApplyCheckTheIdOfTheStreamOnceAllNodesCan() throws Exception {
         long id = streams.add("A", "S").id();
         replies.addAll(Collections.nCopies(3, StreamReply.newBuilder()));
-        DeleteStreamRequest delete = DeleteStreamRequest.newBuilder().setStream("S").build();
+        DeleteStreamRequest delete =
+                DeleteStreamRequest.newBuilder().setStream("S").build();
 
-        commands.deleteConsumer(DeleteConsumerRequest.newBuilder().setStream("S").setName("C").build());
+        commands.deleteConsumer(
+                DeleteConsumerRequest.newBuilder().setStream("S").setName("C").build());
         commands.deleteStream(delete);
         level = FeatureLevel.EXPECTED_STREAM_ID - 1;
         commands.deleteStream(delete);

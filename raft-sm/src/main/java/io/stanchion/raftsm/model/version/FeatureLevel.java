@@ -33,7 +33,8 @@ public final class FeatureLevel {
 
     /** The first version of the program that knows each level, from the first level on. */
     private static List<String> versions() {
-        return List.of("0.1.0", "0.1.0 with links", "0.1.0 with JetStream", "0.1.0 with work shares", "0.1.0 with stream IDs");
+        return List.of(
+                "0.1.0", "0.1.0 with links", "0.1.0 with JetStream", "0.1.0 with work shares", "0.1.0 with stream IDs");
     }
 
     /** The level that a command needs, if it is not the first one. */
