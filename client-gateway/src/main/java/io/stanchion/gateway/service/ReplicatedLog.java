@@ -30,6 +30,9 @@ public interface ReplicatedLog {
     /** As {@link #append}, for a command that is not urgent. It may wait some milliseconds, so that it need not cause a log entry. */
     void appendWithNextBatch(String channel, CommandProto command, Consumer<ReplyProto> onReply);
 
+    /** Ends the delay of the earlier commands of {@link #appendWithNextBatch}, because a client now waits for one. Returns at once. */
+    void flush();
+
     /** Appends one message to a channel, as part of a run. */
     void publish(ChannelPublication publication);
 

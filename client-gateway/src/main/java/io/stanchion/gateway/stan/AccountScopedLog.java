@@ -32,6 +32,11 @@ record AccountScopedLog(String account, ReplicatedLog log) implements Replicated
         log.appendWithNextBatch(fullName(channel), inAccount(command), onReply);
     }
 
+    @Override
+    public void flush() {
+        log.flush();
+    }
+
     private String fullName(String name) {
         return new QualifiedName(account, name).toString();
     }

@@ -158,6 +158,9 @@ final class JetStreamFixture implements StreamLog, LeaderRpcClient {
     }
 
     @Override
+    public void flush() {}
+
+    @Override
     public void publish(StreamPublication publication) {
         publications.add(publication);
     }

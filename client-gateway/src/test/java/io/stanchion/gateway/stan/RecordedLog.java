@@ -44,6 +44,9 @@ final class RecordedLog implements ReplicatedLog, AckSink {
     }
 
     @Override
+    public void flush() {}
+
+    @Override
     public void publish(ChannelPublication publication) {
         publications.add(publication);
     }

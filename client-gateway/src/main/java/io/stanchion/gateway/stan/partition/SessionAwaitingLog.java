@@ -158,6 +158,11 @@ final class SessionAwaitingLog implements ReplicatedLog {
     }
 
     @Override
+    public void flush() {
+        log.flush();
+    }
+
+    @Override
     public Refusal.Code publishRefusal() {
         return log.publishRefusal();
     }

@@ -234,10 +234,7 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
     /** Reports at once, and runs the task when the progress of this account is committed. */
     void afterReport(String account, Runnable task) {
         assert owner.isCurrent();
-        if (reports.hasUnreported(account)) {
-            reports.expedite();
-        }
-        reports.whenRecorded(account, task);
+        reports.recordNow(account, task);
     }
 
     /** Applies new settings, also to pending messages. */

@@ -52,6 +52,12 @@ final class DeliveryProgressProposer {
     /** Dead letters were written since the last report. */
     private boolean isReportNext;
 
+    /** A client waits for the next report. */
+    private boolean isExpedited;
+
+    /** The report in flight may still wait for other work to share its log entry. */
+    private boolean mayBeDelayed;
+
     private long relaxNanos;
     private long dueNanos = DeadlineQueue.NONE;
 
@@ -86,6 +92,15 @@ final class DeliveryProgressProposer {
         }
     }
 
+    /** As {@link #whenRecorded}, for a task that a client waits for. The reports that it needs are sent like urgent commands. */
+    void recordNow(String account, Runnable task) {
+        if (hasUnreported(account)) {
+            expedite();
+        }
+        flush();
+        whenRecorded(account, task);
+    }
+
     boolean hasUnreported(String account) {
         return reports.reportedUntil(account) < now();
     }
@@ -110,6 +125,14 @@ final class DeliveryProgressProposer {
     /** The next report is due at once. */
     void expedite() {
         dueNanos = clocks.monotonicNanos();
+        isExpedited = true;
+    }
+
+    private void flush() {
+        if (mayBeDelayed) {
+            mayBeDelayed = false;
+            proposer.flush();
+        }
     }
 
     /** The argument for {@link #hasRecorded} that covers everything until now. */
@@ -133,9 +156,17 @@ final class DeliveryProgressProposer {
             isUnanswered = deadLetters.propose(() -> isUnanswered = false);
             isReportNext |= isUnanswered;
         }
-        if (isUnanswered || !isDue(now)) {
-            return;
+        boolean isAwaited = isExpedited || reports.isBlockedOnReservation();
+        if (!isUnanswered && isDue(now)) {
+            proposeReport(now);
+            isExpedited = isAwaited && !reports.isEmpty();
         }
+        if (isAwaited) {
+            flush(); // also an earlier report, because the next one must wait for it
+        }
+    }
+
+    private void proposeReport(long now) {
         isReportNext = false;
         dueNanos = DeadlineQueue.NONE;
         ReportProgressProto report = reports.next();
@@ -149,6 +180,7 @@ final class DeliveryProgressProposer {
             return;
         }
         isUnanswered = true;
+        mayBeDelayed = true;
         covered = tasks;
         proposer.proposeWithNextBatch(
                 CommandProto.newBuilder().setProgress(report).build(),
@@ -168,6 +200,7 @@ final class DeliveryProgressProposer {
 
     private void onReply(ReportProgressProto report, long then, List<Waiter> tasks, boolean isRefused) {
         covered = null;
+        mayBeDelayed = false;
         isUnanswered = false;
         if (isRefused) {
             dispatchers.onReportLost(report);

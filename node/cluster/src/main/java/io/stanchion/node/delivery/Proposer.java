@@ -47,4 +47,9 @@ final class Proposer {
     void proposeWithNextBatch(CommandProto command, Consumer<ReplyProto> onReply) {
         log.appendWithNextBatch(ReplicatedLog.NO_CHANNEL, command, reply -> mailbox.post(() -> onReply.accept(reply)));
     }
+
+    /** See {@link ReplicatedLog#flush}. */
+    void flush() {
+        log.flush();
+    }
 }

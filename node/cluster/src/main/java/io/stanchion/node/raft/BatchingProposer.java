@@ -89,6 +89,12 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
     }
 
     @Override
+    public void flush() {
+        waiting.flush();
+        thread.wake();
+    }
+
+    @Override
     public void publish(ChannelPublication publication) {
         enqueueMessage(publication);
     }

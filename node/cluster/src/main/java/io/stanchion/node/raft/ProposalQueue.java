@@ -36,10 +36,16 @@ final class ProposalQueue {
     /** Number of queued items that cannot wait. May be off for a moment while an item is being added. */
     private final AtomicLong urgent = new AtomicLong();
 
+    /** How many items that can wait were ever added, and how many of them before the last {@link #flush}. */
+    private final AtomicLong delayableAdded = new AtomicLong();
+
+    private final AtomicLong delayableFlushed = new AtomicLong();
+
     private final AtomicLong bytes = new AtomicLong();
     private final int hashFactor;
 
     // Owned by the consuming thread
+    private long delayableTaken;
     private final Share ofServer;
     private final Map<String, Share> messageShares = new HashMap<>();
     private final Map<String, Share> jetStreamShares = new HashMap<>();
@@ -78,11 +84,19 @@ final class ProposalQueue {
 
     /** Any thread. */
     void add(ProposalItem item) {
+        if (item.canWait()) {
+            delayableAdded.incrementAndGet(); // first, so that no more items are taken than added
+        }
         arrived.offer(item);
         bytes.addAndGet(item.bytes());
         if (!item.canWait()) {
             urgent.incrementAndGet();
         }
+    }
+
+    /** Any thread. Ends the delay of the items that are queued now. */
+    void flush() {
+        delayableFlushed.accumulateAndGet(delayableAdded.get(), Math::max);
     }
 
     /** Any thread. The size of the queued items. */
@@ -119,9 +133,9 @@ final class ProposalQueue {
                 .collect(Collectors.toSet());
     }
 
-    /** Whether to make a batch now, because an item is urgent or has waited for {@link #DELAY_NANOS}. */
+    /** Whether to make a batch now, because an item is urgent, was flushed, or has waited for {@link #DELAY_NANOS}. */
     boolean isDue(long now) {
-        if (urgent.get() > 0) {
+        if (urgent.get() > 0 || delayableTaken < delayableFlushed.get()) {
             return true;
         }
         ProposalItem next = peek();
@@ -205,7 +219,9 @@ final class ProposalQueue {
 
     private void onTaken(Share share, ProposalItem item) {
         bytes.addAndGet(-item.bytes());
-        if (!item.canWait()) {
+        if (item.canWait()) {
+            delayableTaken++;
+        } else {
             urgent.decrementAndGet();
         }
         if (item instanceof ProposalItem.Command command) {

@@ -87,6 +87,8 @@ final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageRea
     /** Whether a majority answers this leader. */
     boolean isHeard = true;
 
+    int flushes;
+
     final LeaderTerm term;
     long timestampNanos = 1_700_000_000_000_000_123L;
     private long suspendedMillis;
@@ -333,6 +335,11 @@ final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageRea
     @Override
     public void appendWithNextBatch(String channel, CommandProto command, Consumer<ReplyProto> onReply) {
         append(channel, command, onReply);
+    }
+
+    @Override
+    public void flush() {
+        flushes++;
     }
 
     @Override

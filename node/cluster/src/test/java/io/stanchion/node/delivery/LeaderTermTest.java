@@ -228,6 +228,25 @@ class LeaderTermTest {
     }
 
     @Test
+    void shouldFlushAReportOnlyWhenAClientWaitsForIt() {
+        LeaderFixture leader = afterTheStartOfItsTerm();
+        leader.subscribe("inbox");
+        leader.perform(LeaderFixture.subscribed(1, "inbox", 1));
+        leader.pass(DeliveryProgressProposer.INTERVAL_NANOS);
+        assertThat(leader.proposed).filteredOn(CommandProto::hasProgress).hasSize(1);
+        assertThat(leader.flushes).isZero();
+
+        leader.term.deliveries().afterReport("", () -> {});
+        assertThat(leader.flushes).as("the report in flight").isOne();
+
+        leader.acknowledge(1, 1, 1, 7);
+        leader.term.deliveries().afterReport("", () -> {});
+        leader.answer();
+        assertThat(leader.proposed).filteredOn(CommandProto::hasProgress).hasSize(2);
+        assertThat(leader.flushes).as("the next report").isEqualTo(2);
+    }
+
+    @Test
     void shouldReportAgainWhatTheLogHasRefused() {
         LeaderFixture leader = afterTheStartOfItsTerm();
         leader.subscribe("inbox");
@@ -259,6 +278,7 @@ class LeaderTermTest {
                 .as("at once")
                 .filteredOn(CommandProto::hasProgress)
                 .hasSize(1);
+        assertThat(leader.flushes).isOne();
 
         leader.answer();
         assertThat(received).extracting(MsgProto::getSequence).containsExactly(1L, 2L, 3L);

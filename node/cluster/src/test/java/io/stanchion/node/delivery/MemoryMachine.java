@@ -103,6 +103,9 @@ final class MemoryMachine implements ReplicatedLog, MessageReader, RunIndex {
     }
 
     @Override
+    public void flush() {}
+
+    @Override
     public void publish(ChannelPublication publication) {
         byte[] record = new byte[publication.recordBytes()];
         publication.writeRecord(record, 0);

@@ -58,6 +58,9 @@ class ReplicaComparisonTest {
         }
 
         @Override
+        public void flush() {}
+
+        @Override
         public void publish(ChannelPublication publication) {
             throw new AssertionError();
         }

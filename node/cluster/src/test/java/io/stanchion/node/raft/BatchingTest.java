@@ -98,6 +98,18 @@ class BatchingTest extends LogFixture {
     }
 
     @Test
+    void shouldEndTheDelayOnlyOfTheCommandsBeforeAFlush() {
+        log.flush();
+        log.appendWithNextBatch(ReplicatedLog.NO_CHANNEL, Commands.openSession("me"), reply -> {});
+        turn();
+        assertThat(leader.attempts).isEmpty();
+
+        log.flush();
+        turn();
+        assertThat(leader.attempts).hasSize(1);
+    }
+
+    @Test
     void shouldSendCommandsThatCanWaitAfterAMomentIfNothingElseComes() {
         log.appendWithNextBatch(ReplicatedLog.NO_CHANNEL, Commands.openSession("me"), reply -> {});
         turn();
