@@ -154,6 +154,74 @@ final class JetStreamConsumerTest extends JetStreamConsumerFixture {
         assertThat(after(0)).containsExactly("i 1 x1 #1 +4");
     }
 
+    /** A worker fetches the first messages of a new stream one by one. Each delivery and each ack gets a report of its own. */
+    private void work(int jobs, long millisPerJob) {
+        create(explicit().setAckWaitNanos(30_000 * MILLIS));
+        publish(Collections.nCopies(jobs, "s.a").toArray(String[]::new));
+        for (int job = 1; job <= jobs; job++) {
+            pull("i", batch(1));
+            assertThat(after(millisPerJob)).hasSize(1);
+            commit();
+            ack(job);
+            commit();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 100, 400})
+    void shouldLetOnlyTheFirstTwoFetchesOfAWorkerWaitForTheLog(long millisPerJob) {
+        work(30, millisPerJob);
+
+        assertThat(leader.urgentReports).isEqualTo(2);
+    }
+
+    @Test
+    void shouldNotReserveAheadForASlowWorker() {
+        work(3, 600);
+        failOver();
+        pull("i", batch(1));
+
+        assertThat(after(0)).containsExactly("i 4 x1 #4 +4");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, i 4 x2 #9 +4", "2, i 4 x1 #4 +4"})
+    void shouldFlagMessagesAfterAFailoverUntilAWorkerHasBeenIdle(int idleSeconds, String next) {
+        work(3, 1);
+        for (int i = 0; i < idleSeconds; i++) {
+            after(1_000);
+            leader.shrinkReservations();
+            commit();
+        }
+        failOver();
+        pull("i", batch(1));
+
+        assertThat(after(0)).containsExactly(next);
+    }
+
+    @Test
+    void shouldDoubleTheReservationOfAConsumerWithAWindowOfOneAtEachWait() {
+        create(explicit().setDeliverSubject("d").setMaxAckPending(1));
+        publish(Collections.nCopies(200, "s.a").toArray(String[]::new));
+        for (int sequence = 1; sequence <= 200; sequence++) {
+            assertThat(after(1)).hasSize(1);
+            ack(sequence);
+        }
+
+        assertThat(leader.urgentReports).as("for 1, 4, 8, 16, 32, 64 and 128").isEqualTo(7);
+    }
+
+    @Test
+    void shouldServeANewWatcherWithoutAReportOrATimer() {
+        create(ConsumerConfig.newBuilder()
+                .setDeliverSubject("d")
+                .setDeliverPolicy(DeliverPolicy.DELIVER_LAST_PER_SUBJECT)
+                .setFilterSubject("s.b"));
+
+        assertThat(after(0)).containsExactly("d 4 x1 #1 +0");
+        assertThat(leader.urgentReports).isZero();
+    }
+
     @Test
     void shouldGiveAnUnlimitedConsumerTheLimitOfPendingMessages() {
         leader.apply(StreamLog.command(StreamCommand.newBuilder()

@@ -57,6 +57,7 @@ public final class JetStreamLeader implements JetStreamSink {
     public int followedChanges;
     public int scans;
     public int reaches;
+    public int urgentReports;
 
     private final StreamLog log;
     private final Consumer<Sent> clients;
@@ -234,6 +235,10 @@ public final class JetStreamLeader implements JetStreamSink {
         };
     }
 
+    public void shrinkReservations() {
+        dispatchers.dirtyConsumers().shrinkReservations();
+    }
+
     /** Does all that needs no time to pass, except for reports that are not urgent. */
     public void runUntilIdle() {
         for (int steps = 0;
@@ -246,6 +251,7 @@ public final class JetStreamLeader implements JetStreamSink {
     private boolean reportIfUrgent() {
         boolean isUrgent = dispatchers.dirtyConsumers().isBlockedOnReservation();
         if (isUrgent) {
+            urgentReports++;
             beginReport().accept(true);
         }
         return isUrgent;

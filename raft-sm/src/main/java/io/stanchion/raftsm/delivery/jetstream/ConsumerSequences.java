@@ -11,11 +11,22 @@ import io.stanchion.raftsm.delivery.state.DeliveryReservation;
  * skips 57, so that an ordered consumer sees a gap even if it has received 56, and notices that messages may be repeated. The first delivery
  * gets 58, as soon as a report has reserved it.
  *
+ * <p>A worker that fetches one message at a time has no demand between its fetches, and each of its acks may cause a report. So a single report
+ * says nothing about the rate, and the reservation adapts by time.
+ *
  * <p>Invariant: a sequence is used only while it is reserved, and {@link #last} never decreases.
  */
 final class ConsumerSequences {
+    /** A second wait within this time doubles the reservation. After such a period without a wait, it shrinks to what the period has used. */
+    private static final long PERIOD_NANOS = 500_000_000L;
+
     private final DeliveryReservation reservation;
     private long last;
+
+    private boolean isBlocked;
+    private long growsUntilNanos;
+    private long periodEndNanos;
+    private long lastBeforePeriod;
 
     /** @param isCreated whether the consumer was created under this leader, so that no other leader has used its reservation */
     ConsumerSequences(JetStreamProgress reported, boolean isCreated) {
@@ -34,8 +45,40 @@ final class ConsumerSequences {
         return reservation.last() - last;
     }
 
-    DeliveryReservation reservation() {
-        return reservation;
+    /** A client waits for a message, and no sequence is available. All calls until sequences are available again count as one wait. */
+    void onBlocked(long nowNanos) {
+        if (!isBlocked && nowNanos < growsUntilNanos) {
+            reservation.grow(last);
+        }
+        isBlocked = true;
+    }
+
+    /** Returns the reserved sequence for the next report, which covers at least the demand. */
+    long reserve(long demand, long nowNanos) {
+        if (!isBlocked && nowNanos >= periodEndNanos) {
+            reservation.shrinkTo(last - lastBeforePeriod);
+            beginPeriod(nowNanos);
+        }
+        return reservation.reserve(last, demand);
+    }
+
+    /** The log has this reserved sequence. The period begins at the end of a wait, so that the reservation also grows if commits are slow. */
+    void onReserved(long reserved, long nowNanos) {
+        reservation.extendTo(reserved);
+        if (isBlocked && available() > 0) {
+            isBlocked = false;
+            beginPeriod(nowNanos);
+            growsUntilNanos = periodEndNanos;
+        }
+    }
+
+    private void beginPeriod(long nowNanos) {
+        periodEndNanos = nowNanos + PERIOD_NANOS;
+        lastBeforePeriod = last;
+    }
+
+    boolean isOverReserved() {
+        return reservation.isOverReserved();
     }
 
     void use() {

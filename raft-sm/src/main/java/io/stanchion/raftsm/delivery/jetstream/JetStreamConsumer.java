@@ -418,7 +418,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         if (hasMessages && sequences.available() > 0) {
             sink.schedule(member.id());
         } else if (hasMessages) {
-            sequences.reservation().markBlocked();
+            sequences.onBlocked(logNanos.getAsLong());
             member.markUrgent();
         } else if (sequences.available() < Math.min(1, credit())) {
             member.markChanged(); // so that the next message need not wait for the log
@@ -465,7 +465,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         }
         report.setJetStream(JetStreamProgress.newBuilder()
                 .setConsumerSeq(sequences.last())
-                .setReservedConsumerSeq(sequences.reservation().next(sequences.last(), wanted))
+                .setReservedConsumerSeq(sequences.reserve(wanted, logNanos.getAsLong()))
                 .setFloorConsumerSeq(firstDeliveries.floor(member.pending(), sequences.last()))
                 .setMaybeDelivered(sender.maybeDelivered())
                 .setDeliveredNanos(sender.deliveredNanos())
@@ -480,7 +480,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     @Override
     public void onReported(ConsumerProgress report) {
-        sequences.reservation().extendTo(report.getJetStream().getReservedConsumerSeq());
+        sequences.onReserved(report.getJetStream().getReservedConsumerSeq(), logNanos.getAsLong());
     }
 
     @Override
@@ -490,6 +490,6 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     @Override
     public boolean isOverReserved() {
-        return sequences.reservation().isOverReserved();
+        return sequences.isOverReserved();
     }
 }

@@ -4,7 +4,7 @@ package io.stanchion.raftsm.delivery.state;
  * The reserved sequence of a consumer: how far the leader may deliver before its next report is in the log. The next
  * leader flags all messages up to that sequence as redelivered, unless it has better information. So the reservation is
  * as small as the consumer's rate allows: at first the credit of its members, and more once members have had to wait
- * for the log. JetStream reserves consumer sequences in the same way.
+ * for the log. JetStream reserves consumer sequences in the same way, but decides itself when to grow and to shrink.
  */
 public final class DeliveryReservation {
     private static final long AHEAD_MIN = 4;
@@ -44,21 +44,36 @@ public final class DeliveryReservation {
         return last;
     }
 
+    /** Grows or shrinks by what has happened since the last report, and then {@link #reserve reserves}. */
+    public long next(long lastSent, long credit) {
+        if (isBlocked && wasBlocked) { // a single wait may be due to a new member
+            grow(lastSent);
+        } else {
+            shrinkTo(4 * (lastSent - sentAtLastReport));
+        }
+        wasBlocked = isBlocked;
+        isBlocked = false;
+        return reserve(lastSent, credit);
+    }
+
+    /** Later reports reserve twice as many messages as before, or as were delivered since the last report. */
+    public void grow(long lastSent) {
+        ahead = Math.max(AHEAD_MIN, Math.min(AHEAD_MAX, 2 * Math.max(ahead, lastSent - sentAtLastReport)));
+    }
+
+    /** Later reports reserve at most this many messages, unless the credit is larger. */
+    public void shrinkTo(long messages) {
+        ahead = Math.min(ahead, messages);
+    }
+
     /**
      * Returns the reserved sequence for the next report. A lower value applies at once, a higher value when the report
      * is in the log.
      *
      * @param lastSent all messages up to this sequence were delivered or trimmed
      */
-    public long next(long lastSent, long credit) {
-        long sent = lastSent - sentAtLastReport;
+    public long reserve(long lastSent, long credit) {
         sentAtLastReport = lastSent;
-        boolean isTooShort = isBlocked && wasBlocked; // a single wait may be due to a new member
-        ahead = isTooShort
-                ? Math.max(AHEAD_MIN, Math.min(AHEAD_MAX, 2 * Math.max(ahead, sent)))
-                : Math.min(ahead, 4 * sent);
-        wasBlocked = isBlocked;
-        isBlocked = false;
         isLimited = false;
         long next = lastSent + Math.max(credit, ahead);
         last = Math.min(last, next);
