@@ -3,6 +3,7 @@ package io.stanchion.node.calls;
 import io.stanchion.proto.jetstream.LeaderFrame;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,10 +15,13 @@ import java.util.Set;
  * Proves that no later leader was elected before a query arrived, without any clock: after its arrival, a majority is still in this leader's
  * term. This is the read index protocol of Raft (dissertation, section 6.4). All queries that arrive during one round share the next one.
  * One object serves one term. Thread-safe.
+ *
+ * <p>The answers beyond a majority only cost CPU time. So a round goes to all peers once in each interval, and the other rounds go to the
+ * peers that have answered first.
  */
 final class ReadIndexProbes {
-    /** A round is repeated after this time, because frames are lost with their connection. */
-    private static final long REPEAT_MILLIS = 100;
+    /** All peers are asked at this interval, because a peer may have become slow, and frames are lost with their connection. */
+    static final long REPEAT_MILLIS = 20;
 
     private final LeaderCallContext context;
     private final long term;
@@ -27,6 +31,9 @@ final class ReadIndexProbes {
     private final Map<String, Long> answeredByNode = new HashMap<>();
     private long lastRound;
     private boolean isRepeating;
+
+    /** The peers that have confirmed the last round. */
+    private List<String> fastest = List.of();
 
     /** @param round the first round that has begun after the queries arrived */
     private record Waiter(long round, long sinceNanos, Runnable task) {}
@@ -64,7 +71,9 @@ final class ReadIndexProbes {
 
     private void beginRound() {
         LeaderFrame probe = LeaderFrame.newBuilder().setProbe(++lastRound).build();
-        context.mesh().connected().forEach(peer -> context.mesh().send(peer, probe));
+        Collection<String> asked =
+                isRepeating && !fastest.isEmpty() ? fastest : context.mesh().connected();
+        asked.forEach(peer -> context.mesh().send(peer, probe));
         if (!isRepeating) {
             isRepeating = true;
             context.timers().schedule(REPEAT_MILLIS, this::repeat);
@@ -89,11 +98,13 @@ final class ReadIndexProbes {
     private synchronized List<Runnable> takeConfirmed(String nodeId, long round) {
         answeredByNode.merge(nodeId, round, Math::max);
         List<Runnable> confirmed = new ArrayList<>();
-        if (!waiters.isEmpty() && waiters.element().round <= round && isConfirmedBy(nodesSince(round))) {
+        List<String> answered = nodesSince(round);
+        if (!waiters.isEmpty() && waiters.element().round <= round && isConfirmedBy(answered)) {
+            fastest = answered;
             while (!waiters.isEmpty() && waiters.element().round <= round) {
                 confirmed.add(waiters.remove().task);
             }
-            if (!waiters.isEmpty()) {
+            if (!waiters.isEmpty() && waiters.element().round > lastRound) {
                 beginRound();
             }
         }

@@ -258,6 +258,24 @@ class CallsTest {
     }
 
     @Test
+    void shouldProbeOnlyTheFastestFollowerUntilItIsSilent() {
+        c.isCutOff = true;
+        a.call(QUERY);
+        c.isCutOff = false;
+        a.forwarder.call(QUERY, replies::add);
+        assertThat(inTransit).hasSize(1);
+        pass(0);
+        assertThat(replies).hasSize(2);
+
+        b.isCutOff = true;
+        a.call(QUERY);
+        assertThat(replies).hasSize(2);
+        pass(ReadIndexProbes.REPEAT_MILLIS);
+        a.call(QUERY);
+        assertThat(answeredBy()).containsExactly("a", "a", "a", "a");
+    }
+
+    @Test
     void shouldNeedThreeOfFiveNodesEvenForTheQueryOfAFollower() {
         List.of(c, new Node("d"), new Node("e")).forEach(node -> node.isCutOff = true);
         b.call(QUERY);
