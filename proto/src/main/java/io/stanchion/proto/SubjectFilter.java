@@ -33,7 +33,10 @@ public final class SubjectFilter {
     /** @param literalBytes the length of the text before the first wildcard */
     public record Pattern(ByteString text, int literalBytes) {
         private static Pattern of(String pattern) {
-            ByteString text = ByteString.copyFromUtf8(pattern);
+            return of(ByteString.copyFromUtf8(pattern));
+        }
+
+        private static Pattern of(ByteString text) {
             int start = 0;
             while (start < text.size() && !isOneToken(text, start) && !isRest(text, start)) {
                 start = tokenEnd(text, start) + 1;
@@ -132,6 +135,11 @@ public final class SubjectFilter {
     /** Whether no pattern has a wildcard. */
     public boolean isLiteral() {
         return patterns.stream().allMatch(Pattern::isLiteral);
+    }
+
+    /** Whether this pattern has no wildcard. */
+    public static boolean isLiteral(ByteString pattern) {
+        return Pattern.of(pattern).isLiteral();
     }
 
     /** About how often {@link #matches} reads a subject: one binary search for each set of positions at which patterns have wildcards. */

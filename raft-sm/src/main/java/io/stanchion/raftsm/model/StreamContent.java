@@ -231,6 +231,11 @@ public sealed class StreamContent permits ChannelContent {
                 : WorkBudget.UNFINISHED;
     }
 
+    /** The last message with exactly this subject; 0 if there is none, or if the cache of the index does not have the subject. */
+    public long lastIfCached(ByteString subject) {
+        return index.getIfCached(SubjectRow.key(index, space, subject)) instanceof SubjectRow row ? row.last : 0;
+    }
+
     /** Passes on the last message of each subject that matches, in any order. The work must not run out. */
     public void forEachLast(SubjectFilter filter, WorkBudget work, LongConsumer visitor) {
         visitSubjects(filter, work, subject -> visitor.accept(subject.last));

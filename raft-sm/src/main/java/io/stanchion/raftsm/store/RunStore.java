@@ -273,6 +273,20 @@ public final class RunStore implements RunIndex, MessageReader {
         }
     }
 
+    /** Reads a message that a stream has, unless it is large or only on the disk. */
+    void readIfCached(long channelId, long sequence, Sink sink) {
+        StoredChannel channel = channels.get(channelId);
+        PutRun run = channel == null ? null : cachedAt(channel, channelId, sequence);
+        if (run != null && !isHole(run) && largeRecordOf(run) == null) {
+            RunValue.forEach(run, sequence, sequence, withoutRemoved(sink));
+        }
+    }
+
+    private @Nullable PutRun cachedAt(StoredChannel channel, long channelId, long sequence) {
+        PutRun recent = channel.recentAt(sequence);
+        return recent != null ? recent : readCache.at(channelId, sequence);
+    }
+
     private static Sink withoutRemoved(Sink sink) {
         return (sequence, timestampNanos, record) -> {
             if (!RunValue.isRemoved(record)) {
@@ -330,10 +344,7 @@ public final class RunStore implements RunIndex, MessageReader {
 
     /** The next runs, at least one unless the messages were trimmed meanwhile. Memory is asked first: see {@link StoredChannel}. */
     private List<PutRun> page(StoredChannel channel, long channelId, long next, long end) {
-        PutRun known = channel.recentAt(next);
-        if (known == null) {
-            known = readCache.at(channelId, next);
-        }
+        PutRun known = cachedAt(channel, channelId, next);
         if (known != null) {
             return List.of(known);
         }

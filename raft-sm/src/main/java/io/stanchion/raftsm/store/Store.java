@@ -44,7 +44,7 @@ public final class Store implements AutoCloseable {
     private static final int INDEX_PART = 4;
 
     /** Fair, so that readers are not starved by a continuous stream of entries. */
-    private final Lock changing = new ReentrantLock(true);
+    private final ReentrantLock changing = new ReentrantLock(true);
 
     private final Database database;
     private final RunStore runs;

@@ -22,7 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -32,7 +32,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the streams of one open database, with everything that it has applied. Thread-safe; any call may wait for the disk.
+ * Reads the streams of one open database, with everything that it has applied. Thread-safe; any call but {@link #lastIfCached} may wait for the disk.
  *
  * <p>A short query runs between two entries. A query whose cost depends on the size of a stream runs on a read view, while apply continues.
  * Payloads are always read while apply continues.
@@ -45,24 +45,24 @@ public final class StreamReader {
     private static final int RANGE_MESSAGES = 1 << 20;
 
     private final MachineState state;
-    private final Lock changing;
+    private final ReentrantLock changing;
     private final IndexTable table;
-    private final MessageReader messages;
+    private final RunStore messages;
     private final BooleanSupplier isInterrupted;
 
     /** @param total the subjects that match the filter, on all pages */
     public record Details(StreamInfo info, long total) {}
 
     /** @param changing held while the state changes, and until the messages of an entry can be read */
-    StreamReader(MachineState state, Lock changing, IndexTable table, MessageReader messages) {
+    StreamReader(MachineState state, ReentrantLock changing, IndexTable table, RunStore messages) {
         this(state, changing, table, messages, () -> false);
     }
 
     private StreamReader(
             MachineState state,
-            Lock changing,
+            ReentrantLock changing,
             IndexTable table,
-            MessageReader messages,
+            RunStore messages,
             BooleanSupplier isInterrupted) {
         this.state = state;
         this.changing = changing;
@@ -211,6 +211,34 @@ public final class StreamReader {
         return find(id, (content, work) -> content.lastOf(filter, work));
     }
 
+    /**
+     * As {@link #last}, but it waits neither for apply nor for the disk. The result is also null if it would have to wait, or if the subject
+     * has wildcards.
+     */
+    public @Nullable StoredMessage lastIfCached(String account, String name, ByteString subject) {
+        // The apply thread holds the lock in the middle of an entry.
+        if (!SubjectFilter.isLiteral(subject) || changing.isHeldByCurrentThread() || !changing.tryLock()) {
+            return null;
+        }
+        long id;
+        long last;
+        try {
+            Stream stream = state.streams().get(account, name);
+            if (stream == null) {
+                return null;
+            }
+            id = stream.channel().id();
+            last = stream.content().lastIfCached(subject);
+        } finally {
+            changing.unlock();
+        }
+        List<StoredMessage> found = new ArrayList<>(1);
+        if (last != 0) {
+            messages.readIfCached(id, last, collector(found, () -> subject));
+        }
+        return found.isEmpty() ? null : found.get(0);
+    }
+
     /** The first message from this sequence on that matches. */
     public @Nullable StoredMessage next(long id, SubjectFilter filter, long from) {
         return find(id, (content, work) -> {
@@ -319,17 +347,21 @@ public final class StreamReader {
 
     private @Nullable StoredMessage load(long id, long wanted) {
         List<StoredMessage> found = new ArrayList<>(1);
-        messages.read(id, wanted, wanted, (sequence, timestampNanos, record) -> {
+        messages.read(id, wanted, wanted, collector(found, () -> subjectOfChannel(id)));
+        return found.isEmpty() ? null : found.get(0);
+    }
+
+    private static MessageReader.Sink collector(List<StoredMessage> found, Supplier<ByteString> defaultSubject) {
+        return (sequence, timestampNanos, record) -> {
             StreamRecordCursor.Fields fields = StreamRecordCursor.parse(record);
             found.add(StoredMessage.newBuilder()
                     .setSequence(sequence)
                     .setTimeNanos(timestampNanos)
-                    .setSubject(fields.subject().isEmpty() ? subjectOfChannel(id) : fields.subject())
+                    .setSubject(fields.subject().isEmpty() ? defaultSubject.get() : fields.subject())
                     .setHeaders(fields.headers())
                     .setData(fields.data())
                     .build());
-        });
-        return found.isEmpty() ? null : found.get(0);
+        };
     }
 
     /** What a stream should copy next from its mirror or its sources; null if there is nothing. */

@@ -60,6 +60,51 @@ class StreamStorageTest extends BucketFixture {
         }
     }
 
+    private static StoredMessage cached(StoredReplica replica, String subject) {
+        return replica.reader().lastIfCached(StreamCommands.ACCOUNT, StreamCommands.NAME, StreamCommands.utf8(subject));
+    }
+
+    @Test
+    void shouldFindOnlyTheLatestValueOfAKeyInTheCaches() throws IOException {
+        try (StoredReplica replica = openBucket(StoreSettings.defaults())) {
+            put(replica, IntStream.of(0, 1, 2), 10);
+            put(replica, IntStream.of(0), 10);
+            replica.apply(StreamCommands.deleteMessage(2));
+
+            assertThat(cached(replica, "s.bucket.key0"))
+                    .isNotNull()
+                    .isEqualTo(replica.reader().message(replica.id(), 4));
+            assertThat(cached(replica, "s.bucket.key1")).isNull();
+            assertThat(cached(replica, "s.bucket.*")).isNull();
+        }
+    }
+
+    @Test
+    void shouldNotReadTheCachesInTheMiddleOfAnEntry() throws IOException {
+        try (StoredReplica replica = openBucket(StoreSettings.defaults())) {
+            put(replica, IntStream.of(0), 10);
+            replica.store().changing().lock();
+            try {
+                assertThat(cached(replica, "s.bucket.key0")).isNull();
+                assertThat(CompletableFuture.supplyAsync(() -> cached(replica, "s.bucket.key0"))
+                                .join())
+                        .isNull();
+            } finally {
+                replica.store().changing().unlock();
+            }
+        }
+    }
+
+    @Test
+    void shouldLeaveAValueOnTheDiskToTheFullRead() throws IOException {
+        try (StoredReplica replica = openBucket(NOTHING_IN_MEMORY)) {
+            put(replica, IntStream.of(0), 10);
+            replica.flush();
+
+            assertThat(cached(replica, "s.bucket.key0")).isNull();
+        }
+    }
+
     @Test
     void shouldTellADeletedMessageFromALostOne() throws IOException {
         try (StoredReplica replica = openBucket(NOTHING_IN_MEMORY)) {

@@ -32,7 +32,7 @@ public final class LeaderCallServer implements AutoCloseable {
     public LeaderCallServer(LeaderCallContext context, LeaderRequestHandler work, Consumer<NumberedReply> ownGateway) {
         this.context = context;
         this.work = work;
-        this.reads = new LeaderQueryScheduler(context, this::read);
+        this.reads = new LeaderQueryScheduler(context, this::tryReadCached, this::read);
         this.barriers = new FollowerApplyBarriers(context);
         repliesByGateway.put(
                 context.nodeId(),
@@ -103,9 +103,21 @@ public final class LeaderCallServer implements AutoCloseable {
         }
     }
 
-    /** A former leader may replace its database at any time, and finds nothing meanwhile. */
+    private boolean tryReadCached(ReceivedCall call) {
+        QueryReply reply =
+                work.readIfCached(call.request().getAccount(), call.request().getRead());
+        if (reply != null) {
+            onRead(call, reply);
+        }
+        return reply != null;
+    }
+
     private void read(ReceivedCall call, BooleanSupplier isInterrupted) {
-        QueryReply reply = work.read(call.request().getAccount(), call.request().getRead(), isInterrupted);
+        onRead(call, work.read(call.request().getAccount(), call.request().getRead(), isInterrupted));
+    }
+
+    /** A former leader may replace its database at any time, and finds nothing meanwhile. */
+    private void onRead(ReceivedCall call, QueryReply reply) {
         if (probes == null && !call.request().getRead().hasStepDown()) {
             call.refuse();
         } else {

@@ -9,6 +9,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,14 +17,19 @@ import org.slf4j.LoggerFactory;
  * Runs queries that may read the disk, on the threads {@code leader-read}. Accounts and their users take turns. A query that exceeds its turn is
  * interrupted, and starts again on the threads for long queries. The queries of a gateway wait while it does not take its replies. Each gateway
  * bounds its requests, and expired ones are dropped. Thread-safe.
+ *
+ * <p>Waking a thread costs more than a read from the caches, so the calling thread tries that first. It serves all accounts, so such reads get only
+ * half of each slice of time. The rest of a burst takes turns.
  */
 final class LeaderQueryScheduler implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LeaderQueryScheduler.class);
 
     private static final long TURN_NANOS = 25_000_000;
+    private static final long SLICE_NANOS = 4_000_000;
     private static final long BACKPRESSURE_POLL_MILLIS = 2;
 
     private final LeaderCallContext context;
+    private final Predicate<ReceivedCall> cachedReader;
     private final BiConsumer<ReceivedCall, BooleanSupplier> reader;
     private final ThreadFactory threads = Threads.numberedDaemons("leader-read");
     private final FairExecutor shortReads = new FairExecutor(threads, new ConcurrencyLimits(4, 3, 2));
@@ -32,14 +38,55 @@ final class LeaderQueryScheduler implements AutoCloseable {
 
     private volatile boolean isClosed;
 
-    /** @param reader answers a query, as {@link LeaderRequestHandler#read} does */
-    LeaderQueryScheduler(LeaderCallContext context, BiConsumer<ReceivedCall, BooleanSupplier> reader) {
+    // Guarded by this.
+    private long sliceStartNanos;
+    private long sliceUsedNanos;
+
+    /**
+     * @param cachedReader returns whether it has answered a query, see {@link LeaderRequestHandler#readIfCached}
+     * @param reader answers a query, as {@link LeaderRequestHandler#read} does
+     */
+    LeaderQueryScheduler(
+            LeaderCallContext context,
+            Predicate<ReceivedCall> cachedReader,
+            BiConsumer<ReceivedCall, BooleanSupplier> reader) {
         this.context = context;
+        this.sliceStartNanos = context.nanos();
+        this.cachedReader = cachedReader;
         this.reader = reader;
     }
 
     void add(ReceivedCall call) {
-        new Read(call, TURN_NANOS).submitTo(shortReads);
+        if (!tryAnswerAtOnce(call)) {
+            new Read(call, TURN_NANOS).submitTo(shortReads);
+        }
+    }
+
+    private boolean tryAnswerAtOnce(ReceivedCall call) {
+        long start = context.nanos();
+        if (!hasTime(start) || !call.hasRoomForReply()) {
+            return false;
+        }
+        try {
+            return cachedReader.test(call);
+        } catch (RuntimeException e) {
+            log.debug("a cached read has failed", e); // the full read reports the failure
+            return false;
+        } finally {
+            charge(context.nanos() - start);
+        }
+    }
+
+    private synchronized boolean hasTime(long nowNanos) {
+        if (nowNanos - sliceStartNanos >= SLICE_NANOS) {
+            sliceStartNanos = nowNanos;
+            sliceUsedNanos = 0;
+        }
+        return sliceUsedNanos < SLICE_NANOS / 2;
+    }
+
+    private synchronized void charge(long nanos) {
+        sliceUsedNanos += nanos;
     }
 
     private final class Read implements FairExecutor.ConditionalTask {
@@ -66,7 +113,7 @@ final class LeaderQueryScheduler implements AutoCloseable {
 
         @Override
         public boolean isReady() {
-            boolean isReady = call.replies().hasRoom().test(call.request().getAccount()) || isExpired();
+            boolean isReady = call.hasRoomForReply() || isExpired();
             if (!isReady && isPolling.compareAndSet(false, true)) {
                 context.timers().schedule(BACKPRESSURE_POLL_MILLIS, LeaderQueryScheduler.this::poll);
             }

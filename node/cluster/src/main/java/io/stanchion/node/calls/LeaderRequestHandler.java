@@ -6,6 +6,7 @@ import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** What a leader does with the requests of gateways. Thread-safe. */
 public interface LeaderRequestHandler {
@@ -16,9 +17,13 @@ public interface LeaderRequestHandler {
      * Begins a query, after leadership has been confirmed. Does not block. Returns false if this node does not lead.
      *
      * @param onReply for a query that is answered from memory
-     * @param readLater otherwise; it causes a call of {@link #read}
+     * @param readLater otherwise; it causes a call of {@link #readIfCached} or {@link #read}
      */
     boolean onQuery(String account, Query query, Consumer<QueryReply> onReply, Runnable readLater);
+
+    /** As {@link #read}, but it does not block, and takes only microseconds. Returns null if the query cannot be answered that way. */
+    @Nullable
+    QueryReply readIfCached(String account, Query query);
 
     /** Answers a query. May block. A long query polls the condition, and throws a {@link java.util.concurrent.CancellationException} when it holds. */
     QueryReply read(String account, Query query, BooleanSupplier isInterrupted);

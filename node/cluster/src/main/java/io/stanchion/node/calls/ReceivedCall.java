@@ -22,6 +22,10 @@ record ReceivedCall(String gateway, long number, LeaderRequest request, long sin
      */
     record Replies(BiConsumer<LeaderRequest, NumberedReply> path, Predicate<String> hasRoom) {}
 
+    boolean hasRoomForReply() {
+        return replies.hasRoom.test(request.getAccount());
+    }
+
     void reply(LeaderReply reply) {
         NumberedReply.Builder numbered =
                 NumberedReply.newBuilder().setNumber(number).setReply(reply);

@@ -27,9 +27,11 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -146,6 +148,11 @@ class CallsTest {
         public boolean onQuery(String account, Query query, Consumer<QueryReply> onReply, Runnable readLater) {
             onReply.accept(content);
             return true;
+        }
+
+        @Override
+        public QueryReply readIfCached(String account, Query query) {
+            return content;
         }
 
         @Override
@@ -407,7 +414,7 @@ class CallsTest {
     void shouldAnswerAShortQueryWhileEndlessQueriesOfManyAccountsRun() {
         CountDownLatch answered = new CountDownLatch(1);
         ReceivedCall.Replies path = new ReceivedCall.Replies((request, reply) -> {}, account -> true);
-        try (LeaderQueryScheduler reads = new LeaderQueryScheduler(a.context, (call, isInterrupted) -> {
+        try (LeaderQueryScheduler reads = new LeaderQueryScheduler(a.context, call -> false, (call, isInterrupted) -> {
             if (call.number() > 0) {
                 await().pollInterval(Duration.ofMillis(1)).until(isInterrupted::getAsBoolean);
                 throw new CancellationException();
@@ -423,6 +430,28 @@ class CallsTest {
                 pass(10);
                 return answered.getCount() == 0;
             });
+        }
+    }
+
+    @Test
+    void shouldReadFromTheCachesOnTheCallingThreadForHalfOfTheTime() {
+        List<Long> atOnce = new ArrayList<>();
+        List<Long> later = new CopyOnWriteArrayList<>();
+        ReceivedCall.Replies path = new ReceivedCall.Replies((request, reply) -> {}, account -> true);
+        Predicate<ReceivedCall> cached = call -> {
+            pass(1);
+            return atOnce.add(call.number());
+        };
+        try (LeaderQueryScheduler reads =
+                new LeaderQueryScheduler(a.context, cached, (call, isInterrupted) -> later.add(call.number()))) {
+            for (int i = 1; i <= 3; i++) {
+                reads.add(new ReceivedCall("a", i, QUERY, 0, path));
+            }
+            pass(2);
+            reads.add(new ReceivedCall("a", 4, QUERY, 0, path));
+
+            assertThat(atOnce).containsExactly(1L, 2L, 4L);
+            await().untilAsserted(() -> assertThat(later).containsExactly(3L));
         }
     }
 

@@ -134,6 +134,11 @@ public final class StreamRowCache {
         return cached != null ? cached : load(space, entry.key(), Objects.requireNonNull(entry.value()), decoder);
     }
 
+    /** Never reads the store. Returns null if the row does not exist, or is not in the cache. */
+    public @Nullable IndexRow getIfCached(IndexKey key) {
+        return cache.get(key);
+    }
+
     // The kind in a key determines the class of its row.
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
     private <R extends IndexRow> @Nullable R cached(IndexKey key) {

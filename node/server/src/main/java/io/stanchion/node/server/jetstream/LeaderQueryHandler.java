@@ -1,5 +1,6 @@
 package io.stanchion.node.server.jetstream;
 
+import com.google.protobuf.ByteString;
 import io.stanchion.node.calls.LeaderRequestHandler;
 import io.stanchion.node.delivery.LeaderTermLifecycle;
 import io.stanchion.node.storage.CorruptDataException;
@@ -25,11 +26,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Answers the queries of gateways while this node leads: those about consumers on {@code leader-term}, the others from the store. Thread-safe. */
 final class LeaderQueryHandler implements LeaderRequestHandler {
     /** A page of a list ends after this size, so that a client with the default {@code max_payload} can take its JSON. */
     private static final int PAGE_BYTES_MAX = 512 << 10;
+
+    /** The limits of a cached read, whose time grows with the tokens of the subject and with the bytes that the reply copies. */
+    private static final int CACHED_SUBJECT_BYTES_MAX = 256;
+
+    private static final int CACHED_MESSAGE_BYTES_MAX = 16 << 10;
 
     /** All streams and channels share the leader, and each transfer pauses their publishers. */
     private static final long STEP_DOWN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -94,6 +101,19 @@ final class LeaderQueryHandler implements LeaderRequestHandler {
                 onFound.run();
             }
         });
+    }
+
+    /** Answers the get of a key: the last message of one subject. */
+    @Override
+    public @Nullable QueryReply readIfCached(String account, Query query) {
+        ByteString subject = query.getMessage().getLastBySubjectBytes();
+        if (subject.isEmpty() || subject.size() > CACHED_SUBJECT_BYTES_MAX) {
+            return null;
+        }
+        StoredMessage found = machine.streams().lastIfCached(account, query.getStream(), subject);
+        return found == null || found.getSerializedSize() > CACHED_MESSAGE_BYTES_MAX
+                ? null
+                : QueryReply.newBuilder().setMessage(found).build();
     }
 
     @Override
