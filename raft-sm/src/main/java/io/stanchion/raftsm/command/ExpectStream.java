@@ -10,4 +10,9 @@ record ExpectStream(String account, String name, long id, Command command) imple
         Stream stream = state.streams().get(account, name);
         return stream == null || stream.channel().id() != id ? StreamReplies.NOT_FOUND : command.apply(context, state);
     }
+
+    @Override
+    public boolean mayChange() {
+        return command.mayChange();
+    }
 }
