@@ -26,7 +26,7 @@ final class AdaptiveLimit {
     private int uncountedItems;
     private long confirmedItems;
     private long confirmedBytes;
-    private volatile long itemsMax = ITEMS_MIN;
+    private volatile long extraItems;
     private volatile long transitBytes;
     private volatile long measuredNanos;
 
@@ -62,17 +62,17 @@ final class AdaptiveLimit {
         long now = nanoTime.getAsLong();
         long roundTrip = roundTripNanos.getAsLong();
         double waitedNanos = (double) Math.max(now - receipt.sentNanos, Math.max(1, roundTrip));
-        itemsMax = ITEMS_MIN
-                + Math.round((confirmedItems - receipt.confirmedItems) / waitedNanos * (roundTrip + QUEUE_NANOS));
+        extraItems = Math.round((confirmedItems - receipt.confirmedItems) / waitedNanos * (roundTrip + QUEUE_NANOS));
         transitBytes = Math.round((confirmedBytes - receipt.confirmedBytes) / waitedNanos * roundTrip);
         measuredNanos = now;
         items.addAndGet(-receipt.items);
     }
 
+    /** Only every second window adds the extra items. Light publishers fill four windows, which must take less time than the receiver tolerates. */
     boolean exceeds(int windows) {
-        long itemsPerWindow = items.get() / windows;
-        return itemsPerWindow >= ITEMS_MIN
-                && (itemsPerWindow >= itemsMax || nanoTime.getAsLong() - measuredNanos > RATE_VALID_NANOS);
+        long excess = items.get() - (long) windows * ITEMS_MIN;
+        long allowed = extraItems * ((windows + 1L) / 2);
+        return excess >= 0 && (excess >= allowed || nanoTime.getAsLong() - measuredNanos > RATE_VALID_NANOS);
     }
 
     /** The bytes that are on the network and in no queue: the bandwidth-delay product. */

@@ -34,6 +34,21 @@ class AdaptiveLimitTest {
         assertThat(sendWindow(0, 64, 1)).isEqualTo(512);
     }
 
+    @Test
+    void shouldStopLightPublishersBeforeTheQueueTakesHalfASecond() {
+        windows.adaptToReceipts(() -> 0);
+        assertThat(sendWindow(0, 64, 100)).isEqualTo(512);
+        SendWindows.Window window = windows.of("A").plain();
+
+        int queued = 0;
+        while (!window.isFull()) {
+            window.add(64);
+            queued++;
+        }
+
+        assertThat(queued).isEqualTo(4048);
+    }
+
     /** Fills the window, and then confirms all of it at once. Returns the number of messages. */
     private int sendWindow(int roundTripMillis, int bytes, int costMicros) {
         SendWindows.Window window = windows.of("A").plain();
