@@ -159,7 +159,9 @@ final class InboundInterest {
 
     private boolean tryCharge(Key key) {
         long bytes = heapBytes(key);
-        boolean isGranted = bytes == 0 || memory.tryTakeForSharedLink(owner, bytes);
+        boolean isGranted = key.queueGroup() == null
+                ? (bytes == 0 || memory.tryTakeForSharedLink(owner, bytes))
+                : memory.tryTakeForSharedLinkQueueGroup(owner, bytes);
         if (isGranted) {
             chargedBytes += bytes;
         }

@@ -158,7 +158,7 @@ public final class LinkAccountBinding {
         @Override
         public void onMemoryExceeded() {
             overflows.write(
-                    "{} - the subscriptions of account {} exceed its share of the memory for links: further queue groups get no messages"
+                    "{} - the subscriptions of account {} exceed its share of the memory for links: further queue groups may get no messages"
                             + " from this node, and further plain subscriptions draw all messages of the account; raise STANCHION_HEAP",
                     link,
                     accountLink.account().name());

@@ -128,6 +128,17 @@ class InboundInterestTest {
     }
 
     @Test
+    void shouldHaveRoomForAQueueGroupWhenPlainSubscriptionsHaveUsedUpTheirShare() {
+        Key group = new Key(Subject.of("jobs.urgent"), Subject.of("workers"), "");
+        announce(0, 5000, 1);
+
+        interest.onInterest(group, 1);
+        runTimers();
+
+        assertThat(router).containsKeys(ALL, group);
+    }
+
+    @Test
     void shouldReleaseAllMemoryWhenClosed() {
         announce(0, 5000, 1);
 

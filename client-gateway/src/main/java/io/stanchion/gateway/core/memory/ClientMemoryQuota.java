@@ -19,6 +19,7 @@ public final class ClientMemoryQuota {
     private static final FairShare CONNECTION_SHARE = new FairShare(1);
     private static final FairShare USER_SHARE = new FairShare(2);
     private static final FairShare ACCOUNT_SHARE = new FairShare(4);
+    private static final FairShare LINK_QUEUE_GROUP_SHARE = new FairShare(8);
     private static final FairShare RESERVE_SHARE = new FairShare(1);
     private static final FairShare QUEUED_ITEMS_SHARE = new FairShare(2);
 
@@ -154,9 +155,18 @@ public final class ClientMemoryQuota {
      * much again, because a link is closed if it gets no memory for itself.
      */
     public boolean tryTakeForSharedLink(Owner owner, long bytes) {
+        return tryTakeWithin(ACCOUNT_SHARE, owner, bytes);
+    }
+
+    /** Like {@link #tryTakeForSharedLink}, with a larger share. Plain subscriptions work without memory, so they must leave room for queue groups. */
+    public boolean tryTakeForSharedLinkQueueGroup(Owner owner, long bytes) {
+        return tryTakeWithin(LINK_QUEUE_GROUP_SHARE, owner, bytes);
+    }
+
+    private boolean tryTakeWithin(FairShare share, Owner owner, long bytes) {
         synchronized (lock) {
             long free = maxBytes - reserveBytes - reserveBytes / 2 - taken.total() - bytes;
-            boolean isEnough = ACCOUNT_SHARE.allows(taken.ofAccount(owner) + bytes, free);
+            boolean isEnough = share.allows(taken.ofAccount(owner) + bytes, free);
             if (isEnough) {
                 taken.add(owner, bytes);
             }
