@@ -59,6 +59,9 @@ final class InboundInterest {
 
         void schedule(Runnable task, long delayMillis);
 
+        /** False if no other account would gain from a delay of this one. */
+        boolean hasSeveralTenants();
+
         void onMemoryExceeded();
     }
 
@@ -125,6 +128,10 @@ final class InboundInterest {
     private void takeTurn() {
         while (!backlog.isEmpty() && paidOffNanos - nanoTime.getAsLong() < DEBT_NANOS_LIMIT) {
             applyOldest();
+        }
+        if (!backlog.isEmpty() && !target.hasSeveralTenants()) {
+            flush();
+            paidOffNanos = nanoTime.getAsLong();
         }
         isScheduled = !backlog.isEmpty();
         if (isScheduled) {

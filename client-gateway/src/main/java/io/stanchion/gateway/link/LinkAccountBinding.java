@@ -151,6 +151,11 @@ public final class LinkAccountBinding {
         }
 
         @Override
+        public boolean hasSeveralTenants() {
+            return link.context().hasSeveralTenants();
+        }
+
+        @Override
         public void schedule(Runnable task, long delayMillis) {
             var unused = link.schedule(task, delayMillis);
         }

@@ -21,6 +21,7 @@ class InboundInterestTest {
     private final Queue<Runnable> timers = new ArrayDeque<>();
     private long nowMillis;
     private int warnings;
+    private boolean hasSeveralTenants = true;
     private final InboundInterest interest =
             new InboundInterest(new SlowTarget(), memory, "A", () -> TimeUnit.MILLISECONDS.toNanos(nowMillis));
 
@@ -46,6 +47,11 @@ class InboundInterestTest {
         }
 
         @Override
+        public boolean hasSeveralTenants() {
+            return hasSeveralTenants;
+        }
+
+        @Override
         public void onMemoryExceeded() {
             warnings++;
         }
@@ -61,6 +67,16 @@ class InboundInterestTest {
         assertThat(router).hasSize(1100);
         assertThat(nowMillis).isBetween(4000L, 4200L);
         assertThat(interest.isThrottled()).isFalse();
+    }
+
+    @Test
+    void shouldDelayNothingIfTheNodeHasNoOtherAccount() {
+        hasSeveralTenants = false;
+
+        announce(0, 1100, 1);
+
+        assertThat(router).hasSize(1100);
+        assertThat(timers).isEmpty();
     }
 
     @Test
