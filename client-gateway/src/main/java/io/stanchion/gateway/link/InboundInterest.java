@@ -3,7 +3,7 @@ package io.stanchion.gateway.link;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.ShrinkingMap;
-import io.stanchion.gateway.core.router.RouterLink.Key;
+import io.stanchion.gateway.core.router.RouterLink;
 import io.stanchion.gateway.core.router.SubscriptionHeapCost;
 import io.stanchion.proto.Login;
 import java.util.Map;
@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
  * cancel each other. Plain subscriptions beyond the account's memory are replaced by one subscription to all subjects.
  */
 final class InboundInterest {
-    private static final Key ALL_SUBJECTS = new Key(Subject.of(">"), null, "");
+    private static final RouterLink.Key ALL_SUBJECTS = new RouterLink.Key(Subject.of(">"), null, "");
 
     /** A change is paid off after this many times its duration. */
     private static final int TIME_FACTOR = 4;
@@ -36,7 +36,7 @@ final class InboundInterest {
     private final LongSupplier nanoTime;
 
     /** The weights that differ from those in the router, oldest first. */
-    private final Map<Key, Integer> backlog = new ShrinkingMap<>();
+    private final Map<RouterLink.Key, Integer> backlog = new ShrinkingMap<>();
 
     private long paidOffNanos;
     private boolean isScheduled;
@@ -53,9 +53,9 @@ final class InboundInterest {
 
     /** The link in the router of the account. */
     interface Target {
-        int weightOf(Key key);
+        int weightOf(RouterLink.Key key);
 
-        void setWeight(Key key, int weight);
+        void setWeight(RouterLink.Key key, int weight);
 
         void schedule(Runnable task, long delayMillis);
 
@@ -74,7 +74,7 @@ final class InboundInterest {
     }
 
     /** @param weight 0 withdraws the interest */
-    void onInterest(Key key, int weight) {
+    void onInterest(RouterLink.Key key, int weight) {
         if (key.equals(ALL_SUBJECTS)) {
             peerWantsAllSubjects = weight > 0;
             updateAllSubjects();
@@ -87,7 +87,7 @@ final class InboundInterest {
     }
 
     /** Returns false for a new key that gets no memory, and for the end of an unknown key. */
-    private boolean tryEnqueue(Key key, int weight) {
+    private boolean tryEnqueue(RouterLink.Key key, int weight) {
         int applied = target.weightOf(key);
         if (applied == 0 && !backlog.containsKey(key) && (weight == 0 || !tryCharge(key))) {
             return false;
@@ -100,7 +100,7 @@ final class InboundInterest {
         return true;
     }
 
-    private void onUnrecorded(Key key, int weight) {
+    private void onUnrecorded(RouterLink.Key key, int weight) {
         if (weight > 0) {
             target.onMemoryExceeded();
         }
@@ -148,8 +148,9 @@ final class InboundInterest {
 
     private void applyOldest() {
         long beganNanos = nanoTime.getAsLong();
-        Map.Entry<Key, Integer> oldest = backlog.entrySet().iterator().next();
-        Key key = oldest.getKey();
+        Map.Entry<RouterLink.Key, Integer> oldest =
+                backlog.entrySet().iterator().next();
+        RouterLink.Key key = oldest.getKey();
         int weight = oldest.getValue();
         removeFromBacklog(key, weight);
         target.setWeight(key, weight);
@@ -157,14 +158,14 @@ final class InboundInterest {
         paidOffNanos = beganNanos + Math.min(debtNanos, DEBT_NANOS_MAX);
     }
 
-    private void removeFromBacklog(Key key, int finalWeight) {
+    private void removeFromBacklog(RouterLink.Key key, int finalWeight) {
         backlog.remove(key);
         if (finalWeight == 0) {
             release(Math.min(heapBytes(key), chargedBytes));
         }
     }
 
-    private boolean tryCharge(Key key) {
+    private boolean tryCharge(RouterLink.Key key) {
         long bytes = heapBytes(key);
         boolean isGranted = key.queueGroup() == null
                 ? (bytes == 0 || memory.tryTakeForSharedLink(owner, bytes))
@@ -176,7 +177,7 @@ final class InboundInterest {
     }
 
     /** The link pays for the subscription to all subjects in advance. */
-    private static long heapBytes(Key key) {
+    private static long heapBytes(RouterLink.Key key) {
         return key.equals(ALL_SUBJECTS)
                 ? 0
                 : SubscriptionHeapCost.link(key.pattern(), key.queueGroup(), key.spokeCluster(), Login.ANONYMOUS);

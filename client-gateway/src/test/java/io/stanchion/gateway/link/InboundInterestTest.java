@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
-import io.stanchion.gateway.core.router.RouterLink.Key;
+import io.stanchion.gateway.core.router.RouterLink;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Test;
 
 /** Each change of the router takes a millisecond, and the account has memory for about 2500 subscriptions. */
 class InboundInterestTest {
-    private static final Key ALL = plain(">");
+    private static final RouterLink.Key ALL = plain(">");
 
     private final ClientMemoryQuota memory = new ClientMemoryQuota(4 << 20, () -> 0);
-    private final Map<Key, Integer> router = new HashMap<>();
+    private final Map<RouterLink.Key, Integer> router = new HashMap<>();
     private final Queue<Runnable> timers = new ArrayDeque<>();
     private long nowMillis;
     private int warnings;
@@ -27,12 +27,12 @@ class InboundInterestTest {
 
     private final class SlowTarget implements InboundInterest.Target {
         @Override
-        public int weightOf(Key key) {
+        public int weightOf(RouterLink.Key key) {
             return router.getOrDefault(key, 0);
         }
 
         @Override
-        public void setWeight(Key key, int weight) {
+        public void setWeight(RouterLink.Key key, int weight) {
             nowMillis++;
             router.put(key, weight);
             router.remove(key, 0);
@@ -94,7 +94,7 @@ class InboundInterestTest {
 
     @Test
     void shouldApplyTheLatestWeightOfAQueueGroup() {
-        Key group = new Key(Subject.of("jobs"), Subject.of("workers"), "");
+        RouterLink.Key group = new RouterLink.Key(Subject.of("jobs"), Subject.of("workers"), "");
         interest.onInterest(group, 1);
         announce(0, 200, 1);
 
@@ -145,7 +145,7 @@ class InboundInterestTest {
 
     @Test
     void shouldHaveRoomForAQueueGroupWhenPlainSubscriptionsHaveUsedUpTheirShare() {
-        Key group = new Key(Subject.of("jobs.urgent"), Subject.of("workers"), "");
+        RouterLink.Key group = new RouterLink.Key(Subject.of("jobs.urgent"), Subject.of("workers"), "");
         announce(0, 5000, 1);
 
         interest.onInterest(group, 1);
@@ -175,7 +175,7 @@ class InboundInterestTest {
         }
     }
 
-    private static Key plain(String pattern) {
-        return new Key(Subject.of(pattern), null, "");
+    private static RouterLink.Key plain(String pattern) {
+        return new RouterLink.Key(Subject.of(pattern), null, "");
     }
 }
