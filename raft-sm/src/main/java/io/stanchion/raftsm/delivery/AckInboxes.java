@@ -48,7 +48,7 @@ final class AckInboxes {
     /** The member has left, or will use another inbox. */
     void onMemberLeft(PushMember member) {
         if (members.remove(member.state.ackInbox(), member)) {
-            long last = Math.max(member.consumer.lastSent(), member.consumer.prefetch.prefetchedUntil());
+            long last = Math.max(member.consumer.lastSent(), member.consumer.lastPossiblyDelivered());
             Set<String> ofOwner = remember(member.state.ackInbox(), member.consumer, last);
             if (formerMembers.size() > FORMER_MAX) {
                 boolean isAboveShare = ofOwner.size() > Math.max(1, FORMER_MAX / formerByOwner.size());

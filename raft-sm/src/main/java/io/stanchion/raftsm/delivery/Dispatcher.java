@@ -392,7 +392,7 @@ final class Dispatcher {
     }
 
     /** The last sequence that an earlier leader or a prefetch buffer may have delivered. */
-    private long lastPossiblyDelivered() {
+    long lastPossiblyDelivered() {
         return Math.max(maybeDeliveredUntil(), prefetch.prefetchedUntil());
     }
 

@@ -12,11 +12,13 @@ final class SimulationTest {
     private static final int JETSTREAM_SEEDS = 150;
     private static final int BRIDGE_SEEDS = 20;
     private static final long IMPORT_SKIPS_SEQUENCES = 3691900214320407616L;
+    private static final long ACK_AFTER_FAILOVER_AND_CLOSE = 5176542298811791730L;
     private static final long DEAD_LETTER_OWED_AT_FAILOVER = 286986940426255501L;
 
     @Test
     void shouldKeepItsPromisesWhateverHappens() {
-        Seeds.of(SEEDS, IMPORT_SKIPS_SEQUENCES).forEach(seed -> run(seed, () -> new Simulation(seed).run()));
+        Seeds.of(SEEDS, IMPORT_SKIPS_SEQUENCES, ACK_AFTER_FAILOVER_AND_CLOSE)
+                .forEach(seed -> run(seed, () -> new Simulation(seed).run()));
     }
 
     @Test
