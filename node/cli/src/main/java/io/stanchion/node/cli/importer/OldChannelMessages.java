@@ -22,6 +22,9 @@ final class OldChannelMessages implements Closeable {
     /** The most data that a message can have, whatever {@code max_payload} of the cluster is. */
     static final int MESSAGE_BYTES_MAX = LargeMessageReference.DATA_BYTES_MAX;
 
+    /** Without a limit, one false sequence such as 2^60 would produce empty messages for years. A lost file of 64 MB has at most 3 million. */
+    private static final long LOST_MAX = 10_000_000;
+
     private final String place;
     private final List<OldMessageReader> copies;
     private final OldLogMessages logged;
@@ -139,7 +142,12 @@ final class OldChannelMessages implements Closeable {
         return step(found);
     }
 
-    private StoredMessage replacement() {
+    private StoredMessage replacement() throws IOException {
+        if (lost == LOST_MAX) {
+            throw new IOException(place + ": more than " + LOST_MAX + " messages before the sequence " + usedUntil
+                    + " are missing, too many to replace by empty ones. Name the directory of another node,"
+                    + " or import a copy without the files on one side of the gap");
+        }
         lost++;
         return StoredMessage.lost(next, lastNanos);
     }

@@ -184,6 +184,13 @@ class OldStoreTest {
     }
 
     @Test
+    void shouldRefuseToFillAGapOfBillionsOfMessages() throws Exception {
+        new StoreWriter(root).file("orders/msgs.1.dat").untyped(message(1)).untyped(message(2_000_000_000));
+
+        assertThatThrownBy(() -> read(root, "orders", SKIPPING)).hasMessageContaining("too many to replace");
+    }
+
+    @Test
     void shouldNoticeThatADurableWasSentMessagesBehindTheLastOne() throws Exception {
         StoreWriter writer = new StoreWriter(root);
         writer.file("orders/msgs.1.dat").untyped(message(1));
