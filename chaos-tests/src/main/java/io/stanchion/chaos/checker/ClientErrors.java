@@ -35,6 +35,9 @@ public final class ClientErrors implements Checker {
     /** The library reports a disconnect before it has stopped writing to the old socket. */
     private static final long CLOSING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** Shorter, because the library buffers later publishes for the next connection, and those must arrive. */
+    private static final long LOST_WHILE_CLOSING_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
     @Override
     public String name() {
         return "client-errors";
@@ -117,8 +120,9 @@ public final class ClientErrors implements Checker {
                 && !ended.process().equals(ClientPlan.MISBEHAVING)) { // which disconnects on purpose
             return false;
         }
-        boolean wasOvertakenWhileClosing = ended.phase() == Phase.FAIL
-                && disconnects.any(invoked.process(), invoked.nanos() - CLOSING_NANOS, invoked.nanos());
-        return wasOvertakenWhileClosing || outages.cover(invoked) || disconnects.duringOperation(invoked, ended);
+        long closingNanos = ended.phase() == Phase.FAIL ? CLOSING_NANOS : LOST_WHILE_CLOSING_NANOS;
+        boolean wasSentWhileClosing = invoked.action() == Action.PUBLISH
+                && disconnects.any(invoked.process(), invoked.nanos() - closingNanos, invoked.nanos());
+        return wasSentWhileClosing || outages.cover(invoked) || disconnects.duringOperation(invoked, ended);
     }
 }

@@ -272,6 +272,16 @@ class ClientCheckersTest {
     }
 
     @Test
+    void shouldForgiveALostPublishThatWasSentWhileItsConnectionWasClosing() {
+        checkerInputFixture.events.add(CheckerInputFixture.event(11.997, Phase.INFO, Action.DISCONNECT, 0, "client"));
+        addTimeout(12, 11);
+        assertThat(checkerInputFixture.checkedBy(new ClientErrors())).isEmpty();
+
+        addTimeout(13, 12);
+        assertThat(checkerInputFixture.checkedBy(new ClientErrors())).hasSize(1);
+    }
+
+    @Test
     void shouldForgiveATimeoutBehindALinkOnlyIfTheRequestWasSentDuringAnOutage() {
         List<Event> events = checkerInputFixture.events;
         addFault(12, FaultLog.OUTAGE + "cut the link of a");
