@@ -87,7 +87,7 @@ enum Mutant {
             "link-spoke-node",
             1,
             150,
-            "duplicate-messages"),
+            "duplicate-messages|publisher-order"),
     POSITION_BEFORE_DATA(
             "io.stanchion.raftsm.store.StoreWriter",
             "writeNow",
