@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.PatternOverlapIndex;
 import io.stanchion.proto.QualifiedName;
+import io.stanchion.proto.SortedSubjectIndex;
 import io.stanchion.proto.jetstream.AccountUsage;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
@@ -26,6 +27,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -48,12 +50,19 @@ public final class Streams {
     /** Further accounts wait for the next tick, which follows at once. */
     private static final int TICK_ACCOUNTS_MAX = 16;
 
+    /** Bounds memory and time. More subjects are treated like {@code >}. Apply decides by it, because it limits the steps of a comparison. */
+    private static final int INDEXED_SUBJECTS_MAX = 8;
+
     private final DirtyRows changeLog;
     private final RunIndex runs;
     private final LongSupplier ids;
     private final IntSupplier featureLevel;
     private final TreeMap<Long, Stream> byId = new TreeMap<>();
     private final TreeMap<Name, Stream> byName = new TreeMap<>();
+
+    /** The IDs of the streams of each account. No index is empty. */
+    private final Map<String, SortedSubjectIndex> bySubject = new TreeMap<>();
+
     private final StorageQuota quota = new StorageQuota();
     private final StreamSourceGraph copies = new StreamSourceGraph(this);
     private final StoreTotals totals = new StoreTotals();
@@ -106,6 +115,47 @@ public final class Streams {
     public Collection<Stream> of(String account) {
         return byName.subMap(new Name(account, ""), new Name(account + '\0', ""))
                 .values();
+    }
+
+    /** The streams of an account whose subjects may overlap with these patterns, ordered by name. */
+    public Collection<Stream> candidatesFor(String account, List<String> patterns) {
+        List<String> keys = keysOf(patterns);
+        SortedSubjectIndex index = bySubject.get(account);
+        if (index == null || keys.contains("")) {
+            return of(account);
+        }
+        Map<String, Stream> found = new TreeMap<>();
+        for (String key : keys) {
+            index.forEachOverlapping(key, id -> {
+                Stream stream = Objects.requireNonNull(byId.get(id));
+                found.put(stream.config().getName(), stream);
+            });
+        }
+        return found.values();
+    }
+
+    private static List<String> keysOf(List<String> subjects) {
+        return subjects.size() > INDEXED_SUBJECTS_MAX
+                ? List.of("")
+                : subjects.stream().map(ByteString::copyFromUtf8).map(SortedSubjectIndex::keyOf).distinct().toList();
+    }
+
+    private void addToIndexes(Stream stream) {
+        copies.add(stream);
+        for (String key : keysOf(stream.config().getSubjectsList())) {
+            bySubject.computeIfAbsent(stream.account(), first -> new SortedSubjectIndex()).add(key, stream.channel().id());
+        }
+    }
+
+    private void removeFromIndexes(Stream stream) {
+        copies.remove(stream);
+        for (String key : keysOf(stream.config().getSubjectsList())) {
+            SortedSubjectIndex index = Objects.requireNonNull(bySubject.get(stream.account()));
+            index.remove(key, stream.channel().id());
+            if (index.isEmpty()) {
+                bySubject.remove(stream.account());
+            }
+        }
     }
 
     public AccountUsage usage(String account) {
@@ -187,7 +237,7 @@ public final class Streams {
                 ? new Stream(this, channel, row)
                 : new ChannelBackedStream(this, channel, row);
         channel.attach(stream);
-        copies.add(stream);
+        addToIndexes(stream);
         byId.put(channel.id(), stream);
         byName.put(new Name(row.getAccount(), row.getConfig().getName()), stream);
         return stream;
@@ -289,9 +339,9 @@ public final class Streams {
     /** Gives a stream a configuration that has passed {@link #check}. */
     public void update(Stream stream, StreamConfig config, EffectCollector out) {
         boolean hadOrigins = !stream.origins().all().isEmpty();
-        copies.remove(stream);
+        removeFromIndexes(stream);
         stream.configure(config, out);
-        copies.add(stream);
+        addToIndexes(stream);
         if (!stream.enforce(out) || hadOrigins) {
             out.add(new TrimUnfinished());
         }
@@ -300,7 +350,7 @@ public final class Streams {
 
     /** Removes the stream part of a channel that is being deleted, or is not exposed any more. */
     public void remove(Stream stream) {
-        copies.remove(stream);
+        removeFromIndexes(stream);
         stream.delete();
         byId.remove(stream.channel().id());
         byName.remove(new Name(stream.account(), stream.config().getName()));

@@ -104,13 +104,9 @@ public final class StreamReader {
      * @param subject only streams with a subject that overlaps this pattern; empty for all
      */
     public ListPage<StreamInfo> list(String account, String subject, int offset, int limit) {
-        List<StreamDescriptor> found =
-                locked(() -> state.streams().of(account).stream()
-                                .map(StreamReader::entryOf)
-                                .toList())
-                        .stream()
-                        .filter(subject.isEmpty() ? stream -> true : overlapping(subject))
-                        .toList();
+        List<String> patterns = List.of(subject.isEmpty() ? ">" : subject);
+        List<StreamDescriptor> candidates = locked(() -> state.streams().candidatesFor(account, patterns).stream().map(StreamReader::entryOf).toList());
+        List<StreamDescriptor> found = subject.isEmpty() ? candidates : candidates.stream().filter(overlapping(subject)).toList();
         List<StreamInfo> page = locked(() -> found.stream()
                 .skip(Math.max(0, offset))
                 .limit(Math.max(0, limit))
