@@ -453,19 +453,4 @@ final class JetStreamConsumerTest extends JetStreamConsumerFixture {
         assertThat(after(0)).hasSize(13_800).endsWith("i 13999 x1 #13800 +0");
         assertThat(leader.scans).isGreaterThan(scans);
     }
-
-    @Test
-    void shouldRarelyLookForTheSubscriberOfAnIdlePushConsumer() {
-        create(explicit().setDeliverSubject("d").setFilterSubject("s.c"));
-        after(100_000);
-        int reaches = leader.reaches;
-
-        for (int i = 0; i < 50; i++) {
-            after(200);
-        }
-
-        assertThat(leader.reaches - reaches).isEqualTo(2);
-        publish("s.c");
-        assertThat(after(0)).containsExactly("d 6 x1 #1 +0");
-    }
 }

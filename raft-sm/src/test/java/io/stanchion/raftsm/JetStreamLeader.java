@@ -40,6 +40,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -67,6 +68,7 @@ public final class JetStreamLeader implements JetStreamSink {
     private final Queue<Runnable> otherThreads = new ArrayDeque<>();
     private final Set<Long> scheduled = new LinkedHashSet<>();
     private final Map<Long, Long> timers = new TreeMap<>();
+    private final Map<Long, BooleanSupplier> watches = new TreeMap<>();
     private List<Runnable> awaitingReport = new ArrayList<>();
 
     /**
@@ -210,6 +212,12 @@ public final class JetStreamLeader implements JetStreamSink {
     }
 
     public boolean fireTimers() {
+        new TreeMap<>(watches).forEach((member, isChanged) -> {
+            if (isChanged.getAsBoolean()) {
+                watches.remove(member);
+                consumers.onSubscribersChanged(member);
+            }
+        });
         List<Long> due = timers.keySet().stream()
                 .filter(member -> timers.get(member) <= log.nowNanos)
                 .toList();
@@ -255,6 +263,13 @@ public final class JetStreamLeader implements JetStreamSink {
             beginReport().accept(true);
         }
         return isUrgent;
+    }
+
+    @Override
+    public boolean tryWatch(long member, Destination destination, Destination.Reach known) {
+        BooleanSupplier isChanged = () -> absent.contains(destination.subject().toStringUtf8()) != (known == Destination.Reach.ABSENT);
+        watches.put(member, isChanged);
+        return !isChanged.getAsBoolean();
     }
 
     @Override

@@ -294,6 +294,11 @@ final class JetStreamScript implements JetStreamSink {
     }
 
     @Override
+    public boolean tryWatch(long member, Destination destination, Destination.Reach known) {
+        return true;
+    }
+
+    @Override
     public Destination.Reach reach(long member, Destination destination) {
         return Destination.Reach.READY;
     }

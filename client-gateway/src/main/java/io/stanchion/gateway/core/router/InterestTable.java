@@ -1,5 +1,6 @@
 package io.stanchion.gateway.core.router;
 
+import io.stanchion.gateway.core.ListenerRegistration;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.SubscriberSet.Members;
 import io.stanchion.proto.Login;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
@@ -19,13 +21,16 @@ import org.jspecify.annotations.Nullable;
  * Changes take the lock, so that every listener learns them in the order in which they were made. Listeners only enqueue.
  */
 final class InterestTable {
+    private static final Subject ALL = Subject.of(">");
+
     private final Lock lock = new ReentrantLock();
     private final LongConsumer onPeerBytes;
 
-    /** Guarded by the lock, like the next two fields. */
+    /** Guarded by the lock, like the next three fields. */
     private final InterestPropagator mesh = new InterestPropagator();
 
     private final List<LinkInterestView> views = new ArrayList<>();
+    private final List<Consumer<Subject>> observers = new ArrayList<>();
 
     /** The {@link SubscriptionHeapCost} of the interest of each peer. */
     private final Map<Peer, Long> peerBytes = new HashMap<>();
@@ -89,6 +94,9 @@ final class InterestTable {
         locked(() -> {
             InterestTrie before = trie;
             trie = before.withoutPeer(peer);
+            if (trie.generation() != before.generation()) {
+                observers.forEach(observer -> observer.accept(ALL));
+            }
             if (!views.isEmpty() && trie.generation() != before.generation()) {
                 before.forEach(this::announceRemoved);
             }
@@ -106,6 +114,11 @@ final class InterestTable {
      */
     void announceToMesh(Subject pattern, @Nullable Subject queueGroup, IntSupplier count) {
         locked(() -> mesh.set(pattern, queueGroup, Login.ANONYMOUS, IngressOrigin.LOCAL, count.getAsInt()));
+    }
+
+    ListenerRegistration observe(Consumer<Subject> observer) {
+        locked(() -> observers.add(observer));
+        return () -> locked(() -> observers.remove(observer));
     }
 
     AutoCloseable listen(InterestListener listener) {
@@ -139,6 +152,7 @@ final class InterestTable {
     private void change(Subject pattern, @Nullable Subject queueGroup, UnaryOperator<SubscriberSet> change) {
         InterestTrie old = trie;
         trie = old.with(pattern, change);
+        observers.forEach(observer -> observer.accept(pattern));
         if (!views.isEmpty()) {
             announce(
                     pattern,

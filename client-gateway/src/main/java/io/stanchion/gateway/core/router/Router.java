@@ -1,5 +1,6 @@
 package io.stanchion.gateway.core.router;
 
+import io.stanchion.gateway.core.ListenerRegistration;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.MessagePage;
@@ -433,6 +434,15 @@ public final class Router implements MessageBus {
     /** Calls the listener for all interest that other nodes can reach here before this method returns, and then for every change. */
     public AutoCloseable listen(InterestListener listener) {
         return table.listen(listener);
+    }
+
+    /**
+     * Reports each later change of the subscribers on any node or behind any link.
+     *
+     * @param observer receives a pattern that covers the change, on the thread that has made it; must not block
+     */
+    public ListenerRegistration observe(Consumer<Subject> observer) {
+        return table.observe(observer);
     }
 
     /** Announces to the other nodes how many clients of the account this node has. */

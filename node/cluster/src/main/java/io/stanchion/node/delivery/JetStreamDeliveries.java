@@ -2,6 +2,7 @@ package io.stanchion.node.delivery;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.fair.FairExecutor;
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.Advisory;
@@ -41,6 +42,7 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
     private final ExecutorService scanThreads =
             FairExecutor.newPool(Threads.numberedDaemons("consumer-scan"), ConsumerScanScheduler.THREADS);
     private final Map<String, FilterTimeBudget> matchingByAccount = new HashMap<>();
+    private final SubscriberWatches watches;
     private final ViewMessageFinder views;
     private final JetStreamEncoder encoder;
     private final MemberTimers timers;
@@ -78,6 +80,10 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
         scans = new ConsumerScanScheduler(scanThreads, leader.mailbox, leader.clocks::monotonicNanos);
         encoder = new JetStreamEncoder(loop, context.routers());
         timers = new MemberTimers(leader.tasks, this);
+        watches = new SubscriberWatches(
+                context.routers(),
+                (account, task) -> leader.mailbox.post(() -> leader.tasks.add(account, task)),
+                consumers::onSubscribersChanged);
         views = new ViewMessageFinder(
                 context.streams(), loop.loaders(), leader.mailbox, new SkippedMessages(leader.dispatchers));
     }
@@ -110,6 +116,7 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
 
     void close() {
         scans.close();
+        watches.close();
         scanThreads.shutdown();
     }
 
@@ -170,6 +177,7 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
         timers.cancel(member);
         loop.cancelLoad(member);
         scans.cancel(member);
+        watches.remove(member);
     }
 
     @Override
@@ -187,6 +195,19 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
                     .readSnapshot(request.channelId(), content -> ConsumerScan.run(request, content, work));
             return result == null ? () -> {} : () -> onResult.accept(result);
         };
+    }
+
+    @Override
+    public boolean tryWatch(long member, Destination destination, Destination.Reach known) {
+        Subject subject = Subject.ofBytes(destination.subject().toByteArray());
+        if (known == Destination.Reach.CONGESTED || !subject.isLiteral()) {
+            return false;
+        }
+        watches.add(member, destination.account(), destination.subject()); // before the check, so that no change is missed
+        // A subscriber that exists can become reachable without a change of interest, for example when its node reconnects.
+        return known == Destination.Reach.ABSENT
+                ? !context.routers().apply(destination.account()).hasInterest(subject)
+                : reach(member, destination) == known;
     }
 
     @Override

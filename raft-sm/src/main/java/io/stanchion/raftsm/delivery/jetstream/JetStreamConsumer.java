@@ -226,6 +226,11 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         return until;
     }
 
+    void onSubscribersChanged() {
+        receivers.onSubscribersChanged();
+        sink.armTimer(member.id(), receivers.nextTimer());
+    }
+
     void onFlowControl(String token) {
         if (receivers instanceof PushBinding push) {
             push.onFlowControl(token, logNanos.getAsLong());

@@ -146,6 +146,13 @@ public final class JetStreamConsumers {
         }
     }
 
+    public void onSubscribersChanged(long member) {
+        JetStreamConsumer demand = byId.get(member);
+        if (demand != null) {
+            demand.onSubscribersChanged();
+        }
+    }
+
     // Clients
 
     /**

@@ -12,6 +12,14 @@ import org.jspecify.annotations.Nullable;
 public interface JetStreamSink {
     Destination.Reach reach(long member, Destination destination);
 
+    /**
+     * Asks for one call of {@link JetStreamConsumers#onSubscribersChanged}, and replaces an earlier request of the member.
+     *
+     * @param known the result of {@link #reach} on which the member relies
+     * @return false if the member must poll instead
+     */
+    boolean tryWatch(long member, Destination destination, Destination.Reach known);
+
     /** Sends a message. All that one member sends to one connection arrives in the order of the calls. */
     void send(long member, Destination destination, OutgoingMessage message);
 
@@ -23,7 +31,7 @@ public interface JetStreamSink {
     /** Asks for a call of {@link JetStreamConsumers#onTimer} at a time of the log's clock. An earlier time that is set stays in force. */
     void armTimer(long member, long nanos);
 
-    /** Drops the timer, the turn and the scan of a member that is gone. */
+    /** Drops the timer, the watch, the turn and the scan of a member that is gone. */
     void cancel(long member);
 
     /**

@@ -6,19 +6,12 @@ import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import java.util.function.Supplier;
 
 /**
- * The subscribers of a push consumer's deliver subject, with idle heartbeats and flow control. The router does not report changes of interest,
- * so they are polled: often after a change, because a client usually subscribes right after it has created its consumer. Owned by the leader's
- * thread.
+ * The subscribers of a push consumer's deliver subject, with idle heartbeats and flow control. They are polled only after a change, or if they cannot
+ * be {@link JetStreamSink#tryWatch watched}. Owned by the leader's thread.
  */
 final class PushBinding implements Receivers {
     private static final long POLL_NANOS_MIN = 2_000_000L;
     private static final long POLL_NANOS_MAX = 200_000_000L;
-
-    /** The subscriber of an idle consumer is checked after this part of the idle time. Each turn and each query checks it anyway. */
-    private static final int IDLE_PART = 16;
-
-    private static final long IDLE_POLL_NANOS_MAX = 5_000_000_000L;
-
     private static final long WINDOW_BYTES_MIN = 2 << 20;
     private static final long WINDOW_BYTES_MAX = 32 << 20;
 
@@ -36,7 +29,9 @@ final class PushBinding implements Receivers {
     private long pollNanos = POLL_NANOS_MIN;
     private long nextPoll;
     private long sentNanos;
-    private long idleSinceNanos;
+
+    /** Whether the next poll waits for a change of the subscribers. */
+    private boolean isWatching;
 
     private long windowBytes = WINDOW_BYTES_MIN;
     private long unconfirmedBytes;
@@ -73,31 +68,26 @@ final class PushBinding implements Receivers {
             reach = Destination.Reach.ABSENT;
             pollNanos = POLL_NANOS_MIN;
             nextPoll = 0;
+            isWatching = false;
         }
     }
 
     private void poll(long nowNanos) {
         Destination.Reach before = reach;
         reach = sink.reach(member, destination);
+        isWatching &= reach == before;
         if (before == Destination.Reach.ABSENT && reach != before) {
             sentNanos = nowNanos;
-            idleSinceNanos = nowNanos;
             windowBytes = WINDOW_BYTES_MIN;
             unconfirmedBytes = 0;
             flowToken = "";
         }
         pollNanos = switch (reach) {
-            case READY -> readyPollNanos(nowNanos);
+            case READY -> POLL_NANOS_MAX;
             case CONGESTED -> POLL_NANOS_MIN;
             case ABSENT -> reach == before ? Math.min(POLL_NANOS_MAX, pollNanos + pollNanos / 4) : POLL_NANOS_MIN;
         };
         nextPoll = nowNanos + pollNanos;
-    }
-
-    /** An open flow control request must end soon after its subscriber has left, or it would stall the next subscriber. */
-    private long readyPollNanos(long nowNanos) {
-        long idleNanos = flowToken.isEmpty() ? nowNanos - idleSinceNanos : 0;
-        return Math.max(POLL_NANOS_MAX, Math.min(IDLE_POLL_NANOS_MAX, idleNanos / IDLE_PART));
     }
 
     @Override
@@ -117,7 +107,6 @@ final class PushBinding implements Receivers {
 
     @Override
     public boolean begin(long available, long nowNanos) {
-        idleSinceNanos = nowNanos;
         poll(nowNanos);
         return mayBeReady();
     }
@@ -160,6 +149,7 @@ final class PushBinding implements Receivers {
     @Override
     public void onTimer(long nowNanos) {
         poll(nowNanos);
+        isWatching = isWatching || sink.tryWatch(member, destination, reach);
         if (nowNanos >= nextHeartbeat()) {
             sentNanos = nowNanos;
             if (reach == Destination.Reach.READY) {
@@ -172,13 +162,18 @@ final class PushBinding implements Receivers {
         }
     }
 
+    @Override
+    public void onSubscribersChanged() {
+        isWatching = false;
+    }
+
     private long nextHeartbeat() {
         return heartbeatNanos > 0 && isActive() ? sentNanos + heartbeatNanos : Long.MAX_VALUE;
     }
 
     @Override
     public long nextTimer() {
-        return Math.min(nextPoll, nextHeartbeat());
+        return Math.min(isWatching ? Long.MAX_VALUE : nextPoll, nextHeartbeat());
     }
 
     @Override

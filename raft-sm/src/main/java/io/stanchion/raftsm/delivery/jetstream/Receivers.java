@@ -29,6 +29,9 @@ sealed interface Receivers permits WaitingPulls, PushBinding {
     /** Sends the heartbeats that are due, and checks the clients. */
     void onTimer(long nowNanos);
 
+    /** A {@link JetStreamSink#tryWatch watch} has ended. The next timer checks the clients. */
+    void onSubscribersChanged();
+
     /** When {@link #onTimer} is due; {@code Long.MAX_VALUE} for never. */
     long nextTimer();
 

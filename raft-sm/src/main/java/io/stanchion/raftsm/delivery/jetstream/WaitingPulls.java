@@ -253,7 +253,7 @@ final class WaitingPulls implements Receivers {
     public void onTimer(long nowNanos) {
         isBlocked = false;
         checkedNanos = nowNanos;
-        long next = nowNanos + CHECK_NANOS;
+        long next = Long.MAX_VALUE;
         for (int left = pulls.size(); left > 0; left--) {
             Pull pull = pulls.remove();
             Destination.Reach reach = reach(pull);
@@ -272,9 +272,18 @@ final class WaitingPulls implements Receivers {
             }
             next = Math.min(next, Math.min(pull.expiresNanos, pull.heartbeatNanos));
         }
+        // A member has one watch, so several requests are polled.
+        if (pulls.size() != 1 || !sink.tryWatch(member, pulls.element().inbox, Destination.Reach.READY)) {
+            next = Math.min(next, nowNanos + CHECK_NANOS);
+        }
         nextTimer = pulls.isEmpty()
                 ? Long.MAX_VALUE
                 : Math.max(next, nowNanos + RETRY_NANOS + TIMER_NANOS_PER_PULL * pulls.size());
+    }
+
+    @Override
+    public void onSubscribersChanged() {
+        nextTimer = Math.min(nextTimer, checkedNanos + CHECK_NANOS);
     }
 
     @Override
