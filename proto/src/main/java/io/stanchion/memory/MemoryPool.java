@@ -41,6 +41,7 @@ public enum MemoryPool {
     UNAPPLIED_ENTRIES(megabytes(40), Scope.CLUSTER, Level.PEAK),
     MESH_QUEUE(megabytes(64), Scope.EACH_PEER, Level.PEAK),
     INDEX_CACHE(megabytes(8), Scope.JETSTREAM, Level.PEAK),
+    MATCH_LISTS(megabytes(8), Scope.JETSTREAM, Level.PEAK),
     CHANGES_DURING_SCANS(megabytes(160), Scope.JETSTREAM, Level.PEAK),
     REPLY_OUTBOX(megabytes(16), Scope.EACH_PEER_WITH_JETSTREAM, Level.PEAK),
     /** The peer enforces this limit, so the size assumes that both nodes have the same plan. */

@@ -4,7 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.StreamCommand;
+import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.budget.MemoryBudget;
+import io.stanchion.raftsm.budget.MemoryCost;
+import io.stanchion.raftsm.command.RaiseFeatureLevel;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What keeps streams and consumers cheap when there are many. */
@@ -54,5 +60,68 @@ final class ManyConsumersTest extends JetStreamConsumerFixture {
         after(5_000);
 
         assertThat(log.state().streams().usage(StreamLog.ACCOUNT).getConsumers()).isZero();
+    }
+
+    private long chargeAlsoAfterRestart() {
+        long bytes = log.state().budget().bytes();
+        log.restart();
+        assertThat(log.state().budget().bytes()).isEqualTo(bytes);
+        return bytes;
+    }
+
+    private void raiseLevel() {
+        leader.apply(new RaiseFeatureLevel(FeatureLevel.MANY_CONSUMERS, "0.1.0").toProto());
+    }
+
+    @Test
+    void shouldHaveRoomForAHundredThousandConsumersInAThirdOfFourGigabytes() {
+        createStream(StreamConfig.Retention.LIMITS);
+        long stream = log.state().budget().bytes();
+        put(explicit().setFilterSubject("s.devices.12345").setMaxDeliver(-1).setMaxAckPending(1_000).setMaxWaiting(512));
+        assertThat(chargeAlsoAfterRestart() - stream).isGreaterThan(18_000);
+
+        raiseLevel();
+
+        long all = 10_000 * stream + 100_000 * (chargeAlsoAfterRestart() - stream);
+        MemoryBudget budget = new MemoryBudget();
+        budget.limit(1365L << 20);
+        assertThat(budget.refusal(new BudgetOwner("A", "u", 0), all)).isNull();
+    }
+
+    @Test
+    void shouldChargeExhaustedMessagesWhileAConsumerMayHaveAny() {
+        raiseLevel();
+        create(explicit());
+        long plain = log.state().budget().bytes();
+        put(explicit().setMaxDeliver(1));
+        assertThat(log.state().budget().bytes()).isGreaterThan(plain + MemoryCost.EXHAUSTED_RANGES_BYTES);
+        pull("i", batch(1));
+        after(2_000);
+        commit();
+
+        put(explicit());
+        assertThat(log.state().budget().bytes()).isEqualTo(plain + MemoryCost.EXHAUSTED_RANGES_BYTES);
+        ack(1);
+        commit();
+
+        assertThat(chargeAlsoAfterRestart()).isEqualTo(plain);
+    }
+
+    @Test
+    void shouldScanAgainForMatchesThatOtherConsumersHaveEvicted() {
+        create(explicit().setFilterSubject("s.c"));
+        for (int i = 0; i < 800; i++) {
+            leader.apply(StreamLog.put("D" + i, explicit().setDurableName("D" + i).setFilterSubject("s.d")));
+        }
+        after(0);
+        for (String subject : List.of("s.c", "s.d")) {
+            publish(IntStream.range(0, 60 * 64).mapToObj(i -> i % 64 == 0 ? subject : "s.a").toArray(String[]::new));
+        }
+        int scans = leader.scans;
+
+        pull("i", batch(100));
+
+        assertThat(after(0)).hasSize(60).startsWith("i 6 x1 #1 +59").endsWith("i 3782 x1 #60 +0");
+        assertThat(leader.scans).isEqualTo(scans + 1);
     }
 }

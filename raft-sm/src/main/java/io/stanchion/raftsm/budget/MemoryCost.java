@@ -34,8 +34,14 @@ public final class MemoryCost {
     /** Includes the prepaid ranges of a {@link PendingCharge}. */
     private static final int SUBSCRIPTION_BYTES = 2_000;
 
-    /** Most of it is for what the leader knows about the next messages, and for the messages that have reached {@code max_deliver}. */
-    private static final int JETSTREAM_MEMBER_BYTES = 16_000;
+    /** Besides its consumer. Includes the prepaid ranges of pending messages and of matches. */
+    private static final int JETSTREAM_MEMBER_BYTES = 4_600;
+
+    /** The ranges of the messages that have reached {@code max_deliver}. */
+    public static final int EXHAUSTED_RANGES_BYTES = 6_000;
+
+    /** At earlier feature levels, each JetStream member prepays its exhausted ranges and a full list of matches. */
+    public static final int PREPAID_LISTS_BYTES = 11_400;
 
     private static final int CONSUMER_PART_BYTES = 300;
 

@@ -68,7 +68,7 @@ public final class Consumer extends StoredRow {
     private final PendingMessages undelivered;
 
     /** Ack inboxes of members that have left, or were resumed under others, the oldest first. */
-    private final Deque<FormerInbox> formerInboxes = new ArrayDeque<>();
+    private final Deque<FormerInbox> formerInboxes = new ArrayDeque<>(0);
 
     private DeadLetterStatsRecord deadLetters = DeadLetterStatsRecord.getDefaultInstance();
 

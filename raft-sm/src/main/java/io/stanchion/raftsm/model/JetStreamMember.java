@@ -17,6 +17,7 @@ import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.DirtyRows;
 import io.stanchion.raftsm.model.row.RowKeys;
 import io.stanchion.raftsm.model.row.StoredRow;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -47,7 +48,7 @@ public final class JetStreamMember extends StoredRow {
         exhausted = SequenceRanges.fromPairs(stored.getProgress().getExhaustedList());
         pendingRows = new PendingMessageRows(changeLog, this, this::key, consumer);
         charge = budget().newCharge(ownerOf(stream, stored));
-        charge.set(costOf(stored));
+        recharge();
     }
 
     static BudgetOwner ownerOf(Stream stream, JetStreamMemberRecord record) {
@@ -55,11 +56,22 @@ public final class JetStreamMember extends StoredRow {
         return new BudgetOwner(stream.account(), user, user.isEmpty() ? record.getSource() : 0);
     }
 
-    static long costOf(JetStreamMemberRecord record) {
+    static long costOf(JetStreamMemberRecord record, int featureLevel) {
         ConsumerConfig config = record.getConfig();
         int parts = config.getFilterSubjectsCount() + config.getMetadataCount() + config.getBackoffNanosCount();
-        return MemoryCost.ofJetStreamMember(
+        long lists = 0;
+        if (featureLevel < FeatureLevel.MANY_CONSUMERS) {
+            lists = MemoryCost.PREPAID_LISTS_BYTES;
+        } else if (config.getMaxDeliver() > 0 || record.getProgress().getExhaustedCount() > 0) {
+            lists = MemoryCost.EXHAUSTED_RANGES_BYTES;
+        }
+        return lists + MemoryCost.ofJetStreamMember(
                 record.getName(), record.getRequester().getUser(), config.getSerializedSize(), parts);
+    }
+
+    /** The charge depends only on the row and the feature level, so a restored replica has the same. */
+    void recharge() {
+        charge.set(costOf(record, JetStreamMembers.of(stream).featureLevel()));
     }
 
     private static SubjectFilter filterOf(ConsumerConfig config) {
@@ -141,7 +153,7 @@ public final class JetStreamMember extends StoredRow {
                 .setFilterChanges(record.getFilterChanges() + (isFilterChanged ? 1 : 0))
                 .build();
         charge.transfer(ownerOf(stream, record));
-        charge.set(costOf(record));
+        recharge();
         if (consumer.members().isEmpty()) {
             consumer.transfer(charge.owner());
         }
@@ -161,6 +173,7 @@ public final class JetStreamMember extends StoredRow {
                 .setUsed(record.getUsed() || (isShared() && report.getReservedConsumerSeq() > 0))
                 .build();
         exhausted = SequenceRanges.fromPairs(report.getExhaustedList());
+        recharge();
         changed();
         JetStreamMembers.of(stream).release(SequenceRanges.fromPairs(report.getAcknowledgedList()), out);
         if (isFirstWithFilter) {

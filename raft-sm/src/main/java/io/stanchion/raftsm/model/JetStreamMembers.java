@@ -66,6 +66,10 @@ public final class JetStreamMembers implements StreamConsumers {
         return byName.values();
     }
 
+    int featureLevel() {
+        return state.featureLevel();
+    }
+
     // Creating, updating and deleting
 
     /** Why the owner of this record cannot have it in memory, instead of the present one if there is any; null if it can. */
@@ -73,8 +77,9 @@ public final class JetStreamMembers implements StreamConsumers {
         JetStreamMember known = byName.get(wanted.getName());
         BudgetOwner owner = JetStreamMember.ownerOf(stream, wanted);
         boolean isOwn = known != null && owner.equals(JetStreamMember.ownerOf(stream, known.record()));
-        long released = known != null && isOwn ? JetStreamMember.costOf(known.record()) : -ConsumerName.NONE.cost();
-        long bytes = JetStreamMember.costOf(wanted) - released;
+        long released = known != null && isOwn ? JetStreamMember.costOf(known.record(), featureLevel()) : -ConsumerName.NONE.cost();
+        JetStreamMemberRecord updated = known == null ? wanted : wanted.toBuilder().setProgress(known.record().getProgress()).build();
+        long bytes = JetStreamMember.costOf(updated, featureLevel()) - released;
         return bytes <= 0 ? null : state.budget().refusal(owner, bytes);
     }
 

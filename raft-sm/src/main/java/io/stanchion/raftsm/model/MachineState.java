@@ -210,6 +210,11 @@ public final class MachineState {
     public void raiseFeatureLevel(int level, String version) {
         header.raise(level, version);
         header.changed();
+        for (Stream stream : streams.all()) {
+            if (stream.consumers() instanceof JetStreamMembers members) {
+                members.all().forEach(JetStreamMember::recharge);
+            }
+        }
     }
 
     public MemoryBudget budget() {

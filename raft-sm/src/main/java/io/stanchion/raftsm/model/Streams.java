@@ -288,7 +288,8 @@ public final class Streams {
 
     private @Nullable ApiError checkOverlap(String account, @Nullable Stream stream, StreamConfig wanted) {
         PatternOverlapIndex subjects = PatternOverlapIndex.of(wanted.getSubjectsList());
-        for (Stream other : of(account)) {
+        boolean usesIndex = featureLevel.getAsInt() >= FeatureLevel.MANY_CONSUMERS;
+        for (Stream other : usesIndex ? candidatesFor(account, wanted.getSubjectsList()) : of(account)) {
             if (other != stream && subjects.overlapsAny(other.config().getSubjectsList())) {
                 return JetStreamError.SUBJECTS_OVERLAP.toProto();
             } else if (subjects.isExhausted()) {

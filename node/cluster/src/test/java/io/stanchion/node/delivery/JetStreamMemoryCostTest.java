@@ -28,6 +28,7 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.row.ChangeSet;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.StoreSettings;
@@ -48,6 +49,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 @InSuite(Suite.RESOURCES)
 final class JetStreamMemoryCostTest {
     private static final long CHARGE_BYTES = 8 << 20;
+
+    /** This many consumers fill the cache of matches, which has a pool of its own. */
+    private static final int FULL_LISTS = 710;
+
     private static final String ACCOUNT = "$G";
 
     private final LeaderFixture leader = new LeaderFixture();
@@ -71,6 +76,7 @@ final class JetStreamMemoryCostTest {
     void beginTerm(@TempDir Path directory) throws IOException {
         store = Store.open(directory, StoreSettings.defaults(), Encryption.off(), leader.faults::add);
         state = store.machine();
+        state.raiseFeatureLevel(FeatureLevel.MANY_CONSUMERS, "");
         leader.term
                 .deliveries()
                 .serveJetStream(new JetStreamDeliveryContext(
@@ -122,6 +128,9 @@ final class JetStreamMemoryCostTest {
                     StreamCommand.newBuilder()
                             .setPublish(PublishProto.newBuilder().setRecords(ByteString.copyFrom(records))));
         }
+        for (int i = 0; i < FULL_LISTS; i++) {
+            createConsumer(ConsumerConfig.newBuilder().setName(name(8)).setFilterSubject("s.a"));
+        }
         compare(
                 () -> {
                     ConsumerConfig.Builder config = ConsumerConfig.newBuilder()
@@ -141,7 +150,7 @@ final class JetStreamMemoryCostTest {
         store.flush(state);
         long chargedBefore = state.budget().bytes();
         long empty = MemoryCostTest.usedHeapWith(this);
-        while (state.budget().bytes() < CHARGE_BYTES) {
+        while (state.budget().bytes() - chargedBefore < CHARGE_BYTES) {
             addOne.run();
         }
         store.flush(state);

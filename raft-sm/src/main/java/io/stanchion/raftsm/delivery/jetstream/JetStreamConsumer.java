@@ -53,7 +53,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     private JetStreamMemberState state;
 
     /** Queries that wait for the count of the cursor. */
-    private final Deque<Runnable> awaitingCount = new ArrayDeque<>(0);
+    private Deque<Runnable> awaitingCount = new ArrayDeque<>(0);
 
     /** The information before the first delivery; null until it is known, and under a later leader. */
     private @Nullable ConsumerInfo asCreated;
@@ -77,6 +77,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             JetStreamMemberState state,
             boolean isCreated,
             StreamChangeFanOut followers,
+            MatchListCache lists,
             long term,
             LongSupplier logNanos,
             JetStreamSink sink) {
@@ -87,7 +88,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         this.sink = sink;
         isNew = isCreated;
         advisories = new ConsumerAdvisories(sink, state);
-        cursor = new MatchCursor(member, state, followers, sink, this);
+        cursor = new MatchCursor(member, state, followers, lists, sink, this);
         if (!member.pending().isEmpty()) {
             followers.add(cursor);
         }
@@ -401,8 +402,8 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     private void answerQueries() {
         cursor.requireCount();
         if (cursor.window().isCounted()) {
-            List<Runnable> queries = List.copyOf(awaitingCount);
-            awaitingCount.clear();
+            Deque<Runnable> queries = awaitingCount;
+            awaitingCount = new ArrayDeque<>(0); // a deque never shrinks
             queries.forEach(Runnable::run);
         }
     }

@@ -53,6 +53,7 @@ public final class JetStreamConsumers {
     /** With the keys of {@link #byChannel}. */
     private final Map<Long, StreamChangeFanOut> followers = new HashMap<>();
 
+    private final MatchListCache lists = new MatchListCache();
     private long deliveredUntilNanos;
 
     private record StreamName(String account, String name) {}
@@ -82,7 +83,7 @@ public final class JetStreamConsumers {
         PullMember member = new PullMember(dispatchers, consumer, state.id(), state.pending());
         StreamChangeFanOut ofChannel = followers.computeIfAbsent(
                 consumer.channelId(), id -> new StreamChangeFanOut(sink, state.streamVersion()));
-        JetStreamConsumer demand = new JetStreamConsumer(member, state, isCreated, ofChannel, term, logNanos, sink);
+        JetStreamConsumer demand = new JetStreamConsumer(member, state, isCreated, ofChannel, lists, term, logNanos, sink);
         NavigableMap<String, JetStreamConsumer> ofStream =
                 byChannel.computeIfAbsent(consumer.channelId(), id -> new TreeMap<>());
         ofStream.put(state.record().getName(), demand);

@@ -105,6 +105,7 @@ final class MatchCursor {
             PullMember member,
             JetStreamMemberState state,
             StreamChangeFanOut followers,
+            MatchListCache lists,
             JetStreamSink sink,
             Listener listener) {
         this.member = member;
@@ -121,7 +122,7 @@ final class MatchCursor {
         };
         long selectionEnd =
                 selection == ScanRequest.Selection.ALL ? 0 : state.record().getLastAtCreation();
-        window = new MatchWindow(member.position(), selectionEnd, member.rangeLimits());
+        window = new MatchWindow(member.position(), selectionEnd, member.rangeLimits(), lists);
         version = followers.version();
         mayHaveUnmatchedPending = !member.pending().isEmpty()
                 && (state.record().getFilterChanges() > 0
@@ -283,7 +284,7 @@ final class MatchCursor {
     void close() {
         scan = null;
         followers.remove(this);
-        window.releaseCharge();
+        window.close();
     }
 
     // Changes of the stream

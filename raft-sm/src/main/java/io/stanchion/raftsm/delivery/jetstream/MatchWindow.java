@@ -23,12 +23,16 @@ import java.util.List;
  */
 final class MatchWindow {
     /** The ranges that each consumer has paid for. */
-    private static final int RANGES_PREPAID = 64;
+    private static final int RANGES_PREPAID = 2;
+
+    /** The usual length of a full list. Most of it is in the {@link MatchListCache}. */
+    private static final int RANGES_LISTED = 64;
 
     /** A range of matches has no indexes and no row, so this many cost as much as one pending range. */
     private static final int RANGES_PER_CHARGE = 6;
 
     private final PendingRangeLimiter limits;
+    private final MatchListCache cache;
 
     /** Up to this sequence, the start policy selects only some of the matches. */
     private final long selectionEnd;
@@ -41,10 +45,11 @@ final class MatchWindow {
     private boolean isCounted;
     private int chargedRanges;
 
-    MatchWindow(long position, long selectionEnd, PendingRangeLimiter limits) {
+    MatchWindow(long position, long selectionEnd, PendingRangeLimiter limits, MatchListCache cache) {
         this.position = position;
         this.selectionEnd = selectionEnd;
         this.limits = limits;
+        this.cache = cache;
         scannedUntil = position;
     }
 
@@ -89,6 +94,7 @@ final class MatchWindow {
         count -= matches.remove(0, moved);
         position = moved;
         scannedUntil = Math.max(scannedUntil, moved);
+        updateCache();
         assert isConsistent();
     }
 
@@ -104,6 +110,7 @@ final class MatchWindow {
         scannedUntil = Math.min(scannedUntil, matches.first() - 1);
         matches = new PendingMessages();
         isCounted = false;
+        cache.remove(this);
     }
 
     /** Takes the result of a scan, and repeats those changes that the scan has not seen. */
@@ -132,7 +139,11 @@ final class MatchWindow {
     }
 
     void apply(FilteredStreamChange change) {
+        int rangesBefore = matches.rangeCount();
         apply(change, true);
+        if (matches.rangeCount() != rangesBefore) {
+            updateCache();
+        }
         assert isConsistent();
     }
 
@@ -158,11 +169,18 @@ final class MatchWindow {
         limitMatches();
     }
 
-    /** Removals split ranges. Those that are not paid for are given up, and scanned again when they are needed. */
+    /** Removals split ranges, so the list may outgrow its limit. */
     private void limitMatches() {
-        int paid = RANGES_PREPAID + chargedRanges * RANGES_PER_CHARGE;
-        if (matches.rangeCount() > paid + RANGES_PREPAID) {
-            scannedUntil = matches.ranges().get(paid).first() - 1;
+        int allowed = RANGES_LISTED + chargedRanges * RANGES_PER_CHARGE;
+        if (matches.rangeCount() > allowed + RANGES_LISTED) {
+            truncate(allowed);
+        }
+    }
+
+    /** The further ranges are scanned again when they are needed. */
+    private void truncate(int ranges) {
+        if (matches.rangeCount() > ranges) {
+            scannedUntil = matches.ranges().get(ranges).first() - 1;
             matches.remove(scannedUntil + 1, Long.MAX_VALUE);
         }
     }
@@ -175,7 +193,7 @@ final class MatchWindow {
     /** Returns false if there is no room for all of them. */
     private boolean tryAdd(SequenceRanges stored) {
         for (int i = 0; i < stored.ranges(); i++) {
-            if (matches.rangeCount() >= RANGES_PREPAID) {
+            if (matches.rangeCount() >= RANGES_LISTED) {
                 return false;
             }
             matches.addAfterSettled(new Range(stored.first(i), stored.last(i), 0, 0, 0));
@@ -204,11 +222,30 @@ final class MatchWindow {
         releaseCharge();
         int extra = isSelecting() ? limits.available() / 2 * RANGES_PER_CHARGE : 0;
         charge(extra);
-        return RANGES_PREPAID + extra;
+        return RANGES_LISTED + extra;
     }
 
     void chargeForList() {
-        charge(matches.rangeCount() - RANGES_PREPAID);
+        charge(matches.rangeCount() - RANGES_LISTED);
+        updateCache();
+    }
+
+    private int paidRanges() {
+        return RANGES_PREPAID + chargedRanges * RANGES_PER_CHARGE;
+    }
+
+    private void updateCache() {
+        cache.put(this, matches.rangeCount() - paidRanges());
+    }
+
+    /** Cannot affect a scan, because the list is empty while one runs. */
+    void dropUnpaid() {
+        truncate(paidRanges());
+    }
+
+    void close() {
+        releaseCharge();
+        cache.remove(this);
     }
 
     void releaseCharge() {

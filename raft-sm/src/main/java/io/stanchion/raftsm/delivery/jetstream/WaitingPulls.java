@@ -38,7 +38,7 @@ final class WaitingPulls implements Receivers {
     private final long member;
     private final JetStreamSink sink;
     private final Supplier<StatusMessage> heartbeat;
-    private final Deque<Pull> pulls = new ArrayDeque<>();
+    private Deque<Pull> pulls = new ArrayDeque<>(0);
     private long demand;
     private long nextTimer = Long.MAX_VALUE;
     private long checkedNanos;
@@ -272,6 +272,7 @@ final class WaitingPulls implements Receivers {
             }
             next = Math.min(next, Math.min(pull.expiresNanos, pull.heartbeatNanos));
         }
+        pulls = new ArrayDeque<>(pulls); // a deque never shrinks
         // A member has one watch, so several requests are polled.
         if (pulls.size() != 1 || !sink.tryWatch(member, pulls.element().inbox, Destination.Reach.READY)) {
             next = Math.min(next, nowNanos + CHECK_NANOS);

@@ -29,12 +29,20 @@ public final class FeatureLevel {
     /** A command of an administrator names the ID of its stream, and apply checks it. */
     public static final int EXPECTED_STREAM_ID = 5;
 
+    /** A JetStream consumer is charged less memory. A new stream is compared only with the streams whose subjects begin like its own. */
+    public static final int MANY_CONSUMERS = 6;
+
     private FeatureLevel() {}
 
     /** The first version of the program that knows each level, from the first level on. */
     private static List<String> versions() {
         return List.of(
-                "0.1.0", "0.1.0 with links", "0.1.0 with JetStream", "0.1.0 with work shares", "0.1.0 with stream IDs");
+                "0.1.0",
+                "0.1.0 with links",
+                "0.1.0 with JetStream",
+                "0.1.0 with work shares",
+                "0.1.0 with stream IDs",
+                "0.1.0 with many consumers");
     }
 
     /** The level that a command needs, if it is not the first one. */
