@@ -66,7 +66,9 @@ public final class SortedSubjectIndex {
         for (int end = 0; end < key.length(); end++) {
             if (end == 0 || key.charAt(end - 1) == '.') {
                 String shorter = key.substring(0, end);
-                positions.subSet(Position.before(shorter), new Position(shorter, Long.MAX_VALUE)).forEach(found -> visitor.accept(found.id));
+                positions
+                        .subSet(Position.before(shorter), new Position(shorter, Long.MAX_VALUE))
+                        .forEach(found -> visitor.accept(found.id));
             }
         }
         within(key, Position.before(key)).forEach(found -> visitor.accept(found.id));

@@ -267,7 +267,8 @@ public final class JetStreamLeader implements JetStreamSink {
 
     @Override
     public boolean tryWatch(long member, Destination destination, Destination.Reach known) {
-        BooleanSupplier isChanged = () -> absent.contains(destination.subject().toStringUtf8()) != (known == Destination.Reach.ABSENT);
+        BooleanSupplier isChanged =
+                () -> absent.contains(destination.subject().toStringUtf8()) != (known == Destination.Reach.ABSENT);
         watches.put(member, isChanged);
         return !isChanged.getAsBoolean();
     }

@@ -18,12 +18,16 @@ final class ManyConsumersTest extends JetStreamConsumerFixture {
     @Test
     void shouldFindAStreamByItsPresentSubjectsOnly() {
         createStream(StreamConfig.Retention.LIMITS);
-        leader.apply(StreamLog.command(StreamCommand.newBuilder().setUpdate(StreamLog.streamConfig().setSubjects(0, "t.a.*"))));
+        leader.apply(StreamLog.command(
+                StreamCommand.newBuilder().setUpdate(StreamLog.streamConfig().setSubjects(0, "t.a.*"))));
 
-        assertThat(log.state().streams().candidatesFor(StreamLog.ACCOUNT, List.of("s.a"))).isEmpty();
-        assertThat(log.state().streams().candidatesFor(StreamLog.ACCOUNT, List.of("t.>"))).hasSize(1);
+        assertThat(log.state().streams().candidatesFor(StreamLog.ACCOUNT, List.of("s.a")))
+                .isEmpty();
+        assertThat(log.state().streams().candidatesFor(StreamLog.ACCOUNT, List.of("t.>")))
+                .hasSize(1);
         log.restart();
-        assertThat(log.state().streams().candidatesFor(StreamLog.ACCOUNT, List.of("t.a.b"))).hasSize(1);
+        assertThat(log.state().streams().candidatesFor(StreamLog.ACCOUNT, List.of("t.a.b")))
+                .hasSize(1);
     }
 
     private void assertNoPolling() {
@@ -36,7 +40,10 @@ final class ManyConsumersTest extends JetStreamConsumerFixture {
     @Test
     void shouldNoticeTheSubscriberOfAPushConsumerWithoutPolling() {
         leader.absent.add("d");
-        create(explicit().setDeliverSubject("d").setAckWaitNanos(1_000_000 * MILLIS).setInactiveThresholdNanos(200_000 * MILLIS));
+        create(explicit()
+                .setDeliverSubject("d")
+                .setAckWaitNanos(1_000_000 * MILLIS)
+                .setInactiveThresholdNanos(200_000 * MILLIS));
         assertNoPolling();
 
         leader.absent.clear();
@@ -45,9 +52,11 @@ final class ManyConsumersTest extends JetStreamConsumerFixture {
 
         leader.absent.add("d");
         after(199_999);
-        assertThat(log.state().streams().usage(StreamLog.ACCOUNT).getConsumers()).isEqualTo(1);
+        assertThat(log.state().streams().usage(StreamLog.ACCOUNT).getConsumers())
+                .isEqualTo(1);
         after(1);
-        assertThat(log.state().streams().usage(StreamLog.ACCOUNT).getConsumers()).isZero();
+        assertThat(log.state().streams().usage(StreamLog.ACCOUNT).getConsumers())
+                .isZero();
     }
 
     @Test
@@ -59,7 +68,8 @@ final class ManyConsumersTest extends JetStreamConsumerFixture {
         leader.absent.add("i");
         after(5_000);
 
-        assertThat(log.state().streams().usage(StreamLog.ACCOUNT).getConsumers()).isZero();
+        assertThat(log.state().streams().usage(StreamLog.ACCOUNT).getConsumers())
+                .isZero();
     }
 
     private long chargeAlsoAfterRestart() {
@@ -77,7 +87,11 @@ final class ManyConsumersTest extends JetStreamConsumerFixture {
     void shouldHaveRoomForAHundredThousandConsumersInAThirdOfFourGigabytes() {
         createStream(StreamConfig.Retention.LIMITS);
         long stream = log.state().budget().bytes();
-        put(explicit().setFilterSubject("s.devices.12345").setMaxDeliver(-1).setMaxAckPending(1_000).setMaxWaiting(512));
+        put(explicit()
+                .setFilterSubject("s.devices.12345")
+                .setMaxDeliver(-1)
+                .setMaxAckPending(1_000)
+                .setMaxWaiting(512));
         assertThat(chargeAlsoAfterRestart() - stream).isGreaterThan(18_000);
 
         raiseLevel();
@@ -111,11 +125,14 @@ final class ManyConsumersTest extends JetStreamConsumerFixture {
     void shouldScanAgainForMatchesThatOtherConsumersHaveEvicted() {
         create(explicit().setFilterSubject("s.c"));
         for (int i = 0; i < 800; i++) {
-            leader.apply(StreamLog.put("D" + i, explicit().setDurableName("D" + i).setFilterSubject("s.d")));
+            leader.apply(
+                    StreamLog.put("D" + i, explicit().setDurableName("D" + i).setFilterSubject("s.d")));
         }
         after(0);
         for (String subject : List.of("s.c", "s.d")) {
-            publish(IntStream.range(0, 60 * 64).mapToObj(i -> i % 64 == 0 ? subject : "s.a").toArray(String[]::new));
+            publish(IntStream.range(0, 60 * 64)
+                    .mapToObj(i -> i % 64 == 0 ? subject : "s.a")
+                    .toArray(String[]::new));
         }
         int scans = leader.scans;
 

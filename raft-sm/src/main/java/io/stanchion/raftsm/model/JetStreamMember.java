@@ -65,8 +65,9 @@ public final class JetStreamMember extends StoredRow {
         } else if (config.getMaxDeliver() > 0 || record.getProgress().getExhaustedCount() > 0) {
             lists = MemoryCost.EXHAUSTED_RANGES_BYTES;
         }
-        return lists + MemoryCost.ofJetStreamMember(
-                record.getName(), record.getRequester().getUser(), config.getSerializedSize(), parts);
+        return lists
+                + MemoryCost.ofJetStreamMember(
+                        record.getName(), record.getRequester().getUser(), config.getSerializedSize(), parts);
     }
 
     /** The charge depends only on the row and the feature level, so a restored replica has the same. */

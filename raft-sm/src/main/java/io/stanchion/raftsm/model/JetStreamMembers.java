@@ -77,8 +77,12 @@ public final class JetStreamMembers implements StreamConsumers {
         JetStreamMember known = byName.get(wanted.getName());
         BudgetOwner owner = JetStreamMember.ownerOf(stream, wanted);
         boolean isOwn = known != null && owner.equals(JetStreamMember.ownerOf(stream, known.record()));
-        long released = known != null && isOwn ? JetStreamMember.costOf(known.record(), featureLevel()) : -ConsumerName.NONE.cost();
-        JetStreamMemberRecord updated = known == null ? wanted : wanted.toBuilder().setProgress(known.record().getProgress()).build();
+        long released = known != null && isOwn
+                ? JetStreamMember.costOf(known.record(), featureLevel())
+                : -ConsumerName.NONE.cost();
+        JetStreamMemberRecord updated = known == null
+                ? wanted
+                : wanted.toBuilder().setProgress(known.record().getProgress()).build();
         long bytes = JetStreamMember.costOf(updated, featureLevel()) - released;
         return bytes <= 0 ? null : state.budget().refusal(owner, bytes);
     }

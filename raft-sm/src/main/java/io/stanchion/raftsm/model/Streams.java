@@ -137,13 +137,19 @@ public final class Streams {
     private static List<String> keysOf(List<String> subjects) {
         return subjects.size() > INDEXED_SUBJECTS_MAX
                 ? List.of("")
-                : subjects.stream().map(ByteString::copyFromUtf8).map(SortedSubjectIndex::keyOf).distinct().toList();
+                : subjects.stream()
+                        .map(ByteString::copyFromUtf8)
+                        .map(SortedSubjectIndex::keyOf)
+                        .distinct()
+                        .toList();
     }
 
     private void addToIndexes(Stream stream) {
         copies.add(stream);
         for (String key : keysOf(stream.config().getSubjectsList())) {
-            bySubject.computeIfAbsent(stream.account(), first -> new SortedSubjectIndex()).add(key, stream.channel().id());
+            bySubject
+                    .computeIfAbsent(stream.account(), first -> new SortedSubjectIndex())
+                    .add(key, stream.channel().id());
         }
     }
 

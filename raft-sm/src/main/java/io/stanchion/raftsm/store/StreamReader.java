@@ -105,8 +105,12 @@ public final class StreamReader {
      */
     public ListPage<StreamInfo> list(String account, String subject, int offset, int limit) {
         List<String> patterns = List.of(subject.isEmpty() ? ">" : subject);
-        List<StreamDescriptor> candidates = locked(() -> state.streams().candidatesFor(account, patterns).stream().map(StreamReader::entryOf).toList());
-        List<StreamDescriptor> found = subject.isEmpty() ? candidates : candidates.stream().filter(overlapping(subject)).toList();
+        List<StreamDescriptor> candidates = locked(() -> state.streams().candidatesFor(account, patterns).stream()
+                .map(StreamReader::entryOf)
+                .toList());
+        List<StreamDescriptor> found = subject.isEmpty()
+                ? candidates
+                : candidates.stream().filter(overlapping(subject)).toList();
         List<StreamInfo> page = locked(() -> found.stream()
                 .skip(Math.max(0, offset))
                 .limit(Math.max(0, limit))

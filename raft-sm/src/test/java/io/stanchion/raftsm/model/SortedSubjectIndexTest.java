@@ -20,7 +20,8 @@ class SortedSubjectIndexTest {
 
     private List<String> find(String pattern) {
         List<String> found = new ArrayList<>();
-        index.forEachOverlapping(SortedSubjectIndex.keyOf(ByteString.copyFromUtf8(pattern)), id -> found.add(patterns.get((int) id)));
+        index.forEachOverlapping(
+                SortedSubjectIndex.keyOf(ByteString.copyFromUtf8(pattern)), id -> found.add(patterns.get((int) id)));
         return found;
     }
 
@@ -39,7 +40,11 @@ class SortedSubjectIndexTest {
         }
 
         for (String pattern : patterns) {
-            assertThat(find(pattern)).as(pattern).containsAll(patterns.stream().filter(other -> Wildcards.overlap(other, pattern)).toList());
+            assertThat(find(pattern))
+                    .as(pattern)
+                    .containsAll(patterns.stream()
+                            .filter(other -> Wildcards.overlap(other, pattern))
+                            .toList());
         }
     }
 }

@@ -203,8 +203,9 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
         if (known == Destination.Reach.CONGESTED || !subject.isLiteral()) {
             return false;
         }
-        watches.add(member, destination.account(), destination.subject()); // before the check, so that no change is missed
-        // A subscriber that exists can become reachable without a change of interest, for example when its node reconnects.
+        // The watch begins before the check, so that no change is missed.
+        watches.add(member, destination.account(), destination.subject());
+        // An existing subscriber can become reachable without a change of interest, as when its node reconnects.
         return known == Destination.Reach.ABSENT
                 ? !context.routers().apply(destination.account()).hasInterest(subject)
                 : reach(member, destination) == known;

@@ -47,7 +47,8 @@ final class SubscriberWatches {
     /** Replaces the watch of a member. The subject has no wildcard. */
     void add(long member, String account, ByteString subject) {
         remove(member);
-        Watch watch = new Watch(byAccount.computeIfAbsent(account, AccountWatches::new), SortedSubjectIndex.keyOf(subject));
+        Watch watch =
+                new Watch(byAccount.computeIfAbsent(account, AccountWatches::new), SortedSubjectIndex.keyOf(subject));
         byMember.put(member, watch);
         watch.watches.add(watch.key, member);
     }

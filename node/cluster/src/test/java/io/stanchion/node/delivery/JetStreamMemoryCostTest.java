@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** As {@link MemoryCostTest}, for streams with the subscriptions of their gateway, and for JetStream consumers. Their scans need a real store. */
 @InSuite(Suite.RESOURCES)
 final class JetStreamMemoryCostTest {
-    private static final long CHARGE_BYTES = 8 << 20;
+    private static final long CHARGE_BYTES = 6 << 20;
 
     /** This many consumers fill the cache of matches, which has a pool of its own. */
     private static final int FULL_LISTS = 710;

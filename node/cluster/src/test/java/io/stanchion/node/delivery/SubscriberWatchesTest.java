@@ -18,7 +18,8 @@ class SubscriberWatchesTest {
     private final Router router = new Router();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final List<Long> notified = new ArrayList<>();
-    private final SubscriberWatches watches = new SubscriberWatches(account -> router, (account, task) -> tasks.add(task), notified::add);
+    private final SubscriberWatches watches =
+            new SubscriberWatches(account -> router, (account, task) -> tasks.add(task), notified::add);
 
     private void watch(long member) {
         watches.add(member, "A", ByteString.copyFromUtf8("d." + member));

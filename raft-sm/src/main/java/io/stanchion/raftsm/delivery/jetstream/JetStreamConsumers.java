@@ -83,7 +83,8 @@ public final class JetStreamConsumers {
         PullMember member = new PullMember(dispatchers, consumer, state.id(), state.pending());
         StreamChangeFanOut ofChannel = followers.computeIfAbsent(
                 consumer.channelId(), id -> new StreamChangeFanOut(sink, state.streamVersion()));
-        JetStreamConsumer demand = new JetStreamConsumer(member, state, isCreated, ofChannel, lists, term, logNanos, sink);
+        JetStreamConsumer demand =
+                new JetStreamConsumer(member, state, isCreated, ofChannel, lists, term, logNanos, sink);
         NavigableMap<String, JetStreamConsumer> ofStream =
                 byChannel.computeIfAbsent(consumer.channelId(), id -> new TreeMap<>());
         ofStream.put(state.record().getName(), demand);
