@@ -19,22 +19,35 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code stanchion bench workload}: heavy but legal work, and what it means for another client. */
+/** {@code stanchion bench workload}: one kind of work, and what it means for another client. */
 @Command(
         name = "workload",
         description = {
-            "Gives a new cluster of three one kind of heavy work, with random payloads.",
+            "Gives a new cluster of three one kind of work, with random payloads.",
             "Reports the rate, the longest pause of a well-behaved client beside it, and the resources of the nodes."
         },
         footerHeading = "%nWorkloads, with the defaults of COUNT and BYTES:%n",
         footer = {
-            "  fill      one publisher fills COUNT channels in turn (200, 4096)",
-            "  large     COUNT publishers of large messages (2, 65536)",
-            "  sync      COUNT publishers that wait for each ack (32, 1024)",
-            "  queue     a queue group of COUNT members with MaxInFlight 1 (8, 64)",
-            "  holes     a subscriber acks every second one of COUNT messages (400000, 16)",
-            "  burst     latency before and after a burst of COUNT publishers (10, 128)",
-            "  overload  new clients connect beside COUNT publishers (300, 1000000)"
+            "NATS Streaming:",
+            "  fill       one publisher fills COUNT channels in turn (200, 4096)",
+            "  large      COUNT publishers of large messages (2, 65536)",
+            "  sync       COUNT publishers that wait for each ack (32, 1024)",
+            "  queue      a queue group of COUNT members with MaxInFlight 1 (8, 64)",
+            "  holes      a subscriber acks every second one of COUNT messages (400000, 16)",
+            "  burst      latency before and after a burst of COUNT publishers (10, 128)",
+            "  overload   new clients connect beside COUNT publishers (300, 1000000)",
+            "Plain NATS, from one node to another:",
+            "  core       COUNT publishers to COUNT subscribers (2, 128)",
+            "  req        COUNT clients that wait for each reply (1, 128)",
+            "JetStream:",
+            "  jobs       COUNT workers fetch one message and wait for the ack (8, 512)",
+            "  sub1       COUNT push consumers with max_ack_pending 1 (1, 128)",
+            "  pull       COUNT workers share a pull consumer (4, 512)",
+            "  kvput      COUNT clients put keys (16, 256)",
+            "  kvget      COUNT clients get keys (16, 256)",
+            "  e2e        publish to delivery at COUNT messages a second (500, 128)",
+            "  subjects   publishes with message IDs to COUNT subjects (10000, 512)",
+            "  consumers  COUNT filtered consumers, and a leader kill (5000, 128)"
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -57,7 +70,7 @@ final class WorkloadCommand implements Callable<Integer> {
     @Option(
             names = "--warm-up",
             paramLabel = "S",
-            description = "Seconds of publishing before a rate is measured (${DEFAULT-VALUE}).")
+            description = "Seconds of work before a rate is measured (${DEFAULT-VALUE}).")
     private int warmUpSeconds = 10;
 
     @Option(names = "--seconds", paramLabel = "S", description = "Seconds per measurement (${DEFAULT-VALUE}).")
@@ -93,7 +106,7 @@ final class WorkloadCommand implements Callable<Integer> {
                 Duration.ofSeconds(seconds));
         out.title(workload + ": " + workload.describe(settings.count()) + ", " + settings.payloadBytes() + " B");
         Path directory = ProcessCluster.newDirectory("stanchion-bench-");
-        try (LoadCluster cluster = LoadCluster.start(directory, directory, 0)) {
+        try (LoadCluster cluster = LoadCluster.start(directory, directory, 0, workload.nodeSettings())) {
             new WorkloadRun(cluster, settings, out).run(workload);
         }
     }

@@ -11,7 +11,6 @@ import io.stanchion.chaos.bench.load.LiveSubscriber;
 import io.stanchion.chaos.bench.load.LoadClient;
 import io.stanchion.chaos.bench.load.LoadCluster;
 import io.stanchion.chaos.bench.load.NodeUsage;
-import io.stanchion.chaos.cluster.ClusterException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +24,6 @@ import org.HdrHistogram.Histogram;
 
 /** Runs one {@link Workload} beside a {@link Bystander}, and prints the results. Clients are spread over the nodes. */
 final class WorkloadRun {
-    private static final Duration SET_UP_LIMIT = Duration.ofMinutes(10);
     private static final int LARGE_WINDOW = 64;
     private static final int QUEUE_MESSAGES = 300_000;
     private static final int QUEUE_BYTES_MAX = 256 << 20;
@@ -47,10 +45,13 @@ final class WorkloadRun {
         this.out = out;
     }
 
-    void run(Workload workload) throws InterruptedException {
+    void run(Workload workload) throws IOException, InterruptedException {
         cluster.run(1, bystander);
-        await("the bystander to connect", bystander::hasMadeTrip);
+        cluster.awaitSetUp("the bystander to connect", bystander::hasMadeTrip);
         bystander.takeLongestMillis(); // its first trip loads classes
+        OperationMeter meter = new OperationMeter(cluster, settings, bystander, out);
+        PlainNatsLoad plain = new PlainNatsLoad(cluster, settings, meter);
+        JetStreamLoad jetStream = new JetStreamLoad(cluster, settings, meter, workload.toString());
         switch (workload) {
             case FILL -> fill();
             case LARGE -> publishWithWindow(LARGE_WINDOW);
@@ -59,20 +60,34 @@ final class WorkloadRun {
             case HOLES -> scatteredAcks();
             case BURST -> burst();
             case OVERLOAD -> overload();
+            case CORE -> plain.fanOut();
+            case REQ -> plain.requests();
+            case JOBS -> jetStream.workQueue();
+            case SUB1 -> jetStream.pushOneAtATime();
+            case PULL -> jetStream.sharedPull();
+            case KVPUT -> jetStream.putKeys();
+            case KVGET -> jetStream.getKeys();
+            case E2E -> jetStream.publishToDelivery();
+            case SUBJECTS -> jetStream.manySubjects();
+            case CONSUMERS -> jetStream.manyConsumers(out);
         }
         out.row("longest pause of another client", BenchTable.millis(bystander.takeLongestMillis()));
         out.row("errors", cluster.errors().isEmpty() ? "0" : cluster.errors().toString());
         double payloadBytes = (double) acknowledged() * settings.payloadBytes();
         for (NodeUsage node : cluster.sample()) {
+            String written = payloadBytes == 0
+                    ? ""
+                    : String.format(Locale.ROOT, ", %.1f bytes written per payload byte", node.writtenBytes() / payloadBytes);
             out.row(
                     "node " + node.id() + " (" + node.state() + ")",
                     String.format(
                             Locale.ROOT,
-                            "%d MiB resident, longest GC %.0f ms, %.1f bytes written per payload byte",
+                            "%d MiB resident, longest GC %.0f ms%s",
                             node.residentBytes() >> 20,
                             node.longestGcMillis(),
-                            node.writtenBytes() / payloadBytes));
+                            written));
         }
+        cluster.closeClients();
     }
 
     private void fill() throws InterruptedException {
@@ -115,7 +130,7 @@ final class WorkloadRun {
         List<AckLedger> channel = AckLedger.of("latency", 1);
         LiveSubscriber subscriber = new LiveSubscriber(channel);
         cluster.run(2, subscriber);
-        await("the subscription", subscriber::isSubscribed);
+        cluster.awaitSetUp("the subscription", subscriber::isSubscribed);
         AsyncPublisher paced = newPublisher(channel, wideWindow());
         paced.setRate(LATENCY_RATE);
         cluster.run(0, paced);
@@ -181,7 +196,7 @@ final class WorkloadRun {
     }
 
     private void awaitPublishers() throws InterruptedException {
-        await("the publishers to finish", () -> publishing.stream().allMatch(ClientLoop::isDone));
+        cluster.awaitSetUp("the publishers to finish", () -> publishing.stream().allMatch(ClientLoop::isDone));
     }
 
     private static SubscriptionRequest.Builder durable(String channel) {
@@ -220,14 +235,7 @@ final class WorkloadRun {
         return AsyncPublisher.wideWindow(settings.payloadBytes());
     }
 
-    private void await(String what, BooleanSupplier condition) throws InterruptedException {
-        if (!LoadCluster.await(SET_UP_LIMIT, condition)) {
-            throw new ClusterException(
-                    "waited " + SET_UP_LIMIT.toMinutes() + " minutes for " + what + "; errors: " + cluster.errors());
-        }
-    }
-
-    private static double secondsSince(long startNanos) {
+    static double secondsSince(long startNanos) {
         return (System.nanoTime() - startNanos) / 1e9;
     }
 }

@@ -2,23 +2,46 @@ package io.stanchion.chaos.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.chaos.bench.load.LoadCluster;
+import io.stanchion.chaos.cluster.ProcessCluster;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** The heavy workloads and the sizing run, at a tiny size. */
+/** The workloads and the sizing run, at a tiny size. */
 @InSuite(Suite.OPERATIONS)
 class BenchIT {
-    @Test
-    void shouldRunEveryWorkload() {
-        String output = bench("workload", "--count", "4", "--size", "1024", "--warm-up", "0", "--seconds", "1");
+    private static final EnumSet<Workload> STREAMING = EnumSet.range(Workload.FILL, Workload.OVERLOAD);
 
-        for (Workload workload : Workload.values()) {
+    @Test
+    void shouldRunEveryWorkloadOfPlainNatsAndJetStream() throws Exception {
+        WorkloadRun.Settings settings = new WorkloadRun.Settings(4, 128, Duration.ZERO, Duration.ofSeconds(1));
+        Path directory = ProcessCluster.newDirectory("stanchion-bench-");
+        // They share one cluster to save time. Only the last one kills a node.
+        try (LoadCluster cluster = LoadCluster.start(directory, directory, 0, Workload.JOBS.nodeSettings())) {
+            for (Workload workload : EnumSet.complementOf(STREAMING)) {
+                assertThat(cluster.errors()).as("before " + workload).isEmpty();
+                StringWriter output = new StringWriter();
+
+                new WorkloadRun(cluster, settings, new BenchTable(new PrintWriter(output))).run(workload);
+
+                assertThat(output.toString()).as(workload.toString()).contains(" /s").doesNotContain("NaN", "Infinity", "JetStream refused");
+            }
+        }
+    }
+
+    @Test
+    void shouldRunEveryWorkloadOfStreaming() {
+        for (Workload workload : STREAMING) {
+            String output = bench("workload", workload.toString(), "--count", "4", "--size", "1024", "--warm-up", "0", "--seconds", "1");
+
             assertThat(output).contains(workload + ": " + workload.describe(4));
         }
     }

@@ -199,6 +199,24 @@ public final class LoadClient implements AutoCloseable {
         checkOpen();
     }
 
+    /** For plain NATS and JetStream on the same connection. */
+    public LoadInbox openInbox() throws IOException {
+        return LoadInbox.open(nats, newInbox());
+    }
+
+    /** Subscribes with plain NATS. Answers each request with its own payload, and runs the callback for each other message. */
+    public void echo(String subject, Runnable onMessage) throws IOException {
+        nats.subscribe(subject, (reply, payload) -> {
+            if (reply.isEmpty()) {
+                onMessage.run();
+            } else {
+                nats.publish(reply, "", "", ByteString.copyFrom(payload));
+                nats.flush();
+            }
+        });
+        nats.flush();
+    }
+
     private String newInbox() {
         return "_INBOX." + clientId + "." + lastId.incrementAndGet();
     }

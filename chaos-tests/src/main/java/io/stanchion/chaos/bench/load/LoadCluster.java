@@ -24,6 +24,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class LoadCluster implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
+    private static final Duration SET_UP_LIMIT = Duration.ofMinutes(10);
     private static final Duration POLL = Duration.ofMillis(100);
     private static final int ERROR_TEXTS_MAX = 20;
 
@@ -51,6 +52,11 @@ public final class LoadCluster implements AutoCloseable {
      * @throws ClusterException if a node does not start
      */
     public static LoadCluster start(Path data, Path logs, long channelBytesMax) throws IOException {
+        return start(data, logs, channelBytesMax, "");
+    }
+
+    /** @param settings further lines for the configuration of each node */
+    public static LoadCluster start(Path data, Path logs, long channelBytesMax, String settings) throws IOException {
         String options = System.getenv().getOrDefault("STANCHION_JAVA_OPTS", "") + " " + GcLog.jvmOption(logs);
         ProcessCluster processes = new ProcessCluster(ClusterPlan.ofSize(data, 3)
                 .withStreamingSettings("store_limits { max_channels: 0, max_subs: 0, max_msgs: 0, max_bytes: "
@@ -58,6 +64,7 @@ public final class LoadCluster implements AutoCloseable {
                 .withEnvironment(Map.of("STANCHION_JAVA_OPTS", options)));
         try {
             for (NodeProcess node : processes.nodes()) {
+                node.changeConfiguration(text -> text + settings);
                 Files.createSymbolicLink(node.logFile(), logs.toAbsolutePath().resolve("node-" + node.id() + ".log"));
             }
             processes.startAll();
@@ -101,6 +108,16 @@ public final class LoadCluster implements AutoCloseable {
         return samplers.stream().map(NodeSampler::sample).toList();
     }
 
+    /** The CPU time of all nodes since the start. */
+    public double cpuSeconds() {
+        return samplers.stream().mapToDouble(NodeSampler::readCpuSeconds).sum();
+    }
+
+    /** Stops all clients that {@link #run} has started. */
+    public void closeClients() {
+        clients.forEach(ClientLoop::close);
+    }
+
     public synchronized void countError(Throwable error) {
         String text = Objects.requireNonNullElse(error.getMessage(), error.toString());
         errors.merge(
@@ -125,6 +142,14 @@ public final class LoadCluster implements AutoCloseable {
         return true;
     }
 
+    /** @throws ClusterException if a step of the preparation does not end */
+    public void awaitSetUp(String what, BooleanSupplier condition) throws InterruptedException {
+        if (!await(SET_UP_LIMIT, condition)) {
+            throw new ClusterException(
+                    "waited " + SET_UP_LIMIT.toMinutes() + " minutes for " + what + "; errors: " + errors());
+        }
+    }
+
     /** Lets the clients work. */
     public static void pass(Duration time) throws InterruptedException {
         TimeUnit.NANOSECONDS.sleep(time.toNanos());
@@ -132,7 +157,7 @@ public final class LoadCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        clients.forEach(ClientLoop::close);
+        closeClients();
         processes.close();
     }
 }

@@ -2,6 +2,7 @@ package io.stanchion.chaos.bench.load;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import java.io.BufferedInputStream;
@@ -23,7 +24,7 @@ final class NatsSocket implements AutoCloseable {
     /** The server sends a heartbeat to each session every 30 seconds. */
     private static final int SILENCE_MILLIS = 120_000;
 
-    /** Called on the reading thread. What it writes is flushed when no more input is buffered. */
+    /** Called on the reading thread, without the headers of the message. What it writes is flushed when no more input is buffered. */
     interface Handler {
         void onMessage(String reply, byte[] payload) throws IOException;
     }
@@ -52,7 +53,7 @@ final class NatsSocket implements AutoCloseable {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(SILENCE_MILLIS);
             NatsSocket nats = new NatsSocket(socket);
-            nats.writeLine("CONNECT {\"verbose\":false,\"pedantic\":false,\"lang\":\"bench\",\"version\":\"1\"}");
+            nats.writeLine("CONNECT {\"verbose\":false,\"headers\":true,\"lang\":\"bench\",\"version\":\"1\"}");
             nats.reader.setDaemon(true);
             nats.reader.start();
             return nats;
@@ -79,6 +80,20 @@ final class NatsSocket implements AutoCloseable {
     synchronized void publish(String subject, String reply, MessageLite payload) throws IOException {
         writeLine("PUB " + subject + (reply.isEmpty() ? "" : " ") + reply + " " + payload.getSerializedSize());
         payload.writeTo(out);
+        writeLine("");
+    }
+
+    /** @param header one line; empty for none */
+    synchronized void publish(String subject, String reply, String header, ByteString payload) throws IOException {
+        String subjects = reply.isEmpty() ? subject : subject + " " + reply;
+        if (header.isEmpty()) {
+            writeLine("PUB " + subjects + " " + payload.size());
+        } else {
+            byte[] block = ("NATS/1.0\r\n" + header + "\r\n\r\n").getBytes(US_ASCII);
+            writeLine("HPUB " + subjects + " " + block.length + " " + (block.length + payload.size()));
+            out.writeRawBytes(block);
+        }
+        out.writeRawBytes(payload);
         writeLine("");
     }
 
@@ -120,12 +135,15 @@ final class NatsSocket implements AutoCloseable {
     }
 
     private void onLine(String line) throws IOException {
-        if (line.startsWith("MSG ")) {
-            String[] words = line.split(" ", -1); // MSG subject sid [reply] size
-            byte[] payload = in.readPayload(Integer.parseInt(words[words.length - 1]));
+        boolean hasHeaders = line.startsWith("HMSG ");
+        if (hasHeaders || line.startsWith("MSG ")) {
+            String[] words = line.split(" ", -1); // MSG subject sid [reply] [header size] size
+            int headerBytes = hasHeaders ? Integer.parseInt(words[words.length - 2]) : 0;
+            in.skipNBytes(headerBytes);
+            byte[] payload = in.readPayload(Integer.parseInt(words[words.length - 1]) - headerBytes);
             Handler handler = handlers.get(Integer.valueOf(words[2]));
             if (handler != null) {
-                handler.onMessage(words.length > 4 ? words[3] : "", payload);
+                handler.onMessage(words.length > (hasHeaders ? 5 : 4) ? words[3] : "", payload);
             }
         } else if (line.equals("PING")) {
             writeLine("PONG");

@@ -33,13 +33,19 @@ final class NodeSampler {
         this.writes = new FileWrites(pid);
     }
 
-    synchronized NodeUsage sample() {
+    /** Since the cluster was started. */
+    synchronized double readCpuSeconds() {
         if (node.pid() != pid) {
             onRestart();
         }
         ProcessHandle.of(pid)
                 .flatMap(process -> process.info().totalCpuDuration())
                 .ifPresent(time -> cpuSeconds = time.toMillis() / 1000.0);
+        return earlierCpuSeconds + cpuSeconds;
+    }
+
+    synchronized NodeUsage sample() {
+        double totalCpuSeconds = readCpuSeconds(); // also notices a restart
         double longestGcMillis = gc.readLongestPauseMillis();
         JsonNode server = node.monitor().tryServer();
         if (server != null) {
@@ -54,7 +60,7 @@ final class NodeSampler {
                 longestGcMillis,
                 diskBytes(node.dataDirectory()),
                 earlierWrittenBytes + writes.bytes(),
-                earlierCpuSeconds + cpuSeconds);
+                totalCpuSeconds);
     }
 
     private void onRestart() {

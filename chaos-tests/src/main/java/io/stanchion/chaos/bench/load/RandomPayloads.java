@@ -65,7 +65,7 @@ public final class RandomPayloads {
     }
 
     /** The time since an intact payload was created. */
-    static long ageNanos(ByteString payload) {
+    public static long ageNanos(ByteString payload) {
         ByteBuffer header = header(payload);
         return System.nanoTime() - (header.getLong(TIME_AT) ^ NOISE.getLong(header.getInt(0) + TIME_AT));
     }
