@@ -32,7 +32,7 @@ public record ConsumerStatus(
             if (members >= MEMBERS_PER_STEP) {
                 break;
             }
-            if (consumer.members().size() > 1 || !consumer.members().get(0).pulls()) {
+            if (consumer.members().size() > 1 || consumer.members().get(0) instanceof PushMember) {
                 found.add(of(consumer));
                 members += consumer.members().size();
             }
@@ -61,7 +61,7 @@ public record ConsumerStatus(
                 channel.last,
                 Math.max(oldest, channel.first),
                 channel.last + 1 - next - channel.deleted.from(next).size() + pending,
-                consumer.subscriptions().stream().map(MemberStatus::of).toList());
+                PushMember.allOf(consumer).stream().map(MemberStatus::of).toList());
     }
 
     /**

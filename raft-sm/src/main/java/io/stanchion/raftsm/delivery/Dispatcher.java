@@ -36,6 +36,7 @@ final class Dispatcher {
     final ExhaustedMessages exhausted;
     final UnreportedChanges changes = new UnreportedChanges();
     final SubscriberPrefetch prefetch;
+    final List<DispatchListener> listeners = new ArrayList<>(0);
 
     /** Null for a plain subscription. */
     final @Nullable GroupPrefetch group;
@@ -102,14 +103,6 @@ final class Dispatcher {
         return members;
     }
 
-    /** A copy of the members that are subscriptions. */
-    List<PushMember> subscriptions() {
-        return members.stream()
-                .filter(PushMember.class::isInstance)
-                .map(PushMember.class::cast)
-                .toList();
-    }
-
     /** On the log's clock. */
     long nowNanos() {
         return logNanos.getAsLong();
@@ -135,24 +128,23 @@ final class Dispatcher {
             }
             EligibleMembers selection = EligibleMembers.among(members);
             Member member = selection.best != null ? selection.best : selection.bestOfFailed;
-            if (member == null || member.pulls()) {
-                break; // no started member has credit, or the best one takes its messages itself
+            if (member == null) {
+                break; // no started member has credit
             }
             if (run == 0) {
                 run = rangeLimits.runLength(Math.min(selection.totalCredit, lastDeliverable() - next + 1));
             }
             long count = selection.membersWithCredit == 1 ? member.credit() : Math.min(run, member.credit());
             long last = Math.min(lastOfRange(next), next + count - 1);
-            lastSent = last;
-            rotate(member);
-            member.deliver(deliveredNow(member, next, last, next <= maybeDeliveredUntil() ? 1 : 0));
+            if (!member.tryAssign(deliveredNow(member, next, last, next <= maybeDeliveredUntil() ? 1 : 0))) {
+                break;
+            }
             next = nextNew();
         }
         boolean isAnyLeft = next <= lastDeliverable() && rangeLimits.available() > 0;
         if (group != null && !isAnyLeft && !isBlockedOnReservation()) {
             group.recallIfAnyIdle();
         }
-        members.forEach(Member::onDispatched);
         return hasChanged || lastSent > before;
     }
 
@@ -166,10 +158,9 @@ final class Dispatcher {
         return channel.nextStored(lastSent);
     }
 
-    /** The last message that is both stored and reserved. A pull member that is alone reserves consumer sequences instead. */
+    /** The last message that is both stored and reserved. */
     long lastDeliverable() {
-        long last = channel.lastOfRun(nextNew());
-        return members.size() == 1 && members.get(0).pulls() ? last : Math.min(last, reservation.last());
+        return Math.min(channel.lastOfRun(nextNew()), reservation.last());
     }
 
     /** Moves the consumer's position to this sequence. */
@@ -206,9 +197,9 @@ final class Dispatcher {
         return Math.max(maybeDeliveredUntil, prefetch.maybeDeliveredUntil());
     }
 
-    /** Moves the member at the head to the end, for round robin. A pull member may wait there for ever, so it is passed. */
+    /** Moves the member at the head to the end, for round robin. A member that is no candidate may wait there for ever, so it is passed. */
     void rotate(Member chosen) {
-        int head = members.get(0).pulls() && members.get(0) != chosen ? 1 : 0;
+        int head = members.get(0) == chosen || members.get(0).isCandidate() ? 0 : 1;
         if (members.size() > 1 && members.get(head) == chosen) {
             members.add(members.remove(head));
         }
@@ -385,6 +376,7 @@ final class Dispatcher {
                 .setReservedSequence(Math.max(lastPossiblyDelivered(), nextReservedSequence()));
         SequenceRanges covered = changes.moveTo(report);
         members.forEach(member -> member.addTo(report, covered));
+        listeners.forEach(listener -> listener.addTo(report));
         if (group != null) {
             report.addAllUndelivered(group.undelivered().toPairs());
         }
@@ -422,17 +414,17 @@ final class Dispatcher {
         if (!isOffline()) {
             reservation.extendTo(report.getReservedSequence());
         }
-        members.forEach(member -> member.onReported(report));
+        listeners.forEach(listener -> listener.onReported(report));
     }
 
     /** Called when this report will never be in the log. */
     void onReportLost(ConsumerProgress report) {
         changes.addLost(report);
-        members.forEach(member -> member.onReportLost(report));
+        listeners.forEach(listener -> listener.onReportLost(report));
     }
 
     /** Whether the next leader would flag more messages than necessary, if this consumer stays idle. */
     boolean isOverReserved() {
-        return reservation.isOverReserved() || members.stream().anyMatch(Member::isOverReserved);
+        return reservation.isOverReserved() || listeners.stream().anyMatch(DispatchListener::isOverReserved);
     }
 }

@@ -103,7 +103,7 @@ public final class Dispatchers {
             if (consumer.dropTrimmed()) {
                 dirtyConsumers.add(consumer); // the log still has them as pending
             }
-            for (PushMember member : consumer.subscriptions()) {
+            for (PushMember member : PushMember.allOf(consumer)) {
                 takeOver(consumer, member, deliveredUntilNanos);
             }
         }
@@ -220,7 +220,7 @@ public final class Dispatchers {
         }
         restore(moved);
         Dispatcher consumer = consumer(moved.consumer());
-        for (PushMember member : consumer.subscriptions()) {
+        for (PushMember member : PushMember.allOf(consumer)) {
             member.acks.begin(logNanos.getAsLong());
             member.armTimer();
         }
@@ -247,7 +247,7 @@ public final class Dispatchers {
 
     /** Forgets a consumer that is gone with all its members. */
     private void end(Dispatcher consumer) {
-        consumer.subscriptions().forEach(member -> {
+        PushMember.allOf(consumer).forEach(member -> {
             members.remove(member.id());
             ackInboxes.onMemberLeft(member);
             member.abandonPrefetch();
@@ -333,7 +333,7 @@ public final class Dispatchers {
         dirtyConsumers.add(consumer);
         if (isActive) {
             if (hasChanged) {
-                consumer.subscriptions().forEach(PushMember::deliverUnsent);
+                PushMember.allOf(consumer).forEach(PushMember::deliverUnsent);
             }
             deliverNew(consumer);
         } else {
@@ -384,6 +384,11 @@ public final class Dispatchers {
     }
 
     void deliverNew(Dispatcher consumer) {
+        assignNew(consumer);
+        consumer.listeners.forEach(DispatchListener::onChanged);
+    }
+
+    void assignNew(Dispatcher consumer) {
         boolean isMoved = consumer.deliverNew();
         if (consumer.isBlockedOnReservation()) {
             consumer.markBlockedOnReservation();

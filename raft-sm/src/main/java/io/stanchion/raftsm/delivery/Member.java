@@ -28,17 +28,12 @@ abstract sealed class Member permits PushMember, PullMember {
     /** The client session that owns it; 0 if it is offline. */
     abstract long session();
 
-    /** Whether it takes new messages itself. Otherwise the dispatcher assigns them. */
-    boolean pulls() {
-        return this instanceof PullMember;
-    }
-
     /** Whether it can be sent messages. */
     abstract boolean isStarted();
 
-    /** Whether it can be chosen for messages of other members. Nobody may ever ask a pull member that has no credit. */
+    /** Whether it can be chosen for messages of other members. */
     boolean isCandidate() {
-        return !pulls() || credit() > 0;
+        return true;
     }
 
     abstract boolean hasFailedHeartbeat();
@@ -48,6 +43,9 @@ abstract sealed class Member permits PushMember, PullMember {
 
     /** The ack deadline of a message that is assigned to it at this time. */
     abstract long deadline(long nowNanos);
+
+    /** Offers the next new messages. Returns false if it takes them later; no other member gets them until then. */
+    abstract boolean tryAssign(Range range);
 
     /** Makes these messages pending here, and has them sent. */
     abstract void deliver(Range range);
@@ -59,18 +57,6 @@ abstract sealed class Member permits PushMember, PullMember {
 
     /** Exchanges pending messages with other members, before new messages are assigned. Returns whether there were any. */
     boolean handOver() {
-        return false;
-    }
-
-    /** The dispatcher has assigned all new messages that it can. */
-    void onDispatched() {}
-
-    void onReported(ConsumerProgress report) {}
-
-    void onReportLost(ConsumerProgress report) {}
-
-    /** Whether it has a reservation of its own that another report should shrink. */
-    boolean isOverReserved() {
         return false;
     }
 

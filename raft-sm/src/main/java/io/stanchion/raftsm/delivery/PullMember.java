@@ -1,6 +1,5 @@
 package io.stanchion.raftsm.delivery;
 
-import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
@@ -26,7 +25,7 @@ public final class PullMember extends Member {
     private @Nullable Demand demand;
 
     /** What the clients of the member ask for. */
-    public interface Demand {
+    public interface Demand extends DispatchListener {
         /** How many new messages the clients would take now. */
         long credit();
 
@@ -39,20 +38,8 @@ public final class PullMember extends Member {
         /** Removes and returns the pending messages that are due for a redelivery. */
         List<Range> takeDue();
 
-        /** The stream, the position or the reservation may have changed. */
-        void onChanged();
-
         /** Takes over messages of another member. They are delivered when a client asks. */
         void takeOver(Range range);
-
-        void addTo(ConsumerProgress.Builder report);
-
-        void onReported(ConsumerProgress report);
-
-        void onReportLost(ConsumerProgress report);
-
-        /** Whether another report should shrink a reservation once the clients are idle. */
-        boolean isOverReserved();
     }
 
     /** Adds the member to its consumer. The caller calls {@link #serve} next. */
@@ -67,6 +54,7 @@ public final class PullMember extends Member {
 
     public void serve(Demand served) {
         demand = served;
+        consumer.listeners.add(served);
     }
 
     private Demand demand() {
@@ -76,6 +64,7 @@ public final class PullMember extends Member {
     /** Removes the member. Other members take over its pending messages; without any, the consumer is gone. */
     public void leave() {
         all.countWithoutSubscriptions(isShared() ? 0 : -1);
+        consumer.listeners.remove(demand());
         all.removeMember(this, false);
     }
 
@@ -120,10 +109,10 @@ public final class PullMember extends Member {
 
     /** Beside other members, this one gets an equal part of the new messages when it is the best. */
     public long lastDeliverable() {
-        long last = consumer.lastDeliverable();
         if (!isShared()) {
-            return last;
+            return consumer.channel().lastOfRun(consumer.nextNew());
         }
+        long last = consumer.lastDeliverable();
         EligibleMembers selection = EligibleMembers.among(consumer.members());
         return selection.best != this
                 ? position()
@@ -147,9 +136,21 @@ public final class PullMember extends Member {
         return false;
     }
 
+    /** Without credit, no client may ever ask for the messages. */
+    @Override
+    boolean isCandidate() {
+        return demand().credit() > 0;
+    }
+
+    /** Alone, it needs no share of the messages, and reserves only consumer sequences. */
     @Override
     long credit() {
-        return demand().credit();
+        return isShared() ? demand().credit() : 0;
+    }
+
+    @Override
+    boolean tryAssign(Range range) {
+        return false;
     }
 
     /** Assigned messages are due at once. Their ack wait begins when a client takes them. */
@@ -161,32 +162,6 @@ public final class PullMember extends Member {
     @Override
     void deliver(Range range) {
         demand().takeOver(range);
-    }
-
-    @Override
-    void onDispatched() {
-        demand().onChanged();
-    }
-
-    @Override
-    void addTo(ConsumerProgress.Builder report, SequenceRanges covered) {
-        super.addTo(report, covered);
-        demand().addTo(report);
-    }
-
-    @Override
-    void onReported(ConsumerProgress report) {
-        demand().onReported(report);
-    }
-
-    @Override
-    void onReportLost(ConsumerProgress report) {
-        demand().onReportLost(report);
-    }
-
-    @Override
-    boolean isOverReserved() {
-        return demand().isOverReserved();
     }
 
     // Durables of NATS Streaming
@@ -297,9 +272,16 @@ public final class PullMember extends Member {
         }
     }
 
-    /** Lets the dispatcher drop deleted messages and serve the other members. {@link Demand#onChanged} follows. */
+    /** Lets the dispatcher drop deleted messages and serve the other members. {@link DispatchListener#onChanged} follows. */
     public void dispatch() {
         all.deliverNew(consumer);
+    }
+
+    /** Lets the subscriptions take their share, after a request or a turn of this member. */
+    public void serveOthers() {
+        if (isShared()) {
+            all.assignNew(consumer);
+        }
     }
 
     /** The last sequence that an earlier leader may have delivered after its last report. */

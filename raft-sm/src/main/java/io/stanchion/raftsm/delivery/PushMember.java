@@ -35,6 +35,14 @@ final class PushMember extends Member {
         acks.restore(this, consumer.nowNanos());
     }
 
+    /** A copy of the subscriptions among the members of a consumer. */
+    static List<PushMember> allOf(Dispatcher consumer) {
+        return consumer.members().stream()
+                .filter(PushMember.class::isInstance)
+                .map(PushMember.class::cast)
+                .toList();
+    }
+
     @Override
     long id() {
         return state.id();
@@ -74,6 +82,14 @@ final class PushMember extends Member {
     long deadline(long nowNanos) {
         long exact = nowNanos + state.ackWaitNanos();
         return Math.floorDiv(exact + DEADLINE_STEP_NANOS - 1, DEADLINE_STEP_NANOS) * DEADLINE_STEP_NANOS;
+    }
+
+    @Override
+    boolean tryAssign(Range range) {
+        consumer.advance(range.last());
+        consumer.rotate(this);
+        deliver(range);
+        return true;
     }
 
     @Override

@@ -351,11 +351,8 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     /** Decides on the next turn. The dispatcher takes part only if subscriptions compete for the messages. */
     private void proceed() {
-        if (member.isShared()) {
-            member.dispatch();
-        } else {
-            onChanged();
-        }
+        member.serveOthers();
+        onChanged();
     }
 
     void onTimer() {
