@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class CommitIndexPacer {
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long NO_INDEX = Long.MAX_VALUE;
 
     private enum State {
         /** Nothing is scheduled. */
@@ -24,6 +25,9 @@ final class CommitIndexPacer {
     private long dueAt;
     private long piggybackedAt;
 
+    /** A client waits until the follower has applied this committed entry. */
+    private long awaitedIndex = NO_INDEX;
+
     CommitIndexPacer(long now) {
         piggybackedAt = now;
     }
@@ -34,6 +38,20 @@ final class CommitIndexPacer {
             return false;
         }
         piggybackedAt = now;
+        return true;
+    }
+
+    /** A client waits until the follower has applied this committed entry. */
+    void expedite(long index) {
+        awaitedIndex = index;
+    }
+
+    /** Returns true, once, when the follower has stored the awaited entry. Before that, it could not use the commit index. */
+    boolean tryExpeditedHeartbeat(long matchIndex) {
+        if (matchIndex < awaitedIndex) {
+            return false;
+        }
+        awaitedIndex = NO_INDEX;
         return true;
     }
 

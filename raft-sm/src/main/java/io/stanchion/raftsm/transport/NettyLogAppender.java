@@ -88,11 +88,23 @@ final class NettyLogAppender extends CorrectedLogAppender {
 
     private void wake() {
         if (woken.compareAndSet(false, true)) {
-            try {
-                link.loop().execute(this::runIteration);
-            } catch (RejectedExecutionException e) {
-                log.debug("{} ends, because this server is stopping", this);
-            }
+            execute(this::runIteration);
+        }
+    }
+
+    /** Any thread. Sends the present commit index without the usual delay. */
+    void announceCommit() {
+        execute(() -> {
+            notices.expedite(getRaftLog().getLastCommittedIndex());
+            runIteration();
+        });
+    }
+
+    private void execute(Runnable task) {
+        try {
+            link.loop().execute(task);
+        } catch (RejectedExecutionException e) {
+            log.debug("{} ends, because this server is stopping", this);
         }
     }
 
@@ -359,9 +371,9 @@ final class NettyLogAppender extends CorrectedLogAppender {
 
     // Time
 
-    /** Whether the follower lacks the latest commit index, and no request in flight can carry it. */
+    /** Whether the follower lacks the latest commit index, and either a client waits for it or no request in flight can carry it. */
     private boolean isCommitNoticeDue(long now) {
-        return notices.tryHeartbeat(progress, now)
+        return (notices.tryExpeditedHeartbeat(getFollower().getMatchIndex()) || notices.tryHeartbeat(progress, now))
                 && getRaftLog().getLastCommittedIndex() > getFollower().getCommitIndex();
     }
 

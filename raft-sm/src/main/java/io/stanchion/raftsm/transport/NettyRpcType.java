@@ -49,6 +49,11 @@ public final class NettyRpcType implements RpcType {
         return ((RaftRpc) server.getServerRpc()).submit(request);
     }
 
+    /** A leader sends its commit index to the followers without the usual delay. */
+    public static void announceCommit(RaftServer server) {
+        ((RaftRpc) server.getServerRpc()).announceCommit();
+    }
+
     /** Whether a majority of the voters has accepted this leader in requests that were sent after the given {@link System#nanoTime}. */
     public static boolean isConfirmedAfter(RaftServer.Division leader, long nanos) {
         LeaseConfirmations replies = ((RaftRpc) leader.getRaftServer().getServerRpc()).confirmations();
@@ -86,13 +91,15 @@ public final class NettyRpcType implements RpcType {
         @Override
         public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
             RaftRpc rpc = (RaftRpc) server.getRaftServer().getServerRpc();
-            return new NettyLogAppender(
+            NettyLogAppender appender = new NettyLogAppender(
                     server,
                     leader,
                     follower,
                     rpc.link(follower.getPeer()),
                     rpc.newReader(server.getRaftLog()),
                     rpc.confirmations());
+            rpc.register(appender);
+            return appender;
         }
     }
 }

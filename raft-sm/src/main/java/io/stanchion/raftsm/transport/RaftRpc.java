@@ -103,6 +103,7 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
     private final Bootstrap connections;
     private final RaftRequestHandler raftRequestHandler;
     private final Map<RaftPeerId, RaftPeerClient> links = new ConcurrentHashMap<>();
+    private final Map<RaftPeerId, NettyLogAppender> appenders = new ConcurrentHashMap<>();
     private final LeaseConfirmations confirmations = new LeaseConfirmations();
 
     /** All open connections. After it was closed, it closes new ones at once. */
@@ -186,6 +187,15 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
 
     LeaseConfirmations confirmations() {
         return confirmations;
+    }
+
+    /** Replaces the earlier appender for the same follower. */
+    void register(NettyLogAppender appender) {
+        appenders.put(appender.getFollowerId(), appender);
+    }
+
+    void announceCommit() {
+        appenders.values().stream().filter(NettyLogAppender::isRunning).forEach(NettyLogAppender::announceCommit);
     }
 
     LogReader newReader(RaftLog log) {

@@ -42,4 +42,15 @@ class CommitIndexPacerTest {
         assertThat(notices.tryHeartbeat(progress, 10 * MILLI)).isFalse();
         assertThat(notices.nanosUntilDue(10 * MILLI)).isEqualTo(10 * MILLI);
     }
+
+    @Test
+    void shouldSendAnAwaitedCommitIndexOnceAsSoonAsTheFollowerHasTheEntry() {
+        CommitIndexPacer awaited = new CommitIndexPacer(0);
+        assertThat(awaited.tryExpeditedHeartbeat(499)).isFalse();
+
+        awaited.expedite(500);
+        assertThat(awaited.tryExpeditedHeartbeat(499)).isFalse();
+        assertThat(awaited.tryExpeditedHeartbeat(500)).isTrue();
+        assertThat(awaited.tryExpeditedHeartbeat(501)).isFalse();
+    }
 }

@@ -48,6 +48,7 @@ final class FollowerApplyBarriers {
         synchronized (this) {
             barriers.add(barrier);
         }
+        context.announceCommit().run();
         LeaderFrame question =
                 LeaderFrame.newBuilder().setAwaitIndex(barrier.index).build();
         peers.forEach(peer -> context.mesh().send(peer, question));

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
  * @param term the highest Raft term that this node has seen
  * @param isQuorum whether these nodes are a majority of the voters
  * @param appliedIndex the last log entry whose streams this node listens on
+ * @param announceCommit sends the commit index to the followers now
  */
 public record LeaderCallContext(
         String nodeId,
@@ -22,6 +23,7 @@ public record LeaderCallContext(
         LongSupplier term,
         Predicate<Set<String>> isQuorum,
         LongSupplier appliedIndex,
+        Runnable announceCommit,
         Timers timers,
         LongSupplier nanoTime) {
 

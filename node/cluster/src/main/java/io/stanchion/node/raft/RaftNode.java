@@ -260,6 +260,14 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
         return running != null && isLeader() && NettyRpcType.isConfirmedAfter(running, nanos - leaseNanos);
     }
 
+    /** If this node leads, the followers learn the commit index without the usual delay. Returns at once. */
+    public void announceCommit() {
+        RaftServer.Division running = division;
+        if (running != null) {
+            NettyRpcType.announceCommit(running.getRaftServer());
+        }
+    }
+
     /** Whether there is a leader that hears a majority, as far as this node knows. Without one, nothing can be stored. */
     public boolean canStore() {
         return isLeader() ? isHeardByMajority() : knowsLeader();

@@ -85,6 +85,7 @@ class CallsTest {
         String leader = "a";
         long term = 1;
         long applied = 1;
+        int announcedCommits;
         boolean isCutOff;
         QueryReply content;
 
@@ -102,6 +103,7 @@ class CallsTest {
                     () -> term,
                     voters -> 2 * voters.size() > nodes.size(),
                     () -> applied,
+                    () -> announcedCommits++,
                     manual,
                     () -> nowMillis * 1_000_000);
             this.server = new LeaderCallServer(
@@ -490,5 +492,13 @@ class CallsTest {
         b.forwarder.call(ACKS, replies::add);
 
         assertThat(b.forwarder.hasOnlyPulls()).isFalse();
+    }
+
+    @Test
+    void shouldAnnounceTheCommitIndexWhenAClientWaitsForTheFollowers() {
+        b.call(QUERY);
+        assertThat(a.announcedCommits).isZero();
+        b.call(BARRIER);
+        assertThat(a.announcedCommits).isOne();
     }
 }

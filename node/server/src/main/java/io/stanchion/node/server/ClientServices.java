@@ -82,6 +82,7 @@ final class ClientServices {
                 replica.raft()::term,
                 new QuorumCounter(replica.raft())::areQuorum,
                 replica.machine()::appliedIndex,
+                replica.raft()::announceCommit,
                 node.timers(),
                 System::nanoTime);
         boolean isOn = node.config().jetStream().isOn();
