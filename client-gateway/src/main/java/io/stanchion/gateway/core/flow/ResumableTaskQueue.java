@@ -11,6 +11,22 @@ public final class ResumableTaskQueue {
     private final ResumableJob job;
     private boolean isRunning;
 
+    private static final class Repeated implements Runnable {
+        private final Runnable task;
+        private int left;
+
+        Repeated(int times, Runnable task) {
+            this.left = times;
+            this.task = task;
+        }
+
+        @Override
+        public void run() {
+            left--;
+            task.run();
+        }
+    }
+
     public ResumableTaskQueue(TimeSliceScheduler share, Backpressure.Policy policy) {
         this.job = new ResumableJob(share, policy, this::runTasks);
     }
@@ -18,6 +34,11 @@ public final class ResumableTaskQueue {
     /** The task waits for {@link #run}. */
     public void add(Runnable task) {
         tasks.add(task);
+    }
+
+    /** Like adding the task this many times, at least once, but it takes only one place in the queue. */
+    public void add(int times, Runnable task) {
+        add(times > 1 ? new Repeated(times, task) : task);
     }
 
     /** Runs as many tasks as the account has time for, and the others in its later turns. */
@@ -45,7 +66,11 @@ public final class ResumableTaskQueue {
         isRunning = true;
         try {
             while (!tasks.isEmpty() && job.mayContinue()) {
-                tasks.remove().run();
+                Runnable next = tasks.element();
+                if (!(next instanceof Repeated repeated && repeated.left > 1)) {
+                    tasks.remove();
+                }
+                next.run();
             }
         } finally {
             isRunning = false;

@@ -52,7 +52,7 @@ public final class Router implements MessageBus {
     /** Maps the same subject of two accounts to different slots of a {@link MatchCache}. */
     private final long salt = ThreadLocalRandom.current().nextLong();
 
-    /** A leader delivers many messages to one subject. A thread that sees an old value only matches again. */
+    /** A leader or a peer often sends many messages to one subject. A thread that sees an old value only matches again. */
     private @Nullable Match lastMatch;
 
     /** By Raft group. */
@@ -197,7 +197,7 @@ public final class Router implements MessageBus {
      */
     public void deliverFromPeer(Message message, List<Subject> queueGroups, IngressOrigin origin) {
         if (isInTime(message.term())) {
-            receive(message, trie().match(message.subject()), queueGroups, origin, LinkServingMode.OFF);
+            receive(message, match(message.subject()), queueGroups, origin, LinkServingMode.OFF);
         }
     }
 

@@ -79,8 +79,6 @@ final class AnnouncedInterest {
     }
 
     static ByteString bytes(Subject subject) {
-        byte[] copy = new byte[subject.length()];
-        subject.writeTo(copy, 0);
-        return UnsafeByteOperations.unsafeWrap(copy);
+        return UnsafeByteOperations.unsafeWrap(subject.array());
     }
 }

@@ -47,8 +47,15 @@ final class InboundAccountQueues {
 
     /** @param account empty for the global one */
     void add(String account, Runnable task) {
+        add(account, 1, task);
+    }
+
+    /** Like adding the task this many times. */
+    void add(String account, int times, Runnable task) {
         if (!mayQueue) {
-            task.run();
+            for (int i = 0; i < times; i++) {
+                task.run();
+            }
             return;
         }
         ResumableTaskQueue inbox = byAccount.computeIfAbsent(
@@ -57,8 +64,8 @@ final class InboundAccountQueues {
         if (inbox.isEmpty()) {
             filled.add(inbox);
         }
-        queuedTasks++;
-        inbox.add(() -> runTask(task));
+        queuedTasks += times;
+        inbox.add(times, () -> runTask(task));
     }
 
     private void runTask(Runnable task) {

@@ -11,6 +11,7 @@ import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.router.IngressOrigin;
+import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.jetstream.NumberedReply;
@@ -152,11 +153,7 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
             case LEADER ->
                 mesh.onLeaderFrame(
                         this, from, inboxes.isEmpty() ? frame.getLeader() : queuePulls(from, frame.getLeader()));
-            case ROUTED -> {
-                for (RoutedMessage message : frame.getRouted().getMessagesList()) {
-                    inboxes.add(message.getAccount(), () -> onRouted(from, message));
-                }
-            }
+            case ROUTED -> frame.getRouted().getMessagesList().forEach(message -> queueRouted(from, message));
             case RECEIPT ->
                 inboxes.add(
                         frame.getReceipt().getAccount(),
@@ -217,11 +214,33 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
         return isBrokenButLatest || mesh.isCurrent(this, from);
     }
 
+    /** Each message of a batch is a task of its own, so that the turn of the account can end between any two. */
+    private void queueRouted(OutboundMeshStream from, RoutedMessage routed) {
+        from.received().add(routed);
+        if (routed.getLengthsCount() == 0 || routed.getBatch().isEmpty()) {
+            inboxes.add(routed.getAccount(), () -> onRouted(from, routed));
+            return;
+        }
+        RoutedBatchReader batch = new RoutedBatchReader(routed);
+        Router router = mesh.routerOf(routed.getAccount());
+        List<Subject> groups = queueGroupsOf(routed);
+        inboxes.add(routed.getAccount(), routed.getLengthsCount(), () -> {
+            if (mayDeliver(from)) {
+                router.deliverFromPeer(batch.next(), groups, IngressOrigin.MESH);
+            }
+        });
+    }
+
+    private static List<Subject> queueGroupsOf(RoutedMessage routed) {
+        return routed.getQueueGroupsCount() == 0
+                ? List.of()
+                : routed.getQueueGroupsList().stream().map(OutboundMeshStream::subject).toList();
+    }
+
     private void onRouted(OutboundMeshStream from, RoutedMessage message) {
         if (!mayDeliver(from)) {
             return;
         }
-        from.received().add(message);
         if (message.getLengthsCount() > 0) {
             deliverPage(message);
         } else {
@@ -289,13 +308,8 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
                 routed.getTerm() == 0 ? null : new Term(routed.getGroup(), routed.getTerm()),
                 routed.getByClient() ? PublishingClient.remote(routed.getUser(), routed.getRestricted()) : null,
                 recipientOf(routed));
-        List<Subject> groups = routed.getQueueGroupsCount() == 0
-                ? List.of()
-                : routed.getQueueGroupsList().stream()
-                        .map(OutboundMeshStream::subject)
-                        .toList();
         IngressOrigin origin = routed.hasOrigin() ? OriginCodec.relayed(routed.getOrigin()) : IngressOrigin.MESH;
-        mesh.routerOf(routed.getAccount()).deliverFromPeer(message, groups, origin);
+        mesh.routerOf(routed.getAccount()).deliverFromPeer(message, queueGroupsOf(routed), origin);
     }
 
     @Override

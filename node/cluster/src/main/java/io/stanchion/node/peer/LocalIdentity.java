@@ -20,6 +20,7 @@ public record LocalIdentity(String clusterId, String nodeId, long process, Clien
         PeerVersion program = PeerVersion.own(memory);
         return Hello.newBuilder()
                 .setUsesReceipts(true)
+                .setReadsBatches(true)
                 .setVersion(program.version())
                 .setFeatureLevel(program.featureLevel())
                 .setHeapBytes(program.heapBytes())

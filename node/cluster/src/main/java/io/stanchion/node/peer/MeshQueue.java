@@ -5,6 +5,7 @@ import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.gateway.core.router.SendWindows;
 import io.stanchion.gateway.core.router.SendWindows.Window;
 import io.stanchion.proto.Login;
+import io.stanchion.proto.peer.Hello;
 import io.stanchion.proto.peer.Interest;
 import io.stanchion.proto.peer.InterestFrame;
 import io.stanchion.proto.peer.MeshFrame;
@@ -12,6 +13,8 @@ import io.stanchion.proto.peer.Receipt;
 import io.stanchion.proto.peer.RoutedFrame;
 import io.stanchion.proto.peer.RoutedMessage;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 final class MeshQueue implements NextHop.Path {
     static final int FRAME_ITEMS_MAX = 1024;
     private static final int FRAME_BYTES_MAX = 256 << 10;
+
+    /** As the windows count. A receipt can only follow a batch, so batches are much smaller than a window. */
+    static final int BATCH_BYTES_MAX = 64 << 10;
 
     /** Divisors of the limit: with 64 MB, a window has 1 MB, and the replies of a leader wait at 4 MB of complete frames. */
     private static final int WINDOW_PART = 64;
@@ -44,7 +50,9 @@ final class MeshQueue implements NextHop.Path {
     /** Peers send a keep-alive every second. gRPC takes ten seconds to close the connection to one that is frozen or cut off. */
     static final long SILENT_NANOS_MAX = 1_500_000_000L;
 
-    private final Queue<MessageLite> items = new ConcurrentLinkedQueue<>();
+    /** Protobuf messages and {@link BatchableMessage}s. */
+    private final Queue<Object> items = new ConcurrentLinkedQueue<>();
+
     private final AtomicLong frameBytes = new AtomicLong();
     private final SendWindows windows;
 
@@ -52,11 +60,13 @@ final class MeshQueue implements NextHop.Path {
     private final Queue<Receipt> dueReceipts = new ArrayDeque<>();
 
     private final long bytesMax;
+    private final int batchBytesMax;
     private final LongSupplier nanoTime;
 
     private volatile long heardNanos;
 
-    MeshQueue(long bytesMax, LongSupplier nanoTime) {
+    MeshQueue(long bytesMax, Hello peer, LongSupplier nanoTime) {
+        this.batchBytesMax = peer.getReadsBatches() ? BATCH_BYTES_MAX : 0;
         this.bytesMax = bytesMax;
         this.windows = new SendWindows(bytesMax, bytesMax / WINDOW_PART, this::isSilent);
         this.nanoTime = nanoTime;
@@ -81,13 +91,26 @@ final class MeshQueue implements NextHop.Path {
         return item.getSerializedSize() + SendWindows.ITEM_BYTES + groups * GROUP_BYTES;
     }
 
+    private static int bytesOf(BatchableMessage message) {
+        return message.bytes() + SendWindows.ITEM_BYTES;
+    }
+
     /** Returns false, and drops the message, if its account has used up its share. */
     boolean offer(RoutedMessage message) {
         Window window = windowsOf(message.getAccount()).windowOf(message.getTerm() != 0, message.getImporter());
+        return offer(message, bytesOf(message), window);
+    }
+
+    /** Like {@link #offer(RoutedMessage)}. */
+    boolean offer(BatchableMessage message) {
+        return offer(message, bytesOf(message), windowsOf(message.account()).plain());
+    }
+
+    private boolean offer(Object message, int bytes, Window window) {
         if (!window.hasRoom()) {
             return false;
         }
-        window.add(bytesOf(message));
+        window.add(bytes);
         return items.add(message);
     }
 
@@ -138,12 +161,14 @@ final class MeshQueue implements NextHop.Path {
         return MeshFrame.newBuilder().setInterest(frame).build();
     }
 
+    /** Ends when a receipt is due. Otherwise one frame of tiny messages could hold a whole window, and the nodes would wait for each other. */
     private MeshFrame routedFrame(RoutedMessage first) {
         RoutedFrame.Builder frame = RoutedFrame.newBuilder().addMessages(first);
         long bytes = first.getSerializedSize();
         while (frame.getMessagesCount() < FRAME_ITEMS_MAX
                 && bytes < FRAME_BYTES_MAX
-                && items.peek() instanceof RoutedMessage) {
+                && dueReceipts.isEmpty()
+                && isMessage(items.peek())) {
             RoutedMessage next = (RoutedMessage) take();
             bytes += next.getSerializedSize();
             frame.addMessages(next);
@@ -151,8 +176,16 @@ final class MeshQueue implements NextHop.Path {
         return MeshFrame.newBuilder().setRouted(frame).build();
     }
 
+    private static boolean isMessage(@Nullable Object item) {
+        return item instanceof RoutedMessage || item instanceof BatchableMessage;
+    }
+
     private MessageLite take() {
-        MessageLite taken = items.remove();
+        Object item = items.remove();
+        if (item instanceof BatchableMessage first) {
+            return takeBatch(first);
+        }
+        MessageLite taken = (MessageLite) item;
         if (taken instanceof RoutedMessage message) {
             onTaken(message.getAccount(), message.getTerm() != 0, message.getImporter(), bytesOf(taken));
         } else if (taken instanceof Interest changed) {
@@ -161,6 +194,20 @@ final class MeshQueue implements NextHop.Path {
             frameBytes.addAndGet(-bytesOf(taken));
         }
         return taken;
+    }
+
+    private RoutedMessage takeBatch(BatchableMessage first) {
+        List<BatchableMessage> batch = new ArrayList<>();
+        batch.add(first);
+        int bytes = bytesOf(first);
+        while (bytes < batchBytesMax && items.peek() instanceof BatchableMessage next && next.hasEnvelopeOf(first)) {
+            items.remove();
+            batch.add(next);
+            bytes += bytesOf(next);
+        }
+        RoutedMessage routed = BatchableMessage.encode(batch);
+        onTaken(routed.getAccount(), false, "", bytes);
+        return routed;
     }
 
     private void onTaken(String account, boolean ofDeliveries, String importer, int bytes) {

@@ -186,7 +186,11 @@ final class OutboundMeshStream implements AutoCloseable {
             sent.addLarge(content.readableBytes());
             run(() -> offer(open, header, content));
         } else if (open != null) {
-            enqueue(open, RoutedMessageEncoder.of(account, message, queueGroups, origin));
+            BatchableMessage small = BatchableMessage.tryCopy(account, message, queueGroups, origin);
+            boolean isQueued = small == null
+                    ? open.offer(RoutedMessageEncoder.of(account, message, queueGroups, origin))
+                    : open.offer(small);
+            onOffered(account, isQueued);
         }
     }
 
@@ -194,7 +198,7 @@ final class OutboundMeshStream implements AutoCloseable {
     void forward(String account, MessagePage page) {
         MeshQueue open = queue;
         if (open != null) {
-            enqueue(open, RoutedMessageEncoder.of(account, page));
+            onOffered(account, open.offer(RoutedMessageEncoder.of(account, page)));
         }
     }
 
@@ -224,21 +228,20 @@ final class OutboundMeshStream implements AutoCloseable {
         }
     }
 
-    private void enqueue(MeshQueue open, RoutedMessage message) {
-        if (open.offer(message)) {
-            sent.add(message);
+    private void onOffered(String account, boolean isQueued) {
+        if (isQueued) {
             scheduleDrain();
         } else {
             drops.write(
                     "dropped a message whose sender cannot wait, because its account has filled the queue to a peer;"
                             + " check that node and the network node={} account={}",
                     nodeId,
-                    RoutedMessageEncoder.accountName(message.getAccount()));
+                    account);
         }
     }
 
     private void scheduleDrain() {
-        if (drainScheduled.compareAndSet(false, true)) {
+        if (!drainScheduled.get() && drainScheduled.compareAndSet(false, true)) {
             run(this::drain);
         }
     }
@@ -265,7 +268,7 @@ final class OutboundMeshStream implements AutoCloseable {
         answered.usesReceipts = hello.getUsesReceipts();
         scheduleStallCheck(answered);
         // From now on changes are queued. A change may also be part of the list below, which does no harm.
-        queue = new MeshQueue(settings.queuedBytesMax(), System::nanoTime);
+        queue = new MeshQueue(settings.queuedBytesMax(), hello, System::nanoTime);
         since = Instant.now();
         // They may have changed since this node sent its Hello, when there was no queue yet.
         answered.send(MeshFrame.newBuilder()
@@ -403,6 +406,7 @@ final class OutboundMeshStream implements AutoCloseable {
             }
             while (!last.isEmpty()) {
                 stream.send(last.nextFrame());
+                sendReceipts(stream, last);
             }
             last.close();
             stream.complete();
@@ -444,6 +448,7 @@ final class OutboundMeshStream implements AutoCloseable {
         void send(MeshFrame frame) {
             if (call != null) {
                 stalledChecks = 0;
+                frame.getRouted().getMessagesList().forEach(sent::add);
                 call.onNext(frame);
             }
         }

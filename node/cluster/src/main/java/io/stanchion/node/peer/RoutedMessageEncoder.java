@@ -93,7 +93,7 @@ final class RoutedMessageEncoder {
     }
 
     /** The other node names the user in its audit log, and checks who sends to an inbox. Other messages save the bytes. */
-    private static String userFor(Subject subject, PublishingClient sender) {
+    static String userFor(Subject subject, PublishingClient sender) {
         if (subject.startsWith(SYSTEM_REQUEST) || subject.startsWith(MEMBER_REQUEST)) {
             return sender.user();
         }

@@ -11,6 +11,7 @@ import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.flow.TimeSliceScheduler;
+import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.memory.MemoryPlan;
@@ -25,6 +26,7 @@ import io.stanchion.proto.peer.RoutedFrame;
 import io.stanchion.proto.peer.RoutedMessage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -224,6 +226,25 @@ class InboundMeshStreamIT {
         b.session.onCompleted();
         loop.runPendingTasks();
         assertThat(slow.texts()).containsExactly("1", "2", "3", "4", "5");
+    }
+
+    @Test
+    void shouldEndTheTurnOfAnAccountWithinABatch() {
+        Received slow = subscribeSlowly();
+        UnknownPeer b = newPeer("b");
+        RoutedMessage batch = BatchableMessage.encode(Stream.of("1", "2", "3")
+                .map(text -> BatchableMessage.tryCopy(Account.GLOBAL, MeshNode.message("slow", text), List.of(), IngressOrigin.LOCAL))
+                .toList());
+
+        b.say(MeshFrame.newBuilder().setRouted(RoutedFrame.newBuilder().addMessages(batch)).build());
+        b.say(routed("slow", "4"));
+        b.say(MeshFrame.newBuilder().setReceipt(Receipt.getDefaultInstance()).build());
+        assertThat(slow.texts()).containsExactly("1");
+        assertThat(b.receipts).isZero();
+
+        loop.runPendingTasks();
+        assertThat(slow.texts()).containsExactly("1", "2", "3", "4");
+        assertThat(b.receipts).isOne();
     }
 
     @Test

@@ -3,14 +3,86 @@ package io.stanchion.node.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.router.IngressOrigin;
+import io.stanchion.proto.peer.Hello;
 import io.stanchion.proto.peer.Interest;
 import io.stanchion.proto.peer.RoutedMessage;
 import java.util.Collections;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class MeshQueueTest {
     private long nanos;
-    private final MeshQueue queue = new MeshQueue(1 << 20, () -> nanos);
+    private final MeshQueue queue = new MeshQueue(1 << 20, Hello.newBuilder().setReadsBatches(true).build(), () -> nanos);
+
+    @Test
+    void shouldKeepAllFieldsOfTheMessagesInABatch() {
+        PublishingClient sender = PublishingClient.remote("ann", true);
+        List<Message> messages = List.of(
+                new Message(Subject.of("$SYS.REQ.a"), Subject.of("r".repeat(200)), 2, Unpooled.wrappedBuffer(new byte[] {1, 2, 3}), null, sender),
+                new Message(Subject.of("$SYS.REQ.b"), null, 0, Unpooled.EMPTY_BUFFER, null, sender),
+                new Message(Subject.of("$SYS.REQ.c"), null, 0, Unpooled.wrappedBuffer(new byte[] {4}), null, sender));
+        messages.forEach(message -> queue.offer(BatchableMessage.tryCopy("SHOP", message, List.of(Subject.of("g")), IngressOrigin.LOCAL)));
+
+        RoutedMessage routed = queue.nextFrame().getRouted().getMessages(0);
+
+        assertThat(routed.getAccount()).isEqualTo("SHOP");
+        assertThat(routed.getQueueGroupsList()).containsExactly(ByteString.copyFromUtf8("g"));
+        RoutedBatchReader reader = new RoutedBatchReader(routed);
+        assertThat(List.of(reader.next(), reader.next(), reader.next())).isEqualTo(messages);
+    }
+
+    @Test
+    void shouldBatchOnlyConsecutiveMessagesWithTheSameEnvelope() {
+        queue.offer(small("NEWS", PublishingClient.remote("ann")));
+        queue.offer(small("NEWS", PublishingClient.remote("ann")));
+        queue.offer(small("SHOP", PublishingClient.remote("ann")));
+        queue.offer(small("SHOP", PublishingClient.remote("bob")));
+        queue.offer(small("SHOP", PublishingClient.remote("bob", true)));
+        queue.offer(small("SHOP", PublishingClient.remote("bob", true), Subject.of("g")));
+        queue.add(Interest.getDefaultInstance());
+        queue.offer(small("SHOP", PublishingClient.remote("bob", true), Subject.of("g")));
+
+        assertThat(queue.nextFrame().getRouted().getMessagesList()).extracting(RoutedMessage::getLengthsCount).containsExactly(2, 0, 0, 0, 0);
+        assertThat(queue.nextFrame().hasInterest()).isTrue();
+    }
+
+    @Test
+    void shouldSendSingleMessagesToAPeerThatReadsNoBatches() {
+        MeshQueue toOldPeer = new MeshQueue(1 << 20, Hello.getDefaultInstance(), () -> nanos);
+        PublishingClient sender = PublishingClient.remote("ann", true);
+        toOldPeer.offer(small("SHOP", sender, Subject.of("g")));
+        toOldPeer.offer(small("SHOP", sender, Subject.of("g")));
+
+        RoutedMessage single = RoutedMessageEncoder.of("SHOP", request(sender), List.of(Subject.of("g")), IngressOrigin.LOCAL);
+        assertThat(toOldPeer.nextFrame().getRouted().getMessagesList()).containsExactly(single, single);
+    }
+
+    @Test
+    void shouldCountEachMessageOfABatchUntilItsReceipt() {
+        for (int i = 0; i < 200; i++) {
+            queue.offer(small("NEWS", PublishingClient.remote("ann")));
+        }
+        queue.nextFrame();
+        assertThat(queue.windowsOf("NEWS").plain().isCongested()).isTrue();
+
+        queue.onReturned(queue.pollReceipt());
+
+        assertThat(queue.bytes()).isZero();
+    }
+
+    private static BatchableMessage small(String account, PublishingClient sender, Subject... groups) {
+        return BatchableMessage.tryCopy(account, request(sender), List.of(groups), IngressOrigin.LOCAL);
+    }
+
+    /** On this subject, the name of the user travels with the message. */
+    private static Message request(PublishingClient sender) {
+        return new Message(Subject.of("$SYS.REQ.a"), Subject.of("r"), 1, Unpooled.wrappedBuffer(new byte[] {1, 2}), null, sender);
+    }
 
     @Test
     void shouldHoldDeliveriesBackWhileThePeerIsSilent() {
