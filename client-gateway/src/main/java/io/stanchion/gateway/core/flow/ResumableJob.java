@@ -1,6 +1,8 @@
 package io.stanchion.gateway.core.flow;
 
 import io.netty.util.concurrent.FastThreadLocal;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,9 @@ public final class ResumableJob {
 
     /** Above 1 if the work has called its own job. */
     private int depth;
+
+    /** At most one for each other thread. Null if there are none, which saves memory for idle connections. */
+    private @Nullable List<Runnable> wakeUps;
 
     private long beganNanos;
     private long operationBeganNanos;
@@ -52,6 +57,26 @@ public final class ResumableJob {
             job.untimedBytes = 0;
         }
         return job.untimedBytes <= UNTIMED_BYTES_MAX;
+    }
+
+    /**
+     * Wakes another thread when the running job stops, or at once if there is none. A job stops after one read or one turn. Woken by the first
+     * message, the other thread would make a system call for every few messages.
+     *
+     * @param wakeUp the same instance for the same thread, so that it runs once
+     */
+    public static void wakeAtEnd(Runnable wakeUp) {
+        ResumableJob job = running();
+        if (job == null) {
+            wakeUp.run();
+            return;
+        }
+        if (job.wakeUps == null) {
+            job.wakeUps = new ArrayList<>();
+        }
+        if (!job.wakeUps.contains(wakeUp)) {
+            job.wakeUps.add(wakeUp);
+        }
     }
 
     Backpressure backpressure() {
@@ -101,6 +126,11 @@ public final class ResumableJob {
             chargeShare();
             RUNNING.set(outer);
             outer = null;
+            List<Runnable> due = wakeUps;
+            if (due != null) {
+                wakeUps = null;
+                due.forEach(Runnable::run);
+            }
         }
     }
 

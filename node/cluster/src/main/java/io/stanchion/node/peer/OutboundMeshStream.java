@@ -9,6 +9,7 @@ import io.netty.channel.EventLoop;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.flow.ResumableJob;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.NextHop;
@@ -64,6 +65,7 @@ final class OutboundMeshStream implements AutoCloseable {
     private final EventLoop loop;
 
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
+    private final Runnable wakeUp = this::scheduleDrain;
 
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
@@ -230,7 +232,7 @@ final class OutboundMeshStream implements AutoCloseable {
 
     private void onOffered(String account, boolean isQueued) {
         if (isQueued) {
-            scheduleDrain();
+            ResumableJob.wakeAtEnd(wakeUp);
         } else {
             drops.write(
                     "dropped a message whose sender cannot wait, because its account has filled the queue to a peer;"
