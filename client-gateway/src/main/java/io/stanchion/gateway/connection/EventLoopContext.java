@@ -5,6 +5,7 @@ import io.stanchion.gateway.connection.status.TrafficCounters;
 import io.stanchion.gateway.core.EventLoopIteration;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.flow.AccountTimeShares;
+import io.stanchion.gateway.core.flow.ResumableJob;
 import io.stanchion.gateway.core.router.MatchCache;
 import io.stanchion.gateway.wire.MessageLine;
 import java.util.LinkedHashSet;
@@ -35,6 +36,7 @@ public final class EventLoopContext {
     private final Map<String, AccountTimeShares> accounts = new ConcurrentHashMap<>();
     private final Queue<OutboundBuffer> touched = new MpscUnboundedArrayQueue<>(QUEUE_CHUNK);
     private final AtomicBoolean flushScheduled = new AtomicBoolean();
+    private final Runnable wakeUp = this::scheduleFlush;
     /** In the order in which they began to wait, so that each gets its turn. */
     private final Set<Connection> waitingForService = new LinkedHashSet<>();
 
@@ -88,6 +90,14 @@ public final class EventLoopContext {
     /** Any thread. */
     void markForFlush(OutboundBuffer outbound) {
         touched.add(outbound);
+        if (loop.inEventLoop()) {
+            scheduleFlush();
+        } else {
+            ResumableJob.wakeAtEnd(wakeUp);
+        }
+    }
+
+    private void scheduleFlush() {
         if (!flushScheduled.get() && flushScheduled.compareAndSet(false, true)) {
             tryExecute(this::flushTouched);
         }
