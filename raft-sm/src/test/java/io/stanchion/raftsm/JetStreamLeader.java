@@ -18,6 +18,7 @@ import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.DeliverySink;
 import io.stanchion.raftsm.delivery.Dispatchers;
+import io.stanchion.raftsm.delivery.PrefetchBuffer;
 import io.stanchion.raftsm.delivery.jetstream.Destination;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamSink;
@@ -26,6 +27,7 @@ import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.delivery.jetstream.ScanResult;
 import io.stanchion.raftsm.delivery.jetstream.StatusMessage;
 import io.stanchion.raftsm.delivery.state.DeliveryLimit;
+import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.ConsumerScan;
 import io.stanchion.raftsm.model.WorkBudget;
@@ -59,6 +61,12 @@ public final class JetStreamLeader implements JetStreamSink {
     public int scans;
     public int reaches;
     public int urgentReports;
+
+    /** The latest prefetch buffer. */
+    @Nullable
+    PrefetchBuffer<Sent> buffer;
+
+    boolean answersRecalls = true;
 
     private final StreamLog log;
     private final Consumer<Sent> clients;
@@ -283,12 +291,16 @@ public final class JetStreamLeader implements JetStreamSink {
 
     @Override
     public void send(long member, Destination destination, OutgoingMessage message) {
+        clients.accept(toSent(destination, message));
+    }
+
+    private static Sent toSent(Destination destination, OutgoingMessage message) {
         String ack = new String(message.ackSubject(), 0, message.ackSubjectLength(), StandardCharsets.UTF_8);
-        clients.accept(new Sent(
+        return new Sent(
                 destination.subject().toStringUtf8(),
                 message.subject().toStringUtf8(),
                 List.of(ack.split("\\.", -1)),
-                null));
+                null);
     }
 
     @Override
@@ -380,6 +392,36 @@ public final class JetStreamLeader implements JetStreamSink {
         if (LongStream.rangeClosed(first, last).anyMatch(log.content()::contains)) {
             throw new CorruptMessageException("one of " + first + ".." + last + " is missing");
         }
+    }
+
+    @Override
+    public BufferHandle tryOpenBuffer(JetStreamMemberState consumer, Destination destination) {
+        PrefetchBuffer<Sent> opened = new PrefetchBuffer<>(1, sent -> {
+            clients.accept(sent);
+            return true;
+        });
+        buffer = opened;
+        return new BufferHandle() {
+            @Override
+            public boolean tryAdd(OutgoingMessage message) {
+                opened.add(message.sequence(), toSent(destination, message));
+                return true;
+            }
+
+            @Override
+            public boolean tryRelease(long sequence) {
+                opened.deliverUntil(sequence);
+                return true;
+            }
+
+            @Override
+            public void close() {
+                opened.clear();
+                if (answersRecalls) {
+                    otherThreads.add(() -> consumers.onBufferEnded(consumer.id(), this, opened.lastDelivered()));
+                }
+            }
+        };
     }
 
     @Override

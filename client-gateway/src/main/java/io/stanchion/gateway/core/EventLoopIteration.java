@@ -3,6 +3,7 @@ package io.stanchion.gateway.core;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,20 @@ public final class EventLoopIteration {
     public static boolean runOnceAtEnd(Runnable task) {
         EventLoopIteration iteration = CURRENT.getIfExists();
         return iteration != null && iteration.add(task);
+    }
+
+    /** Like {@link #runOnceAtEnd}, but runs the task after a delay, once for each call. */
+    public static boolean runLater(long delayMillis, Runnable task) {
+        EventLoopIteration iteration = CURRENT.getIfExists();
+        if (iteration == null) {
+            return false;
+        }
+        try {
+            var unused = iteration.loop.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+            return true;
+        } catch (RejectedExecutionException e) {
+            return false; // the loop ends
+        }
     }
 
     private boolean add(Runnable task) {

@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.MemoryCharge;
+import io.stanchion.gateway.service.PrefetchedDeliveries;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.jetstream.ConsumerAck;
 import io.stanchion.proto.jetstream.ConsumerRequest;
@@ -20,6 +21,9 @@ import java.util.List;
  */
 final class AckBatch {
     private static final int ACKS_MAX = 4096;
+
+    /** How long acks are collected while their subscriber is served from a prefetch buffer. */
+    private static final long DELAY_MILLIS = 5;
 
     /** Finding the batch of an ack takes linear time. */
     private static final int BATCHES_MAX = 32;
@@ -39,6 +43,7 @@ final class AckBatch {
     private final ApiResponseSender responses;
     private final String stream;
     private final String consumer;
+    private final String bufferKey;
     private final Login login;
 
     /** A link to a hub has the login of anonymous clients, but not their permissions. */
@@ -50,6 +55,7 @@ final class AckBatch {
     private final List<Answer> answers = new ArrayList<>();
     private long[] plain = new long[4];
     private int plainCount;
+    private boolean isDelayed;
 
     private record Answer(ReplyAddress replyTo, Subject ackSubject, long sequence) {}
 
@@ -63,6 +69,7 @@ final class AckBatch {
         this.responses = responses;
         this.stream = stream;
         this.consumer = consumer;
+        this.bufferKey = PrefetchedDeliveries.keyOf(context.account(), stream, consumer);
         this.login = sender.login();
         this.permissions = sender.permissions();
         this.charge = context.newCharge(sender);
@@ -70,7 +77,7 @@ final class AckBatch {
         request.setRestrictedUser(ChannelAuthorizer.restrictedUser(login, sender.permissions(), consumer));
     }
 
-    /** The open batch of this thread. The caller adds one ack, and then calls {@link #sendAllSoon}. */
+    /** The open batch of this thread. The caller adds one ack, and then calls {@link #sendAllSoon} or {@link #sendLater}. */
     @SuppressWarnings("ReferenceEquality") // each account has one context, and each user one set of permissions
     static AckBatch of(
             JetStreamContext context,
@@ -112,6 +119,25 @@ final class AckBatch {
         while (!open.isEmpty()) {
             open.remove(0).send();
         }
+    }
+
+    /** Lets the acks of later iterations join this batch, unless {@link #sendAll} comes first. */
+    void sendLater() {
+        isDelayed = isDelayed || EventLoopIteration.runLater(DELAY_MILLIS, this::sendIfOpen);
+        if (!isDelayed) {
+            sendAll();
+        }
+    }
+
+    private void sendIfOpen() {
+        if (OPEN.get().contains(this)) {
+            sendAll();
+        }
+    }
+
+    /** See {@link PrefetchedDeliveries#releaseNext}. */
+    boolean releaseNext(long acknowledged) {
+        return isPermitted && context.prefetched().releaseNext(bufferKey, acknowledged);
     }
 
     void addPlain(long sequence) {

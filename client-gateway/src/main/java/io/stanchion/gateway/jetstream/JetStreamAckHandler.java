@@ -57,7 +57,8 @@ final class JetStreamAckHandler {
         AckBatch batch = AckBatch.of(context, responses, stream, consumer, Objects.requireNonNull(ack.sender()));
         String body = isPlain(ack) ? PLAIN : new String(NatsHeaderCursor.smallBodyOf(ack), StandardCharsets.UTF_8);
         boolean isNext = body.startsWith(NEXT);
-        if (isNext || body.equals(PLAIN) || body.equals("+OK")) {
+        boolean isDone = isNext || body.equals(PLAIN) || body.equals("+OK");
+        if (isDone) {
             batch.addPlain(numbers[1]);
         } else {
             batch.add(read(body)
@@ -70,7 +71,11 @@ final class JetStreamAckHandler {
         if (replyTo != null && !isNext) {
             batch.answerAfterCommit(replyTo, subject, numbers[1]);
         }
-        AckBatch.sendAllSoon();
+        if (isDone && batch.releaseNext(numbers[1]) && replyTo == null) {
+            batch.sendLater();
+        } else {
+            AckBatch.sendAllSoon();
+        }
         if (replyTo != null && isNext) {
             pulls.pull(
                     ack,

@@ -7,6 +7,7 @@ import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.gateway.service.LeaderRpcClient;
+import io.stanchion.gateway.service.PrefetchedDeliveries;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.command.JetStreamSettings;
@@ -24,6 +25,7 @@ public record JetStreamContext(
         Router router,
         StreamLog log,
         LeaderRpcClient leader,
+        PrefetchedDeliveries prefetched,
         Timers timers,
         Supplier<JetStreamSettings> settings,
         Supplier<ClusterInfo> cluster,

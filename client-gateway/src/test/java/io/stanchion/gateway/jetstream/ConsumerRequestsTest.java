@@ -4,8 +4,10 @@ import static io.stanchion.gateway.jetstream.JetStreamFixture.INBOX;
 import static io.stanchion.gateway.jetstream.JetStreamFixture.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.concurrent.DefaultEventExecutor;
 import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.gateway.core.EventLoopIteration;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.proto.AuthorizedRecipient;
@@ -64,6 +66,42 @@ class ConsumerRequestsTest {
         });
 
         assertThat(requests()).hasSize(2);
+    }
+
+    @Test
+    void shouldReleaseAPrefetchedMessageOnlyForAnAckAndSendThatAckBeforeALaterRequest() throws Exception {
+        js.prefetched.addAll(List.of("A S C 1", "A S D 1"));
+        ack("D", 1, null, "-NAK");
+        inOneIteration(() -> {
+            ack("C", 1, null, "");
+            js.ask(PULL, "1");
+        });
+
+        assertThat(js.prefetched).containsExactly("A S D 1");
+        assertThat(requests()).extracting(ConsumerRequest::getAckedCount).containsExactly(0, 2, 0);
+    }
+
+    @Test
+    void shouldCollectTheAcksThatReleasePrefetchedMessagesUnlessAClientWaitsForAnAnswer() {
+        js.prefetched.addAll(List.of("A S C 1", "A S C 2", "A S C 3"));
+        EmbeddedChannel loop = new EmbeddedChannel();
+        loop.freezeTime();
+        EventLoopIteration.begin(loop.eventLoop());
+        try {
+            ack("C", 1, null, "");
+            loop.runPendingTasks();
+            ack("C", 2, null, "");
+            loop.advanceTimeBy(5, TimeUnit.MILLISECONDS);
+            loop.runPendingTasks();
+            assertThat(requests()).hasSize(1);
+            assertThat(requests().get(0).getAckedList()).containsExactly(1L, 1L);
+
+            ack("C", 3, INBOX, "");
+            loop.runPendingTasks();
+            assertThat(requests()).hasSize(2);
+        } finally {
+            FastThreadLocal.removeAll();
+        }
     }
 
     @Test

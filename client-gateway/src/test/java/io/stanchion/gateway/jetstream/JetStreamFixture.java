@@ -59,6 +59,9 @@ final class JetStreamFixture implements StreamLog, LeaderRpcClient {
 
     final List<AuthorizedRecipient> recipients = new ArrayList<>();
 
+    /** The acks that release a prefetched message, as buffer key and sequence. */
+    final List<String> prefetched = new ArrayList<>();
+
     ClusterInfo cluster = ClusterInfo.newBuilder().setLeader("n1").build();
 
     private final Queue<Consumer<ReplyProto>> awaitingLog = new ArrayDeque<>();
@@ -71,6 +74,7 @@ final class JetStreamFixture implements StreamLog, LeaderRpcClient {
                 router,
                 this,
                 this,
+                (bufferKey, acknowledged) -> prefetched.remove(bufferKey + " " + acknowledged),
                 (delayMillis, task) -> {
                     timers.add(task);
                     return () -> timers.remove(task);

@@ -20,7 +20,7 @@ public final class PrefetchBuffer<M> {
     static final int WINDOW_MAX = 16;
 
     /** The leader prefetches at most this many messages beyond the last delivered message. */
-    static final int MESSAGES_MAX = 64;
+    public static final int MESSAGES_MAX = 64;
 
     private final int window;
     private final Predicate<M> subscriber;

@@ -39,6 +39,7 @@ import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
 import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.delivery.jetstream.ScanResult;
 import io.stanchion.raftsm.delivery.jetstream.StatusMessage;
+import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.ConsumerScan;
 import io.stanchion.raftsm.model.MachineState;
@@ -371,6 +372,11 @@ final class JetStreamScript implements JetStreamSink {
     @Override
     public void requireDeleted(long channelId, long first, long last) {
         throw new AssertionError("a read leaves nothing out");
+    }
+
+    @Override
+    public @Nullable BufferHandle tryOpenBuffer(JetStreamMemberState consumer, Destination destination) {
+        return null;
     }
 
     @Override

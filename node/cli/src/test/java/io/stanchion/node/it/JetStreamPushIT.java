@@ -31,6 +31,25 @@ class JetStreamPushIT {
     }
 
     @JetStreamCheck
+    void shouldKeepOrderAndCountersOfAFastSubscriberWithOnePendingMessage(JetStreamClient js) throws IOException {
+        js.createStreamOfFive();
+        js.store(Stream.generate(() -> "s.a").limit(115).toArray(String[]::new));
+        js.createConsumer(PUSH, NO_REDELIVERY, "'max_ack_pending':1");
+        JetStreamInbox inbox = js.subscribe("d.1");
+        for (int sequence = 1; sequence <= 120; sequence++) {
+            JetStreamFrame delivery = inbox.next().isDelivery(sequence, 1);
+            if (sequence == 60) {
+                js.send(delivery.reply(), null, "-NAK");
+                delivery = inbox.next().isDelivery(sequence, 2);
+            } else if (sequence == 100) {
+                js.consumerInfo().has("'delivered':{'consumer_seq':101,'stream_seq':100},'num_ack_pending':1");
+            }
+            js.send(delivery.reply(), null, "+ACK");
+        }
+        js.assertAckFloor(121, 120);
+    }
+
+    @JetStreamCheck
     void shouldSendHeartbeatsWhileIdle(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         JetStreamInbox inbox = js.subscribe("d.1");

@@ -260,7 +260,7 @@ public final class ClusterPeers
         return mesh.processOf(nodeId);
     }
 
-    /** The version of a peer; unknown while the peer is not connected. */
+    @Override
     public PeerVersion peerVersion(String nodeId) {
         return nodeId.equals(config.cluster().nodeId()) ? PeerVersion.own(config.memory()) : mesh.peerVersion(nodeId);
     }
@@ -268,12 +268,6 @@ public final class ClusterPeers
     @Override
     public Set<String> connected() {
         return mesh.connected();
-    }
-
-    @Override
-    public boolean supportsPrefetch(String nodeId) {
-        return mesh.isConnected(nodeId)
-                && mesh.peerVersion(nodeId).featureLevel() > 0; // 0.1.0 does not report its level
     }
 
     @Override

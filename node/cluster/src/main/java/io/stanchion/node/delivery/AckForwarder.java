@@ -4,7 +4,10 @@ import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.service.PrefetchedDeliveries;
 import io.stanchion.node.peer.MeshFrameSender;
+import io.stanchion.node.peer.PeerVersion;
+import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.peer.AcksCommitted;
 import io.stanchion.proto.peer.AcksFrame;
 import io.stanchion.proto.peer.AcksRequest;
@@ -65,6 +68,10 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
     /** Receives the acks of this node's clients. */
     public UncommittedAcks uncommitted() {
         return uncommitted;
+    }
+
+    public PrefetchedDeliveries prefetched() {
+        return prefetchBuffers;
     }
 
     // The path to the leader
@@ -150,16 +157,24 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
     }
 
     @Override
-    public @Nullable String prefetchNode(String account, String inbox) {
-        if (!(clients.apply(account) instanceof Router router)) {
+    public @Nullable String prefetchNode(Prefetcher.Target target) {
+        if (!(clients.apply(target.account()) instanceof Router router)) {
             return null; // an external NATS server does not report where its clients are
         }
-        Subject subject = Subject.of(inbox);
+        Subject subject = Subject.of(target.inbox());
         if (router.isOnSeveralNodes(subject)) {
             return null; // one of the subscribers may be another user
         }
         String gateway = router.nodeOf(subject, nodeId);
-        return gateway == null || gateway.equals(nodeId) || peers.supportsPrefetch(gateway) ? gateway : null;
+        return gateway == null || gateway.equals(nodeId) || supportsPrefetch(gateway, target) ? gateway : null;
+    }
+
+    private boolean supportsPrefetch(String peerId, Prefetcher.Target target) {
+        PeerVersion version = peers.peerVersion(peerId);
+        AuthorizedRecipient recipient = target.recipient();
+        return peers.connected().contains(peerId)
+                && version.featureLevel() > 0 // 0.1.0 does not report its level
+                && (recipient == null || recipient.isOfStreaming() || version.prefetchesJetStream());
     }
 
     @Override

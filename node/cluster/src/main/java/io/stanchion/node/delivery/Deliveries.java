@@ -62,6 +62,7 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
     private final DeliveryProgressProposer reports;
     private final SubscriberReconnectMonitor inboxes;
     private final SendLoop loop;
+    private final Prefetcher prefetcher;
     private final StanDeliveries stan;
     private final Predicate<Delivery> isPending;
     private final StanCounters counters;
@@ -112,7 +113,7 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
         DeadLetters deadLetters = new DeadLetters(term.number(), () -> rules, dispatchers, proposer, context);
         this.isPending = dispatchers::isPending;
         this.reports = new DeliveryProgressProposer(dispatchers, deadLetters, proposer, context.acks(), clocks);
-        Prefetcher prefetcher = new Prefetcher(term.number(), context.acks());
+        this.prefetcher = new Prefetcher(term.number(), context.acks());
         this.ackDeadlines = new MemberTimers(tasks, this);
         this.inboxes = new SubscriberReconnectMonitor(clocks, tasks, prefetcher, ackDeadlines::isArmed);
         this.loop = new SendLoop(term, context, mailbox, mayDeliver);
@@ -124,6 +125,7 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
                 given,
                 new JetStreamDeliveries.Leader(
                         dispatchers,
+                        prefetcher,
                         context.reader(),
                         clocks,
                         mailbox,
@@ -270,6 +272,7 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
 
     private void settle(FrameId frame, AckProto ack) {
         if (SequenceRanges.checkPairs(ack.getRangesList()).isEmpty()) { // a faulty peer must not stop this leader
+            prefetcher.onAck(ack);
             stan.prefetch().onAck(ack);
             dispatchers.acknowledge(ack.getAckInbox(), SequenceRanges.fromPairs(ack.getRangesList()));
         }

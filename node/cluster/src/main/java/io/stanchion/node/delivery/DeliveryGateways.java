@@ -26,13 +26,9 @@ interface DeliveryGateways {
      */
     void recorded(String nodeId, List<Long> frames);
 
-    /**
-     * The node ID of the gateway where a subscriber listens; null if that gateway does not support prefetching.
-     *
-     * @param account of the subscriber; empty for the home account
-     */
+    /** The node ID of the gateway where a subscriber listens; null if that gateway cannot prefetch for it. */
     @Nullable
-    String prefetchNode(String account, String inbox);
+    String prefetchNode(Prefetcher.Target target);
 
     /** Updates the prefetch buffer of a subscriber. */
     void sendPrefetch(String nodeId, PrefetchFrame frame);

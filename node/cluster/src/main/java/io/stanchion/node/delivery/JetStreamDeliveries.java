@@ -17,6 +17,7 @@ import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
 import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.delivery.jetstream.ScanResult;
 import io.stanchion.raftsm.delivery.jetstream.StatusMessage;
+import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.model.ConsumerScan;
 import io.stanchion.raftsm.store.MessageReader;
 import io.stanchion.thread.Threads;
@@ -65,6 +66,7 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
      */
     record Leader(
             Dispatchers dispatchers,
+            Prefetcher prefetcher,
             MessageReader reader,
             LeaderClocks clocks,
             Mailbox mailbox,
@@ -254,6 +256,12 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
     @Override
     public void requireDeleted(long channelId, long first, long last) {
         context.streams().requireDeleted(channelId, first, last);
+    }
+
+    @Override
+    public @Nullable BufferHandle tryOpenBuffer(JetStreamMemberState consumer, Destination destination) {
+        JetStreamPrefetch buffer = new JetStreamPrefetch(loop, context, destination);
+        return buffer.tryOpen(leader.prefetcher, consumer, consumers) ? buffer : null;
     }
 
     @Override

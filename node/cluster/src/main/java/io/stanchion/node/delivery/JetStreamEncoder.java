@@ -143,20 +143,22 @@ final class JetStreamEncoder {
         if (end > bytes.length) {
             bytes = Arrays.copyOf(bytes, 2 * end);
         }
-        int ackBytes = message.ackSubjectLength();
-        int at = JetStreamPageFormat.writeLengths(
-                bytes,
-                start,
-                message.subject().size(),
-                ackBytes,
-                message.headers().size());
-        at = write(message.subject(), bytes, at);
-        System.arraycopy(message.ackSubject(), 0, bytes, at, ackBytes);
-        write(message.data(), bytes, write(message.headers(), bytes, at + ackBytes));
+        encode(message, bytes, start);
         if (count == ends.length) {
             ends = Arrays.copyOf(ends, 2 * count);
         }
         ends[count++] = end;
+    }
+
+    /** Writes a message in the {@link JetStreamPageFormat}. */
+    static void encode(OutgoingMessage message, byte[] target, int start) {
+        ByteString subject = message.subject();
+        ByteString headers = message.headers();
+        int ackBytes = message.ackSubjectLength();
+        int at = JetStreamPageFormat.writeLengths(target, start, subject.size(), ackBytes, headers.size());
+        at = write(subject, target, at);
+        System.arraycopy(message.ackSubject(), 0, target, at, ackBytes);
+        write(message.data(), target, write(headers, target, at + ackBytes));
     }
 
     /** Moves the page to its outbox. */

@@ -1,13 +1,14 @@
 package io.stanchion.node.delivery;
 
 import com.google.protobuf.ByteString;
-import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
+import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.service.PrefetchedDeliveries;
 import io.stanchion.node.peer.MessageContents;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.peer.PrefetchFrame;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A buffer delivers messages without asking the leader, but only for 200 ms after the leader's last frame for that buffer. Then the
  * buffer waits for the next frame, because the leader may have lost contact with the other nodes, and they may have deleted these messages.
  */
-final class PrefetchBuffers {
+final class PrefetchBuffers implements PrefetchedDeliveries {
     /** A new leader waits longer than this for gateways that do not answer it. */
     static final long LEADER_HEARD_NANOS = 200_000_000L;
 
@@ -49,7 +50,7 @@ final class PrefetchBuffers {
     private final Function<String, MessageBus> clients;
     private final LongSupplier nanoTime;
 
-    /** By ack inbox. */
+    /** By ack inbox, or by {@link PrefetchedDeliveries#keyOf}. */
     private final ConcurrentMap<String, Entry> all = new ConcurrentHashMap<>();
 
     private final AtomicLong latestTerm = new AtomicLong();
@@ -81,15 +82,17 @@ final class PrefetchBuffers {
                 if (destination instanceof NextHop.Path) {
                     return false; // the subscriber has moved, and a forwarded message could arrive after its redelivery
                 }
-                ByteBuf content = MessageContents.copyOf(message);
+                Message delivery = recipient == null || recipient.isOfStreaming()
+                        ? new Message(inbox, null, 0, MessageContents.copyOf(message), leader, null, recipient)
+                        : new MessagePage(inbox, message.toByteArray(), new int[] {message.size()}, leader, recipient)
+                                .message(0);
                 try {
-                    Message delivery = new Message(inbox, null, 0, content, leader, null, recipient);
                     // The subscriber may also have moved if its connection here is half-open.
                     return (bus instanceof Router router && router.isOnSeveralNodes(inbox, recipient))
                             ? router.publishOnNode(delivery)
                             : bus.publish(delivery);
                 } finally {
-                    content.release(); // a receiver that keeps the buffer has retained it
+                    delivery.content().release(); // a receiver that keeps the buffer has retained it
                 }
             });
         }
@@ -167,6 +170,12 @@ final class PrefetchBuffers {
         } finally {
             entry.lock.unlock();
         }
+    }
+
+    @Override
+    public boolean releaseNext(String bufferKey, long acknowledged) {
+        Delivered delivered = acknowledge(bufferKey, acknowledged);
+        return delivered != null && !delivered.isLow();
     }
 
     /** Drops the buffers that earlier leaders have filled. */

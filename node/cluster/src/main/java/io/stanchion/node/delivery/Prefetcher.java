@@ -82,7 +82,7 @@ final class Prefetcher {
         AuthorizedRecipient recipient = target.recipient;
         User user = new User(
                 target.account, recipient == null ? "" : recipient.login().user());
-        String gateway = hasRoom(user) ? gateways.prefetchNode(target.account, target.inbox) : null;
+        String gateway = hasRoom(user) ? gateways.prefetchNode(target) : null;
         if (gateway == null) {
             return null;
         }
@@ -150,6 +150,11 @@ final class Prefetcher {
         /** Whether the buffer may take another frame. */
         boolean mayGrow() {
             return hasRoom(user);
+        }
+
+        /** Whether the next frame may take another message. */
+        boolean mayAdd() {
+            return addedBytes < FRAME_BYTES_MAX && mayGrow();
         }
 
         /** In bytes. */

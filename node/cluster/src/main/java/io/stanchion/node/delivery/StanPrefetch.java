@@ -66,7 +66,6 @@ final class StanPrefetch {
 
     /** Called before these acks are settled. An ack of a buffered message proves its delivery, even if the gateway's report is lost or late. */
     void onAck(AckProto ack) {
-        prefetcher.onAck(ack);
         ReadAhead ahead = byAckInbox.get(ack.getAckInbox());
         int numbers = ack.getRangesCount();
         if (ahead != null && numbers > 0) {

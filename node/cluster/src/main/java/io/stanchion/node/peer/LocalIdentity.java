@@ -24,6 +24,7 @@ public record LocalIdentity(String clusterId, String nodeId, long process, Clien
                 .setVersion(program.version())
                 .setFeatureLevel(program.featureLevel())
                 .setHeapBytes(program.heapBytes())
+                .setPrefetchesJetStream(program.prefetchesJetStream())
                 .setClusterId(clusterId)
                 .setNodeId(nodeId)
                 .setProcess(process)

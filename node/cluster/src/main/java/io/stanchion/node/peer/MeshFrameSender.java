@@ -8,8 +8,8 @@ public interface MeshFrameSender {
     /** Node IDs of the nodes that are connected in both directions. */
     Set<String> connected();
 
-    /** Whether a node is connected and supports prefetch buffers. Version 0.1.0 does not. */
-    boolean supportsPrefetch(String nodeId);
+    /** The version of a peer; unknown while the peer is not connected. */
+    PeerVersion peerVersion(String nodeId);
 
     /** Sends a frame to a node, if it is connected. */
     void send(String nodeId, MeshFrame frame);

@@ -3,6 +3,7 @@ package io.stanchion.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.node.peer.MeshFrameSender;
+import io.stanchion.node.peer.PeerVersion;
 import io.stanchion.proto.peer.MeshFrame;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -96,8 +97,8 @@ class DrainBarrierTest implements MeshFrameSender {
     }
 
     @Override
-    public boolean supportsPrefetch(String nodeId) {
-        return true;
+    public PeerVersion peerVersion(String nodeId) {
+        return PeerVersion.UNKNOWN;
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.node.peer.MeshFrameSender;
+import io.stanchion.node.peer.PeerVersion;
 import io.stanchion.proto.peer.MeshFrame;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,8 +23,8 @@ class AckForwarderTest {
         }
 
         @Override
-        public boolean supportsPrefetch(String nodeId) {
-            return true;
+        public PeerVersion peerVersion(String nodeId) {
+            return PeerVersion.UNKNOWN;
         }
 
         @Override

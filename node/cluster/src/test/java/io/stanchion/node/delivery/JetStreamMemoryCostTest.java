@@ -62,6 +62,7 @@ final class JetStreamMemoryCostTest {
             leader.router,
             null,
             (request, onReply) -> {},
+            (bufferKey, acknowledged) -> false,
             (delayMillis, task) -> () -> {},
             JetStreamSettings::getDefaultInstance,
             ClusterInfo::getDefaultInstance,

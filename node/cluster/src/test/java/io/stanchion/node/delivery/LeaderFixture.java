@@ -245,7 +245,7 @@ final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageRea
     }
 
     @Override
-    public @Nullable String prefetchNode(String account, String inbox) {
+    public @Nullable String prefetchNode(Prefetcher.Target target) {
         return prefetchNode;
     }
 

@@ -460,7 +460,7 @@ class OneNodeTest {
         }
 
         @Override
-        public @Nullable String prefetchNode(String account, String inbox) {
+        public @Nullable String prefetchNode(Prefetcher.Target target) {
             return null;
         }
 

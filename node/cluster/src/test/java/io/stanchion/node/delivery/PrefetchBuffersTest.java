@@ -3,6 +3,7 @@ package io.stanchion.node.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.gateway.core.JetStreamPageFormat;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
@@ -65,6 +66,28 @@ class PrefetchBuffersTest {
         assertThat(prefetchBuffers.acknowledge(ACKS, 1)).isEqualTo(new PrefetchBuffers.Delivered(7, 2, true, false));
         assertThat(prefetchBuffers.acknowledge(ACKS, 2)).as("nothing is left").isNull();
         assertThat(received).containsExactly("m1", "m2");
+    }
+
+    @Test
+    void shouldReleaseAMessageOfJetStreamWithItsAckSubject() {
+        home.subscribe(
+                Subject.of("inbox"),
+                null,
+                SubscriptionScope.CLUSTER,
+                message -> received.add(String.valueOf(message.reply())));
+        AuthorizedRecipient recipient = AuthorizedRecipient.ofJetStream(Login.ANONYMOUS, false);
+        PrefetchFrame.Builder frame = frame(7, 1).setRecipient(recipient.toProto());
+        byte[] lengths = new byte[JetStreamPageFormat.LENGTHS_BYTES];
+        JetStreamPageFormat.writeLengths(lengths, 0, 1, 3, 0);
+        for (int i = 1; i <= 18; i++) {
+            ByteString content = ByteString.copyFrom(lengths).concat(ByteString.copyFromUtf8("sack" + i));
+            frame.addMessages(PrefetchedMessage.newBuilder().setSequence(i).setContent(content));
+        }
+        prefetchBuffers.onFrame(frame.build());
+
+        assertThat(prefetchBuffers.releaseNext(ACKS, 1)).isTrue();
+        assertThat(prefetchBuffers.releaseNext(ACKS, 2)).as("a refill is due").isFalse();
+        assertThat(received).containsExactly("ack@s", "ack@s", "ack@s");
     }
 
     @Test

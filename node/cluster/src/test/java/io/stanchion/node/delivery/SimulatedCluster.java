@@ -341,8 +341,8 @@ final class SimulatedCluster implements DeliveryGateways {
     }
 
     @Override
-    public @Nullable String prefetchNode(String account, String inbox) {
-        Subject subject = Subject.of(inbox);
+    public @Nullable String prefetchNode(Prefetcher.Target target) {
+        Subject subject = Subject.of(target.inbox());
         return leader.router.isOnSeveralNodes(subject) ? null : leader.router.nodeOf(subject, leader.id);
     }
 

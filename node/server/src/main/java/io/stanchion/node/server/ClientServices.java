@@ -101,6 +101,7 @@ final class ClientServices {
                         replica.group(),
                         replica.log(),
                         leadership(),
+                        delivery.prefetched(),
                         calls,
                         node.member().reports()::onLeaderFault));
         events.register(created);

@@ -1,5 +1,7 @@
 package io.stanchion.node.server;
 
+import io.stanchion.gateway.core.MessageBus;
+import io.stanchion.gateway.service.PrefetchedDeliveries;
 import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.node.delivery.AccountBuses;
 import io.stanchion.node.delivery.AckForwarder;
@@ -10,6 +12,7 @@ import io.stanchion.node.delivery.LeaderSettings;
 import io.stanchion.node.delivery.LeaderTermLifecycle;
 import io.stanchion.node.delivery.UncommittedAcks;
 import io.stanchion.node.lifecycle.FailureLoggingTask;
+import io.stanchion.proto.QualifiedName;
 import java.util.function.LongConsumer;
 
 /**
@@ -39,7 +42,7 @@ final class DeliveryServices {
                 node.peers(),
                 this::leadership,
                 onNewTerm,
-                account -> paths.in(account).bus(),
+                account -> busOf(node, paths, account),
                 node.timers(),
                 node.firstFrameNumber());
         LeaderContext context = new LeaderContext(
@@ -75,6 +78,17 @@ final class DeliveryServices {
 
     UncommittedAcks acks() {
         return acks.uncommitted();
+    }
+
+    PrefetchedDeliveries prefetched() {
+        return acks.prefetched();
+    }
+
+    /** Opens no new path, which would leave a subscription for heartbeats in an account that uses only JetStream. */
+    private static MessageBus busOf(NodeContext node, AccountBuses paths, String account) {
+        return account.equals(QualifiedName.HOME)
+                ? paths.in(account).bus()
+                : node.accounts().named(account).router();
     }
 
     ReplicaSubscriptionNames names() {

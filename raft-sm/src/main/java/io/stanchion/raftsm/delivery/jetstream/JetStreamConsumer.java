@@ -50,6 +50,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     private final Receivers receivers;
     private final DeliveryPacer pacer;
     private final MessageSender sender;
+    private final ConsumerPrefetch prefetch;
     private JetStreamMemberState state;
 
     /** Queries that wait for the count of the cursor. */
@@ -104,12 +105,9 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
                 ? new WaitingPulls(member.id(), sink, heartbeat)
                 : new PushBinding(state, sink, heartbeat);
         pacer = new DeliveryPacer(state);
-        sender = new MessageSender(
-                member,
-                state,
-                sink,
-                new MessageSender.Parts(cursor, sequences, firstDeliveries, redeliveries, acks, receivers, pacer),
-                isCreated);
+        var parts = new MessageSender.Parts(cursor, sequences, firstDeliveries, redeliveries, acks, receivers, pacer);
+        sender = new MessageSender(member, state, sink, parts, isCreated);
+        prefetch = new ConsumerPrefetch(member, sink, sender, parts);
         acknowledgedNanos = state.record().getProgress().getAcknowledgedNanos();
         unacknowledgedSinceNanos =
                 Math.max(acknowledgedNanos, state.record().getProgress().getDeliveredNanos());
@@ -143,6 +141,10 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         ConsumerConfig config = changed.config();
         boolean isFilterChanged =
                 changed.record().getFilterChanges() != state.record().getFilterChanges();
+        prefetch.recall(logNanos.getAsLong());
+        if (isFilterChanged || !config.getDeliverSubject().equals(former.getDeliverSubject())) {
+            prefetch.abandon(logNanos.getAsLong()); // these changes apply at the present position
+        }
         state = changed.withoutPending();
         redeliveries.configure(config);
         acks.configure(config);
@@ -190,6 +192,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     /** The consumer was deleted. */
     void close() {
+        prefetch.recall(logNanos.getAsLong());
         cursor.close();
         receivers.close();
         awaitingCount.forEach(Runnable::run);
@@ -211,7 +214,9 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     /** Returns the sequence up to which the acks have taken effect. */
     long acknowledge(SequenceRanges acked, List<ConsumerAck> others) {
         long now = logNanos.getAsLong();
-        if (member.inferDelivered(Acknowledgements.lastOf(acked, others))) {
+        long last = Acknowledgements.lastOf(acked, others);
+        prefetch.onAck(last, now);
+        if (member.inferDelivered(last)) {
             cursor.verifyPending();
             cursor.requireCount(); // at once, because the filter may change
         }
@@ -290,6 +295,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             awaitingCount.remove();
         }
         awaitingCount.add(() -> onInfo.accept(isAsCreated && asCreated != null ? asCreated : info()));
+        prefetch.recall(logNanos.getAsLong());
         onChanged();
     }
 
@@ -344,7 +350,9 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         cursor.follow();
         if (cursor.window().isCounted()) {
             unacknowledgedSinceNanos = member.pending().isEmpty() ? now : unacknowledgedSinceNanos;
-            sender.takeTurn(now);
+            if (!prefetch.tryTakeTurn(state, now)) {
+                sender.takeTurn(now);
+            }
         }
         proceed();
     }
@@ -355,8 +363,14 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         onChanged();
     }
 
+    void onBufferEnded(JetStreamSink.BufferHandle buffer, long deliveredUntil) {
+        prefetch.onEnded(buffer, deliveredUntil, logNanos.getAsLong());
+        onChanged();
+    }
+
     void onTimer() {
         long now = touch();
+        prefetch.check(now);
         redeliveries.expire(now);
         if (now >= receivers.nextTimer()) {
             receivers.onTimer(now);
@@ -383,15 +397,17 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     @Override
     public void onChanged() {
         cursor.follow();
-        if (!awaitingCount.isEmpty()) {
+        long now = touch();
+        prefetch.check(now);
+        if (!awaitingCount.isEmpty() && !prefetch.isActive()) {
             answerQueries();
         }
-        long now = touch();
         boolean isPaced = pacer.waitUntilNanos() > now;
-        if (receivers.mayBeReady() && !isPaced) {
+        if (receivers.mayBeReady() && !isPaced && !prefetch.isRecalled()) {
             prepareTurn();
         }
         long timer = Math.min(redeliveries.nextDeadline(), receivers.nextTimer());
+        timer = Math.min(timer, prefetch.nextTimer());
         timer = Math.min(timer, isPaced ? pacer.waitUntilNanos() : Long.MAX_VALUE);
         sink.armTimer(member.id(), receivers.isActive() ? timer : Math.min(timer, inactiveNanos()));
     }
@@ -465,6 +481,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             // Each pending message makes room for a new one, or is redelivered.
             long room = sender.window() + member.pending().size();
             wanted = Math.min(RESERVED_FOR_DEMAND_MAX, Math.min(receivers.demand(), room));
+            wanted = Math.max(wanted, prefetch.reservedMin());
         }
         report.setJetStream(JetStreamProgress.newBuilder()
                 .setConsumerSeq(sequences.last())

@@ -141,6 +141,14 @@ public final class JetStreamConsumers {
         }
     }
 
+    /** @param deliveredUntil the last message that the closed buffer has delivered; 0 for none */
+    public void onBufferEnded(long member, JetStreamSink.BufferHandle buffer, long deliveredUntil) {
+        JetStreamConsumer demand = byId.get(member);
+        if (demand != null) {
+            demand.onBufferEnded(buffer, deliveredUntil);
+        }
+    }
+
     public void onTimer(long member) {
         JetStreamConsumer demand = byId.get(member);
         if (demand != null) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
+import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -64,10 +65,26 @@ public interface JetStreamSink {
      */
     void requireDeleted(long channelId, long first, long last);
 
+    /** Returns a prefetch buffer with a window of one on the subscriber's node; null if that is not possible. */
+    @Nullable
+    BufferHandle tryOpenBuffer(JetStreamMemberState consumer, Destination destination);
+
     /** Proposes to delete an inactive consumer. */
     void propose(DeleteConsumerProto command);
 
     void publish(String account, Advisory advisory);
+
+    /** The leader's end of a prefetch buffer. */
+    interface BufferHandle {
+        /** Adds a message to the next release. Returns false if there is no room. */
+        boolean tryAdd(OutgoingMessage message);
+
+        /** Sends the added messages, and has those up to this one delivered. Returns false if the subscriber has moved, or the leader may not deliver. */
+        boolean tryRelease(long sequence);
+
+        /** If the node answers, {@link JetStreamConsumers#onBufferEnded} is called later. */
+        void close();
+    }
 
     /** Receives stored messages. */
     @FunctionalInterface

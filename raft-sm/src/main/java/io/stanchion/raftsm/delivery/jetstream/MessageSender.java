@@ -6,11 +6,14 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.JetStreamProgress;
+import io.stanchion.raftsm.delivery.PrefetchBuffer;
 import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceSpan;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +28,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     private static final int READ_SEQUENCES_MAX = 1_024;
 
     private static final int READS_PER_LOAD = 16;
+    private static final int PREFETCHED_BYTES_MAX = 4 * 1024;
 
     private final PullMember member;
     private final JetStreamSink sink;
@@ -251,10 +255,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         if (!isWanted(sequence)) {
             return;
         }
-        message.load(timestampNanos, record, large);
-        if (config.getHeadersOnly()) {
-            message.keepHeadersOnly();
-        }
+        load(timestampNanos, record, large);
         long after = due == null ? Math.max(0, following - 1) : following;
         message.number(deliveries + 1L, sequence, parts.sequences.last() + 1, after);
         long paced = due == null ? sequence : Long.MAX_VALUE;
@@ -281,5 +282,77 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
             wanted = next == null ? wanted : next.span();
         }
         return wanted.contains(sequence);
+    }
+
+    private void load(long timestampNanos, ByteString record, @Nullable LargeMessageReference large) {
+        message.load(timestampNanos, record, large);
+        if (config.getHeadersOnly()) {
+            message.keepHeadersOnly();
+        }
+    }
+
+    // Prefetch
+
+    /** Whether there is a backlog of small messages that were certainly never delivered. */
+    boolean mayReadAhead() {
+        return !member.isShared()
+                && maybeDelivered() == 0
+                && averageBytes <= PREFETCHED_BYTES_MAX
+                && parts.cursor.window().count() > 1;
+    }
+
+    /** Adds the next matches to a buffer, and their sequences to {@code held}. Stops at a message that is large, missing or not in memory. */
+    void readAhead(Deque<Long> held, JetStreamSink.BufferHandle buffer) {
+        Deque<Long> next = matchesAfter(held);
+        long last = next.isEmpty() ? 0 : sink.lastInMemory(member.channelId(), next.element(), next.getLast());
+        if (next.isEmpty() || last < next.element()) {
+            return;
+        }
+        sink.read(member.channelId(), next.element(), last, (sequence, timestampNanos, record, large) -> {
+            if (!next.isEmpty() && next.element() == sequence && large == null) {
+                long place = held.size() + 1L;
+                long after = Math.max(0, parts.cursor.window().count() - place);
+                load(timestampNanos, record, null);
+                message.number(1, sequence, parts.sequences.last() + place, after);
+                if (message.size() <= PREFETCHED_BYTES_MAX && buffer.tryAdd(message)) {
+                    held.add(next.remove());
+                }
+            }
+        });
+        message.clear();
+    }
+
+    /** Each buffered message needs a reserved consumer sequence, and may become a pending range. */
+    private Deque<Long> matchesAfter(Deque<Long> held) {
+        long limit = Math.min(parts.sequences.available(), member.rangeLimits().available());
+        long room = Math.min(limit, PrefetchBuffer.MESSAGES_MAX) - held.size();
+        PendingMessages matches = parts.cursor.window().matches();
+        long first = held.isEmpty() ? matches.first() : held.getLast() + 1;
+        long last = member.lastDeliverable();
+        Deque<Long> next = new ArrayDeque<>();
+        for (Range range : matches.within(first, first + READ_SEQUENCES_MAX - 1)) {
+            long end = Math.min(last, range.last());
+            for (long each = range.first(); each <= end && next.size() < room; each = range.after(each)) {
+                next.add(each);
+            }
+        }
+        return next;
+    }
+
+    void onDeliveredFromBuffer(long sequence, long atNanos) {
+        parts.sequences.use();
+        deliveredNanos = atNanos;
+        if (sequence > member.position()) { // otherwise the stream has dropped it since
+            SequenceSpan one = SequenceSpan.of(sequence, sequence);
+            member.addDelivered(parts.redeliveries.outstanding(one, 0, 0, atNanos));
+            parts.firstDeliveries.add(one, parts.sequences.last(), member.pending());
+        }
+        member.advance(sequence);
+    }
+
+    void onMaybeDeliveredFromBuffer(long sequence) {
+        parts.sequences.use();
+        maybeDelivered = Math.max(0, sequence - member.position()); // another filter may match all of them
+        member.markMaybeDeliveredUntil(sequence);
     }
 }

@@ -133,6 +133,14 @@ final class PushBinding implements Receivers {
         }
     }
 
+    Destination destination() {
+        return destination;
+    }
+
+    void postponeHeartbeat(long nowNanos) {
+        sentNanos = nowNanos;
+    }
+
     /** A client has answered a flow control request. Only the open one counts. */
     void onFlowControl(String token, long nowNanos) {
         if (token.equals(flowToken)) {

@@ -95,6 +95,7 @@ public final class JetStreamNode implements AutoCloseable {
                 account.router(),
                 parts.log(),
                 calls,
+                parts.prefetched(),
                 parts.calls().timers(),
                 () -> inForce,
                 group::describe,

@@ -2,6 +2,7 @@ package io.stanchion.node.server.jetstream;
 
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.NatsServer;
+import io.stanchion.gateway.service.PrefetchedDeliveries;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.node.calls.LeaderCallContext;
 import io.stanchion.node.cluster.ClusterPeers;
@@ -25,5 +26,6 @@ public record JetStreamParts(
         RaftAdmin group,
         StreamLog log,
         LeaderTermLifecycle leadership,
+        PrefetchedDeliveries prefetched,
         LeaderCallContext calls,
         BiConsumer<String, Throwable> onLeaderFault) {}

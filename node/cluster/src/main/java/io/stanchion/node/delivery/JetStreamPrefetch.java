@@ -1,0 +1,92 @@
+package io.stanchion.node.delivery;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.stanchion.gateway.core.JetStreamPageFormat;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.service.PrefetchedDeliveries;
+import io.stanchion.raftsm.delivery.jetstream.Destination;
+import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
+import io.stanchion.raftsm.delivery.jetstream.JetStreamSink;
+import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
+import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Fills one buffer of the {@link Prefetcher} for a JetStream consumer. Owned by the thread {@code leader-term}. */
+final class JetStreamPrefetch implements JetStreamSink.BufferHandle {
+    private final SendLoop loop;
+    private final JetStreamDeliveryContext context;
+    private final Destination to;
+    private final Router router;
+    private final Subject inbox;
+
+    /** It changes with the connection to the subscriber or to its node. Frames may have been lost then. */
+    private final @Nullable Object path;
+
+    private Prefetcher.@Nullable Buffer buffer;
+    private boolean isUsed;
+
+    JetStreamPrefetch(SendLoop loop, JetStreamDeliveryContext context, Destination to) {
+        this.loop = loop;
+        this.context = context;
+        this.to = to;
+        router = context.routers().apply(to.account());
+        inbox = Subject.ofBytes(to.subject().toByteArray());
+        path = router.destination(inbox, to.recipient());
+    }
+
+    /** Must succeed before any other call. */
+    boolean tryOpen(Prefetcher prefetcher, JetStreamMemberState consumer, JetStreamConsumers consumers) {
+        long member = consumer.id();
+        String name = consumer.record().getName();
+        String key = PrefetchedDeliveries.keyOf(to.account(), consumer.stream(), name);
+        var target = new Prefetcher.Target(member, to.account(), to.subject().toStringUtf8(), to.recipient(), key, 1);
+        buffer = prefetcher.tryOpen(target, (from, deliveredUntil, isEnded) -> {
+            if (isEnded) {
+                onDelivered(deliveredUntil);
+                consumers.onBufferEnded(member, this, deliveredUntil);
+            }
+        });
+        return buffer != null;
+    }
+
+    private Prefetcher.Buffer buffer() {
+        return Objects.requireNonNull(buffer);
+    }
+
+    @Override
+    public boolean tryAdd(OutgoingMessage message) {
+        if (!buffer().mayAdd()) {
+            return false;
+        }
+        byte[] content = new byte[JetStreamPageFormat.LENGTHS_BYTES + message.size()];
+        JetStreamEncoder.encode(message, content, 0);
+        buffer().add(message.sequence(), UnsafeByteOperations.unsafeWrap(content));
+        isUsed = true;
+        return true;
+    }
+
+    @Override
+    public boolean tryRelease(long sequence) {
+        if (router.destination(inbox, to.recipient()) != path || router.isOnSeveralNodes(inbox) || !loop.mayDeliver()) {
+            return false;
+        }
+        buffer().send(0, sequence);
+        onDelivered(sequence);
+        return true;
+    }
+
+    private void onDelivered(long last) {
+        Prefetcher.Held delivered = buffer().removeUpTo(last);
+        int bytes = delivered.bytes() - delivered.messages() * JetStreamPageFormat.LENGTHS_BYTES;
+        context.traffic().onDelivered(delivered.messages(), bytes);
+    }
+
+    @Override
+    public void close() {
+        if (isUsed) {
+            buffer().close();
+        }
+    }
+}
