@@ -1,6 +1,7 @@
 package io.stanchion.chaos.mutant;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.node.calls.LeaderCallEndpoint;
 import io.stanchion.node.calls.LeaderRequestHandler;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.LeaderReply;
@@ -30,15 +31,15 @@ final class JetStreamMutations {
             if (!request.getRead().hasMessage()) {
                 return false;
             }
-            Field captured = ownServer.getClass().getDeclaredFields()[0]; // the lambda holds its JetStreamNode
+            Field captured = ownServer.getClass().getDeclaredFields()[0]; // the lambda holds its endpoint
             captured.setAccessible(true);
-            Object node = captured.get(ownServer);
-            Field queries = node.getClass().getDeclaredField("queries");
+            Object server = ((LeaderCallEndpoint) captured.get(ownServer)).server();
+            Field queries = server.getClass().getDeclaredField("jetStream");
             queries.setAccessible(true);
             BooleanSupplier never = MethodHandleProxies.asInterfaceInstance(
                     BooleanSupplier.class, MethodHandles.constant(boolean.class, false));
             QueryReply reply =
-                    ((LeaderRequestHandler) queries.get(node)).read(request.getAccount(), request.getRead(), never);
+                    ((LeaderRequestHandler) queries.get(server)).read(request.getAccount(), request.getRead(), never);
             onReply.accept(LeaderReply.newBuilder().setRead(reply).build());
             return true;
         }

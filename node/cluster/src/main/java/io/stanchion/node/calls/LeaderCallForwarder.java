@@ -6,12 +6,13 @@ import io.stanchion.gateway.core.EventLoopIteration;
 import io.stanchion.gateway.core.memory.MemoryLedger;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.memory.FairShare;
-import io.stanchion.node.peer.MeshConnection;
+import io.stanchion.node.calls.LeaderLocator.Destination;
 import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;
 import io.stanchion.proto.jetstream.NumberedReply;
 import io.stanchion.proto.jetstream.NumberedRequest;
+import io.stanchion.proto.jetstream.StanAcks;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * The gateway's end of the calls to the leader. The requests of one event loop iteration travel in one frame. Each is kept until it is
  * answered, so that it can be sent again when the leader, its term or the connection to it changes. Thread-safe.
  */
-public final class LeaderCallForwarder implements LeaderRpcClient, AutoCloseable {
+public final class LeaderCallForwarder implements LeaderRpcClient {
     static final LeaderReply UNAVAILABLE =
             LeaderReply.newBuilder().setFailure(LeaderReply.Failure.UNAVAILABLE).build();
 
@@ -49,11 +50,15 @@ public final class LeaderCallForwarder implements LeaderRpcClient, AutoCloseable
     private final Deque<PendingCall> unsent = new ArrayDeque<>();
     private final Map<Long, PendingCall> sent = new LinkedHashMap<>();
     private final MemoryLedger taken = new MemoryLedger();
+    private final LeaderLocator locator;
     private long nextNumber;
     private @Nullable Destination destination;
 
     /** Requests that the destination has refused. They are sent again before all others. */
     private final Deque<PendingCall> refused = new ArrayDeque<>();
+
+    /** Pulls and queries that wait because the destination is only presumed to lead. */
+    private final List<PendingCall> held = new ArrayList<>();
 
     /** Only one thread sends, so that the frames stay in order. */
     private boolean isFlushing;
@@ -61,20 +66,12 @@ public final class LeaderCallForwarder implements LeaderRpcClient, AutoCloseable
     private boolean isPolling;
     private boolean isClosed;
 
-    /** @param connection null if this node leads */
-    private record Destination(
-            String nodeId, long term, @Nullable MeshConnection connection) {}
-
     private record Outgoing(String nodeId, LeaderFrame frame) {}
 
-    /**
-     * @param ownServer receives the frames while this node leads
-     * @param bytesMax the memory for all unanswered requests. One user may hold as much as remains free, and one account twice that
-     * @param firstNumber greater than any number that an earlier process of this node has used
-     */
-    public LeaderCallForwarder(
-            LeaderCallContext context, Consumer<LeaderFrame> ownServer, long bytesMax, long firstNumber) {
+    /** @param ownServer receives the frames while this node leads */
+    LeaderCallForwarder(LeaderCallContext context, Consumer<LeaderFrame> ownServer, long bytesMax, long firstNumber) {
         this.context = context;
+        this.locator = new LeaderLocator(context);
         this.ownServer = ownServer;
         this.bytesMax = bytesMax;
         this.nextNumber = firstNumber;
@@ -100,31 +97,66 @@ public final class LeaderCallForwarder implements LeaderRpcClient, AutoCloseable
             return isClosed ? UNAVAILABLE : OVERLOADED;
         }
         taken.add(call.owner(), call.bytes());
+        add(call);
+        return null;
+    }
+
+    /** Queues a call for the next {@link #flush}, and runs no callback. The call never fails or expires, so the caller must limit its calls. */
+    public synchronized void enqueue(StanAcks acks, Runnable onCommitted) {
+        LeaderRequest request = LeaderRequest.newBuilder().setStanAcks(acks).build();
+        add(new PendingCall(request, reply -> onCommitted.run(), context.nanos()));
+    }
+
+    private void add(PendingCall call) {
         unsent.add(call);
         if (!isPolling) {
             isPolling = true;
             context.timers().schedule(POLL_MILLIS, this::poll);
         }
-        return null;
     }
 
     /** Returns the task that reports the reply, to be run without the lock. */
     private Runnable finish(PendingCall call, LeaderReply reply) {
-        taken.add(call.owner(), -call.bytes());
+        if (!call.isStan()) {
+            taken.add(call.owner(), -call.bytes());
+        }
         return () -> call.complete(reply);
     }
 
-    /** Sends what is waiting, without the delay of the next poll. Call this when a leader may have become ready. */
-    public void retry() {
+    /** The node that gets acks now; empty if no node that may lead is connected. */
+    public synchronized String destinationId() {
+        Destination present = locator.find();
+        return present == null ? "" : present.nodeId();
+    }
+
+    /**
+     * A new leader has asked for the uncommitted acks of NATS Streaming. They are all sent again, before any later call, because a refusal from
+     * before the start of its term may still be on its way.
+     */
+    public void onLeaderAnnounced(String nodeId, long term) {
         synchronized (this) {
-            while (!refused.isEmpty()) {
-                unsent.addFirst(refused.removeLast());
-            }
+            locator.onAnnounced(nodeId, term);
+            sent.values().stream().filter(PendingCall::isStan).forEach(refused::add);
+            sent.values().removeIf(PendingCall::isStan);
+            requeueRefused();
         }
         flush();
     }
 
-    private void flush() {
+    /** Sends what is waiting, without the delay of the next poll. Call this when a leader may have become ready. */
+    public void retry() {
+        requeueRefused();
+        flush();
+    }
+
+    private synchronized void requeueRefused() {
+        while (!refused.isEmpty()) {
+            unsent.addFirst(refused.removeLast());
+        }
+    }
+
+    /** Sends the queued calls. It may complete other calls, so the caller must hold no lock. */
+    public void flush() {
         synchronized (this) {
             if (isFlushing) {
                 return; // that thread also sends what was added meanwhile
@@ -156,11 +188,15 @@ public final class LeaderCallForwarder implements LeaderRpcClient, AutoCloseable
     /** Returns null, and ends the flush, if nothing can be sent now. */
     private synchronized @Nullable Outgoing nextFrame(List<Runnable> finished) {
         Destination present = followLeader(finished);
+        if (present != null && present.isPresumed() && refused.isEmpty()) {
+            unsent.stream().filter(call -> !call.isAck()).forEach(held::add);
+            unsent.removeIf(call -> !call.isAck());
+        }
         if (present == null || unsent.isEmpty() || !refused.isEmpty()) {
             isFlushing = false;
             return null;
         }
-        LeaderFrame.Builder frame = LeaderFrame.newBuilder().setTerm(present.term);
+        LeaderFrame.Builder frame = LeaderFrame.newBuilder().setTerm(present.term());
         long now = context.nanos();
         for (int size = 0; size < FRAME_BYTES_MAX && !unsent.isEmpty(); ) {
             PendingCall call = unsent.remove();
@@ -170,16 +206,12 @@ public final class LeaderCallForwarder implements LeaderRpcClient, AutoCloseable
             frame.addRequests(
                     NumberedRequest.newBuilder().setNumber(nextNumber++).setRequest(request));
         }
-        return new Outgoing(present.nodeId, frame.build());
+        return new Outgoing(present.nodeId(), frame.build());
     }
 
     /** Reads the term after all unsent requests have arrived: the leader counts it as this node's answer to a {@link ReadIndexProbes probe}. */
     private @Nullable Destination followLeader(List<Runnable> finished) {
-        String leader = context.leader().get();
-        MeshConnection connection = context.mesh().connection(leader);
-        boolean isReachable = connection != null || leader.equals(context.nodeId());
-        Destination present =
-                isReachable ? new Destination(leader, context.term().getAsLong(), connection) : null;
+        Destination present = locator.find();
         if (!Objects.equals(present, destination)) {
             destination = present;
             takeBack(finished);
@@ -197,7 +229,9 @@ public final class LeaderCallForwarder implements LeaderRpcClient, AutoCloseable
                 finished.add(finish(call, reply));
             }
         }
+        again.addAll(held);
         again.addAll(unsent);
+        held.clear();
         refused.clear();
         sent.clear();
         unsent.clear();
@@ -205,7 +239,7 @@ public final class LeaderCallForwarder implements LeaderRpcClient, AutoCloseable
     }
 
     /** Replies of a leader. Those to requests that were taken back or have expired are ignored. */
-    public void onReplies(List<NumberedReply> replies) {
+    void onReplies(List<NumberedReply> replies) {
         for (NumberedReply reply : replies) {
             Runnable finished = accept(reply);
             if (finished != null) {
@@ -245,9 +279,13 @@ public final class LeaderCallForwarder implements LeaderRpcClient, AutoCloseable
         synchronized (this) {
             long now = context.nanos();
             expire(refused, call -> call.isOverdue(now, false), finished);
+            expire(held, call -> call.isOverdue(now, false), finished);
             expire(unsent, call -> call.isOverdue(now, false), finished);
             expire(sent.values(), call -> call.isOverdue(now, true), finished);
-            isPolling = taken.total() > 0;
+            if (!refused.isEmpty()) {
+                locator.presumeNextPeer();
+            }
+            isPolling = !queues().allMatch(Collection::isEmpty);
             if (isPolling) {
                 context.timers().schedule(POLL_MILLIS, this::poll);
             }
@@ -263,20 +301,21 @@ public final class LeaderCallForwarder implements LeaderRpcClient, AutoCloseable
         calls.removeIf(isOver);
     }
 
-    /** Whether all acks are committed, and all queries answered. A pull may wait indefinitely. */
-    public synchronized boolean hasOnlyPulls() {
-        return Stream.of(refused, unsent, sent.values())
-                .flatMap(Collection::stream)
-                .allMatch(PendingCall::isPull);
+    private Stream<Collection<PendingCall>> queues() {
+        return Stream.of(refused, held, unsent, sent.values());
     }
 
-    /** Fails all unanswered and later calls. */
-    @Override
-    public void close() {
+    /** Whether all acks of JetStream are committed, and all queries answered. A pull may wait indefinitely. */
+    public synchronized boolean hasOnlyPulls() {
+        return queues().flatMap(Collection::stream).allMatch(call -> call.isPull() || call.isStan());
+    }
+
+    /** Fails all unanswered and later calls of JetStream. A node that stops sends its last streaming acks afterwards. */
+    public void closeJetStream() {
         List<Runnable> finished = new ArrayList<>();
         synchronized (this) {
             isClosed = true;
-            List.of(refused, unsent, sent.values()).forEach(calls -> expire(calls, call -> true, finished));
+            queues().forEach(calls -> expire(calls, call -> !call.isStan(), finished));
         }
         finished.forEach(Runnable::run);
     }

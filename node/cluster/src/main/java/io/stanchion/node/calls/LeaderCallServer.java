@@ -9,6 +9,7 @@ import io.stanchion.proto.jetstream.QueryReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -20,23 +21,35 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaderCallServer implements AutoCloseable {
     private final LeaderCallContext context;
-    private final LeaderRequestHandler work;
+    private final StanAckReceiver stan;
     private final LeaderQueryScheduler reads;
     private final FollowerApplyBarriers barriers;
     private final Map<String, ReceivedCall.Replies> repliesByGateway = new ConcurrentHashMap<>();
 
-    /** Null while this node does not lead. */
+    /** Null if JetStream is off. */
+    private volatile @Nullable LeaderRequestHandler jetStream;
+
+    /** Null while this node does not lead, or if JetStream is off. */
     private volatile @Nullable ReadIndexProbes probes;
 
     /** @param ownGateway receives the replies to this node's requests */
-    public LeaderCallServer(LeaderCallContext context, LeaderRequestHandler work, Consumer<NumberedReply> ownGateway) {
+    LeaderCallServer(LeaderCallContext context, StanAckReceiver stan, Consumer<NumberedReply> ownGateway) {
         this.context = context;
-        this.work = work;
+        this.stan = stan;
         this.reads = new LeaderQueryScheduler(context, this::tryReadCached, this::read);
         this.barriers = new FollowerApplyBarriers(context);
         repliesByGateway.put(
                 context.nodeId(),
                 new ReceivedCall.Replies((request, reply) -> ownGateway.accept(reply), account -> true));
+    }
+
+    /** Call this before {@link #onLeaderReady}. */
+    public void serveJetStream(LeaderRequestHandler handler) {
+        jetStream = handler;
+    }
+
+    private LeaderRequestHandler jetStream() {
+        return Objects.requireNonNull(jetStream);
     }
 
     public void onLeaderReady(long term) {
@@ -48,7 +61,7 @@ public final class LeaderCallServer implements AutoCloseable {
     }
 
     /** A frame of a peer, or of this node's own gateway. */
-    public void onFrame(String nodeId, LeaderFrame frame) {
+    void onFrame(String nodeId, LeaderFrame frame) {
         ReadIndexProbes leading = probes;
         if (frame.getRequestsCount() > 0) {
             onRequests(nodeId, frame, leading);
@@ -65,7 +78,9 @@ public final class LeaderCallServer implements AutoCloseable {
         List<ReceivedCall> queries = new ArrayList<>();
         for (NumberedRequest each : frame.getRequestsList()) {
             ReceivedCall call = new ReceivedCall(gateway, each.getNumber(), each.getRequest(), now, replies);
-            if (leading == null) {
+            if (call.request().hasStanAcks()) {
+                onStanAcks(call);
+            } else if (leading == null) {
                 call.refuse();
             } else if (call.request().hasRead()) {
                 queries.add(call);
@@ -83,13 +98,20 @@ public final class LeaderCallServer implements AutoCloseable {
         return new ReceivedCall.Replies(outbox::add, outbox::hasRoom);
     }
 
+    private void onStanAcks(ReceivedCall call) {
+        Runnable confirm = () -> call.reply(LeaderReply.getDefaultInstance());
+        if (!stan.onAcks(call.gateway(), call.request().getStanAcks(), confirm)) {
+            call.refuse();
+        }
+    }
+
     private void onCall(ReceivedCall call) {
         LeaderRequest request = call.request();
         if (request.hasBarrier()) {
             barriers.await(() -> call.reply(LeaderReply.getDefaultInstance()));
         } else if (!request.hasConsumer()) {
             call.reply(LeaderCallForwarder.UNAVAILABLE); // a request of a later version
-        } else if (!work.onConsumerRequest(
+        } else if (!jetStream().onConsumerRequest(
                 request.getAccount(),
                 request.getConsumer(),
                 reply -> call.reply(LeaderReply.newBuilder().setConsumer(reply).build()))) {
@@ -98,14 +120,14 @@ public final class LeaderCallServer implements AutoCloseable {
     }
 
     private void onConfirmed(ReceivedCall call) {
-        if (!work.onQuery(call.request().getAccount(), call.request().getRead(), call::reply, () -> reads.add(call))) {
+        if (!jetStream().onQuery(call.request().getAccount(), call.request().getRead(), call::reply, () -> reads.add(call))) {
             call.refuse();
         }
     }
 
     private boolean tryReadCached(ReceivedCall call) {
         QueryReply reply =
-                work.readIfCached(call.request().getAccount(), call.request().getRead());
+                jetStream().readIfCached(call.request().getAccount(), call.request().getRead());
         if (reply != null) {
             onRead(call, reply);
         }
@@ -113,7 +135,7 @@ public final class LeaderCallServer implements AutoCloseable {
     }
 
     private void read(ReceivedCall call, BooleanSupplier isInterrupted) {
-        onRead(call, work.read(call.request().getAccount(), call.request().getRead(), isInterrupted));
+        onRead(call, jetStream().read(call.request().getAccount(), call.request().getRead(), isInterrupted));
     }
 
     /** A former leader may replace its database at any time, and finds nothing meanwhile. */

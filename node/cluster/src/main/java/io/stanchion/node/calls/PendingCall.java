@@ -47,6 +47,14 @@ final class PendingCall {
         return OVERHEAD_BYTES + (long) DECODED_FACTOR * request.getSerializedSize();
     }
 
+    boolean isStan() {
+        return request.hasStanAcks();
+    }
+
+    boolean isAck() {
+        return isStan() || (request.hasConsumer() && !isPull());
+    }
+
     boolean isPull() {
         return request.getConsumer().hasPull();
     }
@@ -77,7 +85,7 @@ final class PendingCall {
             long expires = request.getConsumer().getPull().getExpiresNanos();
             return !isSent && waited > (expires > 0 ? Math.min(expires, WAIT_NANOS) : WAIT_NANOS);
         }
-        return waited > (request.hasConsumer() ? ACKS_WAIT_NANOS : WAIT_NANOS);
+        return !isStan() && waited > (request.hasConsumer() ? ACKS_WAIT_NANOS : WAIT_NANOS);
     }
 
     /** The result of this call if it is overdue. */

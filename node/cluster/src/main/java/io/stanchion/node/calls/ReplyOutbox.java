@@ -84,8 +84,8 @@ final class ReplyOutbox {
 
     void add(LeaderRequest request, NumberedReply reply) {
         long backlog = backlogBytesFor(request.getAccount());
-        // The end of a pull is never dropped: the gateway waits for it without a timeout, and limits its pulls.
-        if (backlog > 2 * BACKLOG_BYTES_MAX && !request.getConsumer().hasPull()) {
+        // The gateway limits its pulls and streaming acks, and waits for their replies without a timeout.
+        if (backlog > 2 * BACKLOG_BYTES_MAX && !request.getConsumer().hasPull() && !request.hasStanAcks()) {
             return;
         }
         boolean isRefused = backlog > BACKLOG_BYTES_MAX && reply.getSerializedSize() > SHORT_REPLY_BYTES_MAX;

@@ -134,7 +134,7 @@ public final class ClusterPeers
         clientListeners.add(listener);
     }
 
-    /** Registers a listener that receives each ack frame with the sender's node ID. Call this before {@link #start}. */
+    /** Registers a listener that receives each request for acks and each prefetch frame, with the sender's node ID. Call this before {@link #start}. */
     public void onAcks(BiConsumer<String, MeshFrame> listener) {
         ackListeners.add(listener);
     }
@@ -144,7 +144,7 @@ public final class ClusterPeers
         drainListeners.add(listener);
     }
 
-    /** Like {@link #onAcks}, for the requests of JetStream to the leader, and their replies. */
+    /** Like {@link #onAcks}, for the calls to the leader, and their replies. */
     public void onLeaderFrames(BiConsumer<String, LeaderFrame> listener) {
         leaderListeners.add(listener);
     }

@@ -5,16 +5,16 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.PrefetchedDeliveries;
+import io.stanchion.node.calls.LeaderCallEndpoint;
+import io.stanchion.node.calls.LeaderCallForwarder;
 import io.stanchion.node.peer.MeshFrameSender;
 import io.stanchion.node.peer.PeerVersion;
 import io.stanchion.proto.AuthorizedRecipient;
-import io.stanchion.proto.peer.AcksCommitted;
-import io.stanchion.proto.peer.AcksFrame;
+import io.stanchion.proto.jetstream.StanAcks;
 import io.stanchion.proto.peer.AcksRequest;
 import io.stanchion.proto.peer.MeshFrame;
 import io.stanchion.proto.peer.PrefetchFrame;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -29,7 +29,7 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
     private static final int SOON_MILLIS = 5;
 
     private final String nodeId;
-    private final Supplier<String> leaderId;
+    private final LeaderCallForwarder calls;
     private final MeshFrameSender peers;
     private final Supplier<LeaderTermLifecycle> leadership;
     private final LongConsumer onNewTerm;
@@ -39,30 +39,25 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
     private final Timers timers;
 
     /**
-     * @param leaderId the node ID of the leader; empty if none is known
      * @param leadership this node's own, for the time when it leads
      * @param onNewTerm receives the term of a new leader: deliveries of earlier ones must not reach clients any more
      * @param clients returns the bus of an account; the empty name is the home account
-     * @param firstFrame as in {@link UncommittedAcks}
      */
     public AckForwarder(
-            String nodeId,
-            Supplier<String> leaderId,
+            LeaderCallEndpoint endpoint,
             MeshFrameSender peers,
             Supplier<LeaderTermLifecycle> leadership,
             LongConsumer onNewTerm,
-            Function<String, MessageBus> clients,
-            Timers timers,
-            long firstFrame) {
-        this.nodeId = nodeId;
-        this.leaderId = leaderId;
+            Function<String, MessageBus> clients) {
+        this.nodeId = endpoint.context().nodeId();
+        this.calls = endpoint.forwarder();
         this.peers = peers;
         this.leadership = leadership;
         this.onNewTerm = onNewTerm;
         this.clients = clients;
-        this.timers = timers;
+        this.timers = endpoint.context().timers();
         this.prefetchBuffers = new PrefetchBuffers(clients, System::nanoTime);
-        this.uncommitted = new UncommittedAcks(this, prefetchBuffers, firstFrame, System::nanoTime);
+        this.uncommitted = new UncommittedAcks(this, prefetchBuffers);
     }
 
     /** Receives the acks of this node's clients. */
@@ -83,36 +78,24 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
 
     @Override
     public boolean execute(Runnable task) {
-        String leader = leaderId.get();
-        if (leader.equals(nodeId)) {
-            return leadership.get().execute(task);
+        String leader = calls.destinationId();
+        if (!leader.equals(nodeId)) {
+            return peers.execute(leader, task);
         }
-        if (leader.isEmpty()) {
-            return peers.connected().stream().anyMatch(peerId -> peers.execute(peerId, task));
+        if (!leadership.get().execute(task)) {
+            executeSoon(task); // this node will refuse the call, and then its peers are tried
         }
-        return peers.execute(leader, task);
+        return true;
     }
 
-    /**
-     * If Raft knows no leader, every peer gets the frame, and those that do not lead drop it. A node whose Raft connections are cut may still
-     * receive a leader's deliveries over the mesh. Without the acks, the leader would redeliver them, or make dead letters of them.
-     */
     @Override
-    public void send(AcksFrame frame) {
-        String leader = leaderId.get();
-        if (leader.isEmpty()) {
-            peers.connected().forEach(peerId -> sendTo(peerId, frame));
-        } else {
-            sendTo(leader, frame);
-        }
+    public void enqueue(StanAcks acks, Runnable onCommitted) {
+        calls.enqueue(acks, onCommitted);
     }
 
-    private void sendTo(String leader, AcksFrame frame) {
-        if (leader.equals(nodeId)) {
-            leadership.get().onAcks(nodeId, frame);
-        } else {
-            peers.send(leader, MeshFrame.newBuilder().setAcks(frame).build());
-        }
+    @Override
+    public void flush() {
+        calls.flush();
     }
 
     // Frames from other nodes
@@ -120,9 +103,7 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
     /** A peer has sent a frame about acks or prefetch buffers. */
     public void onFrame(String peerId, MeshFrame frame) {
         switch (frame.getFrameCase()) {
-            case ACKS -> leadership.get().onAcks(peerId, frame.getAcks());
             case ACKS_REQUEST -> answer(peerId, frame.getAcksRequest().getTerm());
-            case ACKS_COMMITTED -> uncommitted.forget(frame.getAcksCommitted().getNumbersList());
             case PREFETCH -> take(frame.getPrefetch());
             default -> throw new IllegalArgumentException("not about acks: " + frame.getFrameCase());
         }
@@ -139,7 +120,8 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
     private void answer(String leader, long term) {
         onNewTerm.accept(term);
         prefetchBuffers.onNewTerm(term);
-        uncommitted.framesForNewLeader(term).forEach(frame -> sendTo(leader, frame));
+        calls.onLeaderAnnounced(leader, term);
+        uncommitted.answerNewLeader(term);
     }
 
     // For this node as the leader
@@ -183,18 +165,6 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
             take(frame);
         } else {
             peers.send(gateway, MeshFrame.newBuilder().setPrefetch(frame).build());
-        }
-    }
-
-    @Override
-    public void recorded(String gateway, List<Long> frames) {
-        if (gateway.equals(nodeId)) {
-            uncommitted.forget(frames);
-        } else {
-            AcksCommitted recorded =
-                    AcksCommitted.newBuilder().addAllNumbers(frames).build();
-            peers.send(
-                    gateway, MeshFrame.newBuilder().setAcksCommitted(recorded).build());
         }
     }
 }

@@ -7,7 +7,7 @@ import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.StartDeliveryProto;
 import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
-import io.stanchion.proto.peer.AcksFrame;
+import io.stanchion.proto.jetstream.StanAcks;
 import io.stanchion.raftsm.delivery.ConsumerStatus;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.DeliverySink;
@@ -32,9 +32,7 @@ import io.stanchion.raftsm.effect.Effect.TermBegun;
 import io.stanchion.raftsm.model.view.ListPage;
 import io.stanchion.thread.ThreadOwner;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -86,10 +84,22 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
     /** What an account causes besides sending: dispatching, acks, ack deadlines, and requests for JetStream consumers. */
     private final TimeSlicedQueue<Runnable> tasks;
 
-    /** For each frame, how many of its acks wait for their turn. The gateways limit their frames. */
-    private final Map<FrameId, Integer> waitingAcks = new HashMap<>();
+    /** Counts the acks of one call that wait for their turn. The gateways limit their calls. */
+    private final class WaitingAcks {
+        private final Runnable onCommitted;
+        private int count;
 
-    private record FrameId(String nodeId, long number) {}
+        WaitingAcks(int count, Runnable onCommitted) {
+            this.count = count;
+            this.onCommitted = onCommitted;
+        }
+
+        void countDown() {
+            if (--count == 0) {
+                reports.acknowledged(onCommitted);
+            }
+        }
+    }
 
     /** @param mayDeliver asked before a page is sent, because another node may have been elected while it was read from disk */
     Deliveries(
@@ -112,7 +122,7 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
         dispatchers.limitMemory(settings.machine().getMaxMemoryBytes());
         DeadLetters deadLetters = new DeadLetters(term.number(), () -> rules, dispatchers, proposer, context);
         this.isPending = dispatchers::isPending;
-        this.reports = new DeliveryProgressProposer(dispatchers, deadLetters, proposer, context.acks(), clocks);
+        this.reports = new DeliveryProgressProposer(dispatchers, deadLetters, proposer, clocks);
         this.prefetcher = new Prefetcher(term.number(), context.acks());
         this.ackDeadlines = new MemberTimers(tasks, this);
         this.inboxes = new SubscriberReconnectMonitor(clocks, tasks, prefetcher, ackDeadlines::isArmed);
@@ -249,41 +259,32 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
     }
 
     /** Handles acks from a gateway. */
-    void acknowledge(String nodeId, AcksFrame acks) {
+    void acknowledge(StanAcks acks, Runnable onCommitted) {
         assert owner.isCurrent();
         if (!acks.getAnswered().isEmpty()) {
             dispatchers.onSubscribeAnswered(acks.getAnswered());
+            onCommitted.run();
             return;
         }
-        FrameId frame = new FrameId(nodeId, acks.getNumber());
-        if (waitingAcks.putIfAbsent(frame, acks.getAcksCount() + 1) != null) {
-            return; // the gateway has repeated it
-        }
+        WaitingAcks waiting = new WaitingAcks(acks.getAcksCount() + 1, onCommitted);
         for (AckProto ack : acks.getAcksList()) {
             String account = dispatchers.isActive() ? dispatchers.turns().accountOfAckInbox(ack.getAckInbox()) : null;
             if (account == null) {
-                settle(frame, ack);
+                settle(waiting, ack);
             } else {
-                tasks.add(account, () -> settle(frame, ack));
+                tasks.add(account, () -> settle(waiting, ack));
             }
         }
-        countDown(frame); // a frame may be empty
+        waiting.countDown(); // a call may be empty
     }
 
-    private void settle(FrameId frame, AckProto ack) {
+    private void settle(WaitingAcks waiting, AckProto ack) {
         if (SequenceRanges.checkPairs(ack.getRangesList()).isEmpty()) { // a faulty peer must not stop this leader
             prefetcher.onAck(ack);
             stan.prefetch().onAck(ack);
             dispatchers.acknowledge(ack.getAckInbox(), SequenceRanges.fromPairs(ack.getRangesList()));
         }
-        countDown(frame);
-    }
-
-    private void countDown(FrameId frame) {
-        if (waitingAcks.merge(frame, -1, Integer::sum) == 0) {
-            waitingAcks.remove(frame);
-            reports.acknowledged(frame.nodeId, frame.number);
-        }
+        waiting.countDown();
     }
 
     /** Does what is due, and a bounded part of what is queued. Returns whether there is more to send now. */

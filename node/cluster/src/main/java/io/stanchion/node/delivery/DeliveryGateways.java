@@ -1,7 +1,6 @@
 package io.stanchion.node.delivery;
 
 import io.stanchion.proto.peer.PrefetchFrame;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -17,14 +16,6 @@ interface DeliveryGateways {
      * @return the node IDs of the gateways that will answer
      */
     Set<String> ask(long term);
-
-    /**
-     * Notifies a gateway that its acks are committed.
-     *
-     * @param nodeId the node that sent the acks
-     * @param frames the numbers of the frames that carried them
-     */
-    void recorded(String nodeId, List<Long> frames);
 
     /** The node ID of the gateway where a subscriber listens; null if that gateway cannot prefetch for it. */
     @Nullable

@@ -26,19 +26,18 @@ final class DeliveryProgressProposer {
     private final DirtyConsumers reports;
     private final DeadLetters deadLetters;
     private final Proposer proposer;
-    private final DeliveryGateways keepers;
     private final LeaderClocks clocks;
 
-    /** Frames with uncommitted acks, oldest first. */
-    private final Deque<Frame> frames = new ArrayDeque<>();
+    /** Calls with uncommitted acks of NATS Streaming, oldest first. */
+    private final Deque<AckCall> calls = new ArrayDeque<>();
 
     /** @param change the acks are committed when all changes up to this {@link DirtyConsumers#lastChange number} are */
-    private record Frame(String nodeId, long number, long change) {}
+    private record AckCall(Runnable onCommitted, long change) {}
 
     /** The tasks of each account that wait for a report, oldest first. No queue is empty. */
     private final Map<String, Deque<Waiter>> waiters = new HashMap<>();
 
-    /** @param change as in {@link Frame}, but only the changes of the account count */
+    /** @param change as in {@link AckCall}, but only the changes of the account count */
     private record Waiter(String account, Runnable task, long change) {}
 
     /** The tasks that wait only for the report in flight; null if none is in flight. */
@@ -61,24 +60,18 @@ final class DeliveryProgressProposer {
     private long relaxNanos;
     private long dueNanos = DeadlineQueue.NONE;
 
-    DeliveryProgressProposer(
-            Dispatchers dispatchers,
-            DeadLetters deadLetters,
-            Proposer proposer,
-            DeliveryGateways keepers,
-            LeaderClocks clocks) {
+    DeliveryProgressProposer(Dispatchers dispatchers, DeadLetters deadLetters, Proposer proposer, LeaderClocks clocks) {
         this.dispatchers = dispatchers;
         this.reports = dispatchers.dirtyConsumers();
         this.deadLetters = deadLetters;
         this.proposer = proposer;
-        this.keepers = keepers;
         this.clocks = clocks;
         this.relaxNanos = clocks.monotonicNanos();
     }
 
     /** The dispatchers know these acks, so the next report contains them. */
-    void acknowledged(String nodeId, long frame) {
-        frames.add(new Frame(nodeId, frame, now()));
+    void acknowledged(Runnable onCommitted) {
+        calls.add(new AckCall(onCommitted, now()));
     }
 
     /** Runs a task when all that the dispatchers know now about this account is in the log. */
@@ -188,7 +181,7 @@ final class DeliveryProgressProposer {
     }
 
     private boolean isDue(long now) {
-        if (!dispatchers.isActive() || (reports.isEmpty() && frames.isEmpty() && waiters.isEmpty())) {
+        if (!dispatchers.isActive() || (reports.isEmpty() && calls.isEmpty() && waiters.isEmpty())) {
             dueNanos = DeadlineQueue.NONE; // the changed consumers may have been deleted since
             return false;
         }
@@ -205,9 +198,9 @@ final class DeliveryProgressProposer {
         if (isRefused) {
             dispatchers.onReportLost(report);
             long later = now();
-            List<Frame> all = List.copyOf(frames);
-            frames.clear();
-            all.forEach(frame -> frames.add(new Frame(frame.nodeId, frame.number, later)));
+            List<AckCall> all = List.copyOf(calls);
+            calls.clear();
+            all.forEach(call -> calls.add(new AckCall(call.onCommitted, later)));
             waiters.values().forEach(tasks::addAll);
             waiters.clear();
             tasks.forEach(waiter -> awaitNextReport(waiter.account, waiter.task));
@@ -220,12 +213,9 @@ final class DeliveryProgressProposer {
     /** All changes up to this number are committed: the gateways may discard their acks. */
     private void record(long then, List<Waiter> tasks) {
         recorded = then;
-        Map<String, List<Long>> done = new HashMap<>();
-        for (Frame frame = frames.peek(); frame != null && frame.change <= then; frame = frames.peek()) {
-            done.computeIfAbsent(frame.nodeId, id -> new ArrayList<>()).add(frame.number);
-            frames.remove();
+        while (!calls.isEmpty() && calls.element().change <= then) {
+            calls.remove().onCommitted.run();
         }
-        done.forEach(keepers::recorded);
         tasks.forEach(waiter -> waiter.task.run());
     }
 

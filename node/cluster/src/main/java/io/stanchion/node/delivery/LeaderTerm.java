@@ -3,7 +3,7 @@ package io.stanchion.node.delivery;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.TickProto;
-import io.stanchion.proto.peer.AcksFrame;
+import io.stanchion.proto.jetstream.StanAcks;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.effect.Effect.HeartbeatNow;
 import io.stanchion.raftsm.effect.Effect.MessageExpiresAt;
@@ -121,9 +121,9 @@ final class LeaderTerm implements Runnable {
     }
 
     /** Queues acks from a gateway. Called from any thread; returns at once. */
-    void acknowledge(String nodeId, AcksFrame acks) {
+    void acknowledge(String nodeId, StanAcks acks, Runnable onCommitted) {
         post(() -> {
-            deliveries.acknowledge(nodeId, acks);
+            deliveries.acknowledge(acks, onCommitted);
             if (acks.getAnswersTerm() == term && awaited.remove(nodeId) && awaited.isEmpty()) {
                 proposals.beginTermNow();
             }

@@ -5,7 +5,7 @@ import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
-import io.stanchion.proto.peer.AcksFrame;
+import io.stanchion.proto.jetstream.StanAcks;
 import io.stanchion.raftsm.delivery.ConsumerStatus;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.view.ListPage;
@@ -156,17 +156,13 @@ public final class LeaderTermLifecycle implements AutoCloseable {
         }
     }
 
-    /**
-     * A gateway sends acks. They are dropped if this node does not lead: the gateway keeps them until they are recorded, and sends them
-     * again. May be called from any thread; returns at once.
-     *
-     * @param nodeId of the gateway
-     */
-    public void onAcks(String nodeId, AcksFrame acks) {
+    /** See {@link io.stanchion.node.calls.StanAckReceiver}. May be called from any thread. */
+    public boolean onAcks(String nodeId, StanAcks acks, Runnable onCommitted) {
         LeaderTerm leading = current.get();
         if (leading != null) {
-            leading.acknowledge(nodeId, acks);
+            leading.acknowledge(nodeId, acks, onCommitted);
         }
+        return leading != null;
     }
 
     /**

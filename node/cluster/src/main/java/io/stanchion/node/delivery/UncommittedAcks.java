@@ -4,67 +4,50 @@ import io.stanchion.gateway.core.EventLoopIteration;
 import io.stanchion.gateway.service.AckSink;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.command.AckProto;
-import io.stanchion.proto.peer.AcksFrame;
-import java.util.ArrayList;
-import java.util.Collection;
+import io.stanchion.proto.jetstream.StanAcks;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * The acks of this node's clients that may not be committed yet. They go to the leader in numbered frames, when an event loop has read all
- * that its clients have sent. Acks that arrive before the frame is sent join it. Each frame is kept until the leader confirms its commit.
- * When the leader changes, or does not answer, the frames are sent again. Applying an ack twice does no harm. Thread-safe.
+ * The acks of this node's clients that may not be committed yet. They are merged into one call to the leader when an event loop has
+ * read all that its clients have sent. Acks that arrive before the call is sent join it. Applying an ack twice does no harm. Thread-safe.
  */
 public final class UncommittedAcks implements AckSink, AutoCloseable {
-    /** A leader records acks within 50 ms and a commit. After this time the frame was probably lost. */
-    private static final long TIMEOUT_NANOS = 500_000_000L;
-
     /**
-     * While the kept frames take more heap, further acks are {@link AckOverflowQuota limited}, and merged until the next poll. They are not held back
-     * longer, because the kept frames may wait for the turns of one account only.
+     * While the kept calls take more heap, further acks are {@link AckOverflowQuota limited}, and merged until the next poll. They are not held back
+     * longer, because the kept calls may wait for the turns of one account only.
      */
     static final int KEPT_BYTES_MAX = MemoryPool.UNCOMMITTED_ACKS.fixedBytes() / 2;
 
-    /** The heap that a kept frame takes besides its acks. */
-    private static final int FRAME_BYTES = 256;
+    /** The heap that a kept call takes besides its acks. */
+    private static final int CALL_BYTES = 512;
 
     private final LeaderPath path;
     private final PrefetchBuffers prefetchBuffers;
-    private final LongSupplier nanoTime;
     private final Lock lock = new ReentrantLock();
     private final Runnable flushNow = this::flushNow;
 
     // Guarded by the lock
     private Map<String, AckRanges> open = new HashMap<>();
     private final AckOverflowQuota limits = new AckOverflowQuota();
-    private final TreeMap<Long, Sent> kept = new TreeMap<>();
+    private final Set<StanAcks> kept = Collections.newSetFromMap(new IdentityHashMap<>());
     private long keptBytes;
-    private long nextNumber;
     private boolean isFlushing;
     private boolean isFlushPlanned;
     private boolean isPolled;
 
-    private record Sent(AcksFrame frame, long nanos) {
-        long bytes() {
-            long bytes = FRAME_BYTES;
-            for (AckProto ack : frame.getAcksList()) {
-                bytes += AckOverflowQuota.bytesOfInbox(ack.getAckInbox()) + (long) Long.BYTES * ack.getRangesCount();
-            }
-            return bytes;
-        }
-    }
-
     /** The path to the current leader. */
     public interface LeaderPath {
         /**
-         * Runs a task on a thread that sends to the leader, so that more acks can join the frame meanwhile. Returns false if no node that
+         * Runs a task on a thread that sends to the leader, so that more acks can join the call meanwhile. Returns false if no node that
          * may lead is connected; the task is dropped then.
          */
         boolean execute(Runnable task);
@@ -72,25 +55,33 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         /** Runs a task some milliseconds later, on any thread. */
         void executeSoon(Runnable task);
 
-        /** Sends a frame to the leader. It may get lost. */
-        void send(AcksFrame frame);
+        /** Queues a call, which is repeated until a leader has committed it. Calls nothing back before it returns. */
+        void enqueue(StanAcks acks, Runnable onCommitted);
+
+        /** Sends the queued calls. Called without a lock. */
+        void flush();
     }
 
-    /**
-     * @param firstNumber greater than any number that this node has used before, in an earlier process too
-     * @param nanoTime a monotonic clock, as System.nanoTime
-     */
-    UncommittedAcks(LeaderPath path, PrefetchBuffers prefetchBuffers, long firstNumber, LongSupplier nanoTime) {
+    UncommittedAcks(LeaderPath path, PrefetchBuffers prefetchBuffers) {
         this.path = path;
         this.prefetchBuffers = prefetchBuffers;
-        this.nextNumber = firstNumber;
-        this.nanoTime = nanoTime;
     }
 
     @Override
     public void onSubscribeAnswered(String ackInbox) {
-        AcksFrame frame = AcksFrame.newBuilder().setAnswered(ackInbox).build();
-        var unused = path.execute(() -> path.send(frame));
+        var unused = path.execute(() -> sendAnswered(ackInbox));
+    }
+
+    private void sendAnswered(String ackInbox) {
+        lock.lock();
+        try {
+            if (keptBytes < KEPT_BYTES_MAX) { // otherwise the leader learns it from the log
+                enqueue(StanAcks.newBuilder().setAnswered(ackInbox).build());
+            }
+        } finally {
+            lock.unlock();
+        }
+        path.flush();
     }
 
     @Override
@@ -121,7 +112,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
             lock.unlock();
         }
         if (isAwaited) {
-            // Clients send many acks together. A frame for each of the first few would cost more than all the acks.
+            // Clients send many acks together. A call for each of the first few would cost more than all the acks.
             if (!EventLoopIteration.runOnceAtEnd(flushNow)) {
                 flushNow();
             }
@@ -186,7 +177,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         };
         lock.lock();
         try {
-            kept.values().forEach(sent -> sent.frame.getAcksList().forEach(add));
+            kept.forEach(sent -> sent.getAcksList().forEach(add));
             open.values().forEach(fold -> add.accept(fold.toProto()));
         } finally {
             lock.unlock();
@@ -210,50 +201,56 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         try {
             isFlushing = false;
             if (!open.isEmpty() && (keptBytes < KEPT_BYTES_MAX || isPolled)) {
-                path.send(close(0));
+                enqueueOpen(0);
             }
             isPolled = false;
         } finally {
             lock.unlock();
         }
+        path.flush();
     }
 
-    /** Makes a frame of the open acks, and keeps it. */
-    private AcksFrame close(long answersTerm) {
-        AcksFrame.Builder frame = AcksFrame.newBuilder().setNumber(nextNumber++).setAnswersTerm(answersTerm);
-        open.values().forEach(fold -> frame.addAcks(fold.toProto()));
+    private void enqueueOpen(long answersTerm) {
+        StanAcks.Builder acks = StanAcks.newBuilder().setAnswersTerm(answersTerm);
+        open.values().forEach(fold -> acks.addAcks(fold.toProto()));
         open = new HashMap<>();
         if (keptBytes < KEPT_BYTES_MAX) {
             limits.reset();
         }
-        AcksFrame closed = frame.build();
-        Sent sent = new Sent(closed, nanoTime.getAsLong());
-        kept.put(closed.getNumber(), sent);
-        keptBytes += sent.bytes();
-        return closed;
+        enqueue(acks.build());
     }
 
-    /** All possibly uncommitted acks, for a new leader. The last frame is marked as the last. */
-    List<AcksFrame> framesForNewLeader(long term) {
+    /** Called with the lock, so that the answer to a new leader follows all earlier acks. */
+    private void enqueue(StanAcks acks) {
+        kept.add(acks);
+        keptBytes += heapBytes(acks);
+        path.enqueue(acks, () -> onCommitted(acks));
+    }
+
+    private static long heapBytes(StanAcks acks) {
+        long bytes = CALL_BYTES + 2L * acks.getAnswered().length();
+        for (AckProto ack : acks.getAcksList()) {
+            bytes += AckOverflowQuota.bytesOfInbox(ack.getAckInbox()) + (long) Long.BYTES * ack.getRangesCount();
+        }
+        return bytes;
+    }
+
+    /** Sends the acks that are in no call yet, marked as the end of the answer to a new leader. */
+    void answerNewLeader(long term) {
         lock.lock();
         try {
-            List<AcksFrame> answer = new ArrayList<>();
-            kept.values().forEach(sent -> answer.add(sent.frame));
-            answer.add(close(term));
-            return answer;
+            enqueueOpen(term);
         } finally {
             lock.unlock();
         }
+        path.flush();
     }
 
-    /** Discards these frames, which are committed. */
-    public void forget(Collection<Long> numbers) {
+    private void onCommitted(StanAcks acks) {
         lock.lock();
         try {
-            for (Long number : numbers) {
-                Sent committed = kept.remove(number);
-                keptBytes -= committed == null ? 0 : committed.bytes();
-            }
+            kept.remove(acks);
+            keptBytes -= heapBytes(acks);
             if (open.isEmpty() && keptBytes < KEPT_BYTES_MAX) {
                 limits.reset();
             }
@@ -262,40 +259,20 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         }
     }
 
-    /** Sends again what the leader should have recorded by now. To be called several times a second. */
-    public void resendOverdue() {
+    /** Sends the acks that have waited for a leader or for memory. To be called several times a second. */
+    public void poll() {
         prefetchBuffers.expireIdle();
-        List<AcksFrame> late = new ArrayList<>();
         boolean isAnyOpen;
         lock.lock();
         try {
-            long now = nanoTime.getAsLong();
-            kept.replaceAll((number, sent) -> {
-                if (now - sent.nanos < TIMEOUT_NANOS) {
-                    return sent;
-                }
-                late.add(sent.frame);
-                return new Sent(sent.frame, now);
-            });
             isAnyOpen = !open.isEmpty();
             isPolled = isAnyOpen;
             isFlushing = isAnyOpen; // a flush that was dropped with its thread counts no longer
         } finally {
             lock.unlock();
         }
-        late.forEach(path::send);
         if (isAnyOpen) {
             startFlush();
-        }
-    }
-
-    /** The number of frames that may be uncommitted. */
-    int size() {
-        lock.lock();
-        try {
-            return kept.size();
-        } finally {
-            lock.unlock();
         }
     }
 }

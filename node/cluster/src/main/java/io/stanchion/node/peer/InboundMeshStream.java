@@ -144,7 +144,7 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
     private void onFrame(OutboundMeshStream from, MeshFrame frame) {
         switch (frame.getFrameCase()) {
             case INTEREST -> onInterest(from, frame.getInterest());
-            case ACKS, ACKS_REQUEST, ACKS_COMMITTED -> mesh.onAcks(this, from, frame);
+            case ACKS_REQUEST -> mesh.onAcks(this, from, frame);
             case PREFETCH -> {
                 String account = frame.getPrefetch().getAccount();
                 inboxes.add(account.isEmpty() ? mesh.homeAccount() : account, () -> mesh.onAcks(this, from, frame));

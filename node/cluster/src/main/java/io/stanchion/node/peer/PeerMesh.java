@@ -100,7 +100,7 @@ public final class PeerMesh implements AutoCloseable {
         /** A peer asks whether this stopping node is drained, or answers that question. */
         void onDrain(String nodeId, MeshFrame frame);
 
-        /** A peer has sent JetStream requests, or replies to them. */
+        /** A peer has sent calls for the leader, or replies to them. */
         void onLeaderFrame(String nodeId, LeaderFrame frame);
     }
 

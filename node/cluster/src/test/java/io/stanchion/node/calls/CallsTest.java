@@ -16,6 +16,7 @@ import io.stanchion.proto.jetstream.NumberedReply;
 import io.stanchion.proto.jetstream.PullRequest;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.proto.jetstream.StanAcks;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -54,6 +55,7 @@ class CallsTest {
     private final Deque<Runnable> inTransit = new ArrayDeque<>();
     private final PriorityQueue<Due> timers = new PriorityQueue<>(Comparator.comparingLong(Due::millis));
     private final List<LeaderReply> replies = new ArrayList<>();
+    private final List<Long> committed = new ArrayList<>();
     private final Node a = new Node("a");
     private final Node b = new Node("b");
     private final Node c = new Node("c");
@@ -73,6 +75,8 @@ class CallsTest {
         final ProbeResponder answers;
         final List<ConsumerRequest> received = new ArrayList<>();
         final List<NumberedReply> receivedReplies = new ArrayList<>();
+        final List<Long> stanAcks = new ArrayList<>();
+        final List<Runnable> commits = new ArrayList<>();
         boolean isWritable = true;
         MeshConnection connection = new MeshConnection(
                 new NextHop.Path() {
@@ -106,9 +110,10 @@ class CallsTest {
                     () -> announcedCommits++,
                     manual,
                     () -> nowMillis * 1_000_000);
-            this.server = new LeaderCallServer(
-                    context, this, reply -> nodes.get(id).forwarder.onReplies(List.of(reply)));
-            this.forwarder = new LeaderCallForwarder(context, frame -> server.onFrame(id, frame), 10_000, 1);
+            LeaderCallEndpoint endpoint = new LeaderCallEndpoint(context, this::onStanAcks, 10_000, 1);
+            this.server = endpoint.server();
+            this.forwarder = endpoint.forwarder();
+            server.serveJetStream(this);
             this.answers = new ProbeResponder(context, () -> true);
             nodes.put(id, this);
         }
@@ -160,6 +165,18 @@ class CallsTest {
         @Override
         public QueryReply read(String account, Query query, BooleanSupplier isInterrupted) {
             return content;
+        }
+
+        private boolean onStanAcks(String gateway, StanAcks acks, Runnable onCommitted) {
+            assertThat(nodes).containsKey(gateway);
+            return leader.equals(id) && stanAcks.add(acks.getAcks(0).getRanges(0)) && commits.add(onCommitted);
+        }
+
+        void stanAck(long sequence) {
+            StanAcks.Builder acks = StanAcks.newBuilder();
+            acks.addAcksBuilder().addRanges(sequence).addRanges(0);
+            forwarder.enqueue(acks.build(), () -> committed.add(sequence));
+            forwarder.flush();
         }
 
         void call(LeaderRequest request) {
@@ -500,5 +517,61 @@ class CallsTest {
         assertThat(a.announcedCommits).isZero();
         b.call(BARRIER);
         assertThat(a.announcedCommits).isOne();
+    }
+
+    @Test
+    void shouldKeepStreamingAcksUntilALeaderHasCommittedThem() {
+        c.stanAck(1);
+        c.forwarder.closeJetStream();
+        pass(60_000);
+        assertThat(a.stanAcks).containsExactly(1L);
+
+        electB();
+        pass(100);
+        assertThat(b.stanAcks).containsExactly(1L);
+        assertThat(committed).isEmpty();
+        b.commits.forEach(Runnable::run);
+        pass(0);
+        assertThat(committed).containsExactly(1L);
+    }
+
+    @Test
+    void shouldFindTheLeaderForTheAcksOfBothProtocolsWhileRaftKnowsNone() {
+        electB();
+        a.leader = "b";
+        a.server.onNotLeader();
+        c.leader = "";
+        c.call(PULL);
+        c.call(ACKS);
+        c.stanAck(1);
+        pass(200);
+        assertThat(b.stanAcks).containsExactly(1L);
+        assertThat(b.received).containsExactly(ACKS.getConsumer());
+
+        c.leader = "b";
+        pass(100);
+        assertThat(b.received).containsOnlyOnce(PULL.getConsumer());
+    }
+
+    @Test
+    void shouldAnswerANewLeaderThatRaftDoesNotKnowYet() {
+        c.stanAck(1);
+        b.leader = "b";
+        c.forwarder.onLeaderAnnounced("b", 2);
+        c.stanAck(2);
+        pass(0);
+        assertThat(b.stanAcks).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void shouldNotLetTheEndOfTheAnswerOvertakeAcksWhoseRefusalIsOnItsWay() {
+        a.leader = "";
+        c.stanAck(1);
+        inTransit.remove().run();
+        a.leader = "a";
+        c.forwarder.onLeaderAnnounced("a", 1);
+        c.stanAck(2);
+        pass(200);
+        assertThat(a.stanAcks).containsExactly(1L, 2L);
     }
 }

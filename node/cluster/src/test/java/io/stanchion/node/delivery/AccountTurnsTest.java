@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.command.ReplyProto;
-import io.stanchion.proto.peer.AcksFrame;
+import io.stanchion.proto.jetstream.StanAcks;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.MemberState;
@@ -60,14 +60,13 @@ class AccountTurnsTest {
     @Test
     void shouldTakeTheLastAckOfAFrameEarlyAndConfirmTheFrameOnlyAfterAllOfThem() {
         leader.perform(LeaderFixture.stored(1), new MessagesChanged(10, 1, 2));
-        AcksFrame.Builder frame = AcksFrame.newBuilder().setNumber(7);
+        StanAcks.Builder frame = StanAcks.newBuilder();
         IntStream.rangeClosed(1, CROWD + 1)
                 .forEach(id -> frame.addAcksBuilder()
                         .setAckInbox("ack." + id)
                         .addRanges(1)
                         .addRanges(0));
-        leader.term.acknowledge("b", frame.build());
-        leader.term.acknowledge("b", frame.build());
+        leader.term.acknowledge("b", frame.build(), () -> leader.recorded.add(7L));
 
         leader.term.runOnce();
         assertThat(ofBystander).containsExactly(1L, 2L);
@@ -76,7 +75,7 @@ class AccountTurnsTest {
         assertThat(leader.recorded).isEmpty();
         leader.run();
         commitReports(3);
-        assertThat(leader.recorded).containsExactly("b [7]");
+        assertThat(leader.recorded).containsExactly(7L);
     }
 
     @Test

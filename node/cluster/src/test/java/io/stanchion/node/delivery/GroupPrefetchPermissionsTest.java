@@ -10,7 +10,7 @@ import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.peer.AcksFrame;
+import io.stanchion.proto.jetstream.StanAcks;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.MemberState;
 import io.stanchion.raftsm.effect.Effect;
@@ -65,7 +65,10 @@ class GroupPrefetchPermissionsTest {
         public void executeSoon(Runnable task) {}
 
         @Override
-        public void send(AcksFrame frame) {}
+        public void enqueue(StanAcks acks, Runnable onCommitted) {}
+
+        @Override
+        public void flush() {}
     }
 
     @BeforeEach

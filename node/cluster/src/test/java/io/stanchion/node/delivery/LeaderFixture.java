@@ -22,7 +22,7 @@ import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.command.SettingsProto;
-import io.stanchion.proto.peer.AcksFrame;
+import io.stanchion.proto.jetstream.StanAcks;
 import io.stanchion.proto.peer.PrefetchFrame;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.delivery.Delivery;
@@ -71,7 +71,7 @@ final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageRea
     final List<Throwable> faults = new ArrayList<>();
 
     /** Frames with acks that the gateways may forget. */
-    final List<String> recorded = new ArrayList<>();
+    final List<Long> recorded = new ArrayList<>();
 
     /** The gateway that supports prefetching; null if none can. */
     @Nullable
@@ -221,27 +221,22 @@ final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageRea
     }
 
     /** A gateway passes acks of one subscription on. */
-    void acknowledge(long subscription, long first, long last, long frame) {
+    void acknowledge(long subscription, long first, long last, long call) {
         term.acknowledge(
                 "b",
-                AcksFrame.newBuilder()
-                        .setNumber(frame)
+                StanAcks.newBuilder()
                         .addAcks(AckProto.newBuilder()
                                 .setAckInbox("ack." + subscription)
                                 .addRanges(first)
                                 .addRanges(last - first))
-                        .build());
+                        .build(),
+                () -> recorded.add(call));
         run();
     }
 
     @Override
     public Set<String> ask(long leading) {
         return keepers;
-    }
-
-    @Override
-    public void recorded(String nodeId, List<Long> frames) {
-        recorded.add(nodeId + " " + frames);
     }
 
     @Override

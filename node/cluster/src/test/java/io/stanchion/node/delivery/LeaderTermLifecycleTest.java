@@ -7,7 +7,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.SettingsProto;
-import io.stanchion.proto.peer.AcksFrame;
+import io.stanchion.proto.jetstream.StanAcks;
 import io.stanchion.raftsm.delivery.ConsumerStatus;
 import io.stanchion.raftsm.effect.Effect;
 import java.util.List;
@@ -79,10 +79,10 @@ class LeaderTermLifecycleTest {
         try (LeaderTermLifecycle leadership = new LeaderTermLifecycle(longGrace, world.context(10))) {
             leadership.onLeaderReady(8);
             await().until(() -> !world.configured().isEmpty());
-            leadership.onAcks("a", AcksFrame.newBuilder().setAnswersTerm(7).build());
-            leadership.onAcks("a", AcksFrame.newBuilder().setAnswersTerm(8).build());
+            leadership.onAcks("a", StanAcks.newBuilder().setAnswersTerm(7).build(), () -> {});
+            leadership.onAcks("a", StanAcks.newBuilder().setAnswersTerm(8).build(), () -> {});
             assertThat(world.proposed).noneMatch(CommandProto::hasBeginTerm);
-            leadership.onAcks("b", AcksFrame.newBuilder().setAnswersTerm(8).build());
+            leadership.onAcks("b", StanAcks.newBuilder().setAnswersTerm(8).build(), () -> {});
             await().until(() -> world.proposed.stream().anyMatch(CommandProto::hasBeginTerm));
         }
     }

@@ -209,7 +209,7 @@ class LeaderTermTest {
         assertThat(leader.proposed).filteredOn(CommandProto::hasProgress).hasSize(1);
         assertThat(leader.recorded).isEmpty();
         leader.answer();
-        assertThat(leader.recorded).containsExactly("b [7, 8]");
+        assertThat(leader.recorded).containsExactly(7L, 8L);
         leader.pass(SECOND);
         assertThat(leader.proposed).filteredOn(CommandProto::hasProgress).hasSize(1);
     }
@@ -224,7 +224,7 @@ class LeaderTermTest {
 
         leader.perform(new Effect.TermBegun(0, List.of()));
         leader.pass(DeliveryProgressProposer.INTERVAL_NANOS);
-        assertThat(leader.recorded).containsExactly("b [7]");
+        assertThat(leader.recorded).containsExactly(7L);
     }
 
     @Test
@@ -257,7 +257,7 @@ class LeaderTermTest {
         leader.pass(DeliveryProgressProposer.INTERVAL_NANOS);
         leader.answer();
 
-        assertThat(leader.recorded).containsExactly("b [7]");
+        assertThat(leader.recorded).containsExactly(7L);
         assertThat(leader.proposed)
                 .filteredOn(CommandProto::hasProgress)
                 .extracting(command -> command.getProgress().getConsumers(0).getLastSent())

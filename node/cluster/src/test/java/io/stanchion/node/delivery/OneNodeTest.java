@@ -30,7 +30,7 @@ import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.SettingsProto;
-import io.stanchion.proto.peer.AcksFrame;
+import io.stanchion.proto.jetstream.StanAcks;
 import io.stanchion.proto.peer.PrefetchFrame;
 import io.stanchion.proto.stan.Ack;
 import io.stanchion.proto.stan.CloseRequest;
@@ -50,9 +50,7 @@ import io.stanchion.raftsm.ratis.LogClock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -80,8 +78,7 @@ class OneNodeTest {
         return () -> due.remove(task);
     };
     private final RequestClient requests = new RequestClient(router, timers, 100);
-    private final Map<Long, AcksFrame> kept = new TreeMap<>();
-    private long frames;
+    private final List<StanAcks> kept = new ArrayList<>();
     private long termNumber;
     private LeaderTerm term;
 
@@ -329,7 +326,7 @@ class OneNodeTest {
                 },
                 MemoryPlan.ofWholeHeap());
         term = new LeaderTerm(++termNumber, LeaderSettings.of(SETTINGS, 30_000, 10_000, 300), context);
-        kept.values().forEach(frame -> term.acknowledge("a", frame));
+        kept.forEach(frame -> term.acknowledge("a", frame, () -> kept.remove(frame)));
         run();
     }
 
@@ -421,20 +418,19 @@ class OneNodeTest {
     private final AckSink acks = new AckSink() {
         @Override
         public void onSubscribeAnswered(String ackInbox) {
-            term.acknowledge("a", AcksFrame.newBuilder().setAnswered(ackInbox).build());
+            term.acknowledge("a", StanAcks.newBuilder().setAnswered(ackInbox).build(), () -> {});
         }
 
         @Override
         public void ack(String ackInbox, long sequence, String user) {
-            AcksFrame frame = AcksFrame.newBuilder()
-                    .setNumber(++frames)
+            StanAcks frame = StanAcks.newBuilder()
                     .addAcks(AckProto.newBuilder()
                             .setAckInbox(ackInbox)
                             .addRanges(sequence)
                             .addRanges(0))
                     .build();
-            kept.put(frame.getNumber(), frame);
-            term.acknowledge("a", frame);
+            kept.add(frame);
+            term.acknowledge("a", frame, () -> kept.remove(frame));
         }
 
         @Override
@@ -452,11 +448,6 @@ class OneNodeTest {
         @Override
         public Set<String> ask(long leading) {
             return Set.of();
-        }
-
-        @Override
-        public void recorded(String nodeId, List<Long> numbers) {
-            numbers.forEach(kept::remove);
         }
 
         @Override

@@ -2,9 +2,7 @@ package io.stanchion.node.delivery;
 
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.proto.peer.AcksFrame;
 import io.stanchion.proto.peer.PrefetchFrame;
-import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
@@ -19,7 +17,7 @@ public final class SimulatedAcks {
     public SimulatedAcks(Router router, UncommittedAcks.LeaderPath path, LongSupplier nanoTime) {
         this.router = router;
         this.prefetchBuffers = new PrefetchBuffers(account -> router, nanoTime);
-        this.book = new UncommittedAcks(path, prefetchBuffers, nanoTime.getAsLong(), nanoTime);
+        this.book = new UncommittedAcks(path, prefetchBuffers);
     }
 
     public UncommittedAcks book() {
@@ -33,10 +31,9 @@ public final class SimulatedAcks {
         }
     }
 
-    /** A new leader asks for the acks that the log may not have. */
-    public List<AcksFrame> answer(long term) {
+    /** Deliveries of earlier terms reach no client any more. */
+    public void fence(long term) {
         router.onNewTerm(Term.of(term));
         prefetchBuffers.onNewTerm(term);
-        return book.framesForNewLeader(term);
     }
 }

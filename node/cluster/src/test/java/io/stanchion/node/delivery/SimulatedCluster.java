@@ -8,22 +8,29 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.RequestClient;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.memory.MemoryPlan;
+import io.stanchion.node.calls.LeaderCallContext;
+import io.stanchion.node.calls.LeaderCallEndpoint;
+import io.stanchion.node.calls.LeaderCallTransport;
+import io.stanchion.node.peer.MeshConnection;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.command.SettingsProto;
-import io.stanchion.proto.peer.AcksFrame;
+import io.stanchion.proto.jetstream.LeaderFrame;
+import io.stanchion.proto.jetstream.StanAcks;
 import io.stanchion.proto.peer.PrefetchFrame;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
@@ -31,7 +38,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three nodes in one thread, on a clock of their own. The machine, the leader's term, the routers, the uncommitted acks and the prefetch
+ * Three nodes in one thread, on a clock of their own. The machine, the leader's term, the routers, the calls, the uncommitted acks and the prefetch
  * buffers are the real ones; the connections between the nodes are queues that may stall and break.
  */
 final class SimulatedCluster implements DeliveryGateways {
@@ -180,13 +187,17 @@ final class SimulatedCluster implements DeliveryGateways {
         }
     }
 
+    private record Due(long nanos, Runnable task) {}
+
     /** A gateway. */
-    final class Node implements UncommittedAcks.LeaderPath {
+    final class Node implements UncommittedAcks.LeaderPath, LeaderCallTransport, Timers {
         final String id;
         final Map<Node, Link> links = new LinkedHashMap<>();
         Router router;
         SimulatedAcks acks;
         private final Map<Subject, Integer> interest = new HashMap<>();
+        private final Queue<Due> timers = new PriorityQueue<>(Comparator.comparingLong(Due::nanos));
+        private LeaderCallEndpoint calls;
         private Wire tasks;
 
         Node(String id) {
@@ -198,6 +209,8 @@ final class SimulatedCluster implements DeliveryGateways {
             links.values().forEach(link -> link.cut(random.nextLong(3_000 * MILLI)));
             router = new Router();
             acks = new SimulatedAcks(router, this, () -> now);
+            calls = newCalls();
+            timers.clear();
             tasks = new Wire();
             interest.clear();
             if (this == leader) {
@@ -236,21 +249,90 @@ final class SimulatedCluster implements DeliveryGateways {
         }
 
         @Override
+        public boolean execute(String nodeId, Runnable task) {
+            tasks.send(task);
+            return true;
+        }
+
+        @Override
         public void executeSoon(Runnable task) {
             tasks.send(task);
         }
 
         @Override
-        public void send(AcksFrame frame) {
-            sendTo(leader, frame);
+        public void enqueue(StanAcks merged, Runnable onCommitted) {
+            calls.forwarder().enqueue(merged, onCommitted);
         }
 
-        private void sendTo(Node addressee, AcksFrame frame) {
-            tell(addressee, receiver -> {
-                if (receiver == leader && term != null) {
-                    term.acknowledge(id, frame);
+        @Override
+        public void flush() {
+            calls.forwarder().flush();
+        }
+
+        private LeaderCallEndpoint newCalls() {
+            LeaderCallContext context = new LeaderCallContext(
+                    id,
+                    this,
+                    () -> term == null ? "" : leader.id,
+                    () -> termNumber,
+                    voters -> false,
+                    () -> 0,
+                    () -> {},
+                    this,
+                    () -> now);
+            return new LeaderCallEndpoint(context, this::onAcks, 0, now);
+        }
+
+        private boolean onAcks(String gateway, StanAcks received, Runnable onCommitted) {
+            if (this != leader || term == null) {
+                return false;
+            }
+            term.acknowledge(gateway, received, onCommitted);
+            return true;
+        }
+
+        private void answer(Node asking, long leading) {
+            acks.fence(leading);
+            calls.forwarder().onLeaderAnnounced(asking.id, leading);
+            acks.book().answerNewLeader(leading);
+        }
+
+        @Override
+        public Set<String> connected() {
+            Set<String> peers = new LinkedHashSet<>();
+            links.keySet().forEach(peer -> peers.add(peer.id));
+            peers.removeIf(peer -> connection(peer) == null);
+            return peers;
+        }
+
+        @Override
+        public @Nullable MeshConnection connection(String nodeId) {
+            for (Link link : links.values()) {
+                Wire incoming = link.back().wire;
+                if (link.to.id.equals(nodeId) && link.path != null && incoming != null) {
+                    return new MeshConnection(link.path, incoming);
                 }
-            });
+            }
+            return null;
+        }
+
+        @Override
+        public void send(String nodeId, LeaderFrame frame) {
+            tell(named(nodeId), receiver -> receiver.calls.onFrame(id, frame));
+        }
+
+        @Override
+        public Timer schedule(long delayMillis, Runnable task) {
+            Due due = new Due(now + delayMillis * MILLI, task);
+            timers.add(due);
+            return () -> timers.remove(due);
+        }
+
+        private void step() {
+            while (!timers.isEmpty() && timers.element().nanos <= now) {
+                timers.remove().task.run();
+            }
+            tasks.step();
         }
     }
 
@@ -270,12 +352,12 @@ final class SimulatedCluster implements DeliveryGateways {
             elect();
         }
         for (Node node : nodes) {
-            node.tasks.step();
+            node.step();
             node.links.values().forEach(Link::step);
         }
         if (now >= lookNanos) {
             lookNanos = now + LOOK_NANOS;
-            nodes.forEach(node -> node.acks.book().resendOverdue());
+            nodes.forEach(node -> node.acks.book().poll());
         }
         LeaderTerm leading = term;
         if (leading == null || now < frozenUntil) {
@@ -328,16 +410,10 @@ final class SimulatedCluster implements DeliveryGateways {
         for (Node node : nodes) {
             if (node == asking || asking.links.get(node).wire != null) {
                 asked.add(node.id);
-                asking.tell(node, at -> at.acks.answer(leading).forEach(frame -> at.sendTo(asking, frame)));
+                asking.tell(node, at -> at.answer(asking, leading));
             }
         }
         return asked;
-    }
-
-    @Override
-    public void recorded(String nodeId, List<Long> frames) {
-        List<Long> numbers = new ArrayList<>(frames);
-        leader.tell(named(nodeId), node -> node.acks.book().forget(numbers));
     }
 
     @Override

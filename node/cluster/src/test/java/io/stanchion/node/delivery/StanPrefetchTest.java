@@ -6,7 +6,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.command.AckProto;
-import io.stanchion.proto.peer.AcksFrame;
+import io.stanchion.proto.jetstream.StanAcks;
 import io.stanchion.proto.peer.PrefetchFrame;
 import io.stanchion.proto.peer.PrefetchedMessage;
 import io.stanchion.proto.stan.MsgProto;
@@ -62,15 +62,15 @@ class StanPrefetchTest {
     private void acknowledge(long sequence, long buffer, long givenUntil) {
         leader.term.acknowledge(
                 "b",
-                AcksFrame.newBuilder()
-                        .setNumber(sequence)
+                StanAcks.newBuilder()
                         .addAcks(AckProto.newBuilder()
                                 .setAckInbox("ack")
                                 .addRanges(sequence)
                                 .addRanges(0)
                                 .setPrefetch(buffer)
                                 .setDeliveredUntil(givenUntil))
-                        .build());
+                        .build(),
+                () -> {});
         leader.run();
     }
 

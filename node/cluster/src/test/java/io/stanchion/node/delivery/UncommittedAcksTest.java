@@ -8,7 +8,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.command.AckProto;
-import io.stanchion.proto.peer.AcksFrame;
+import io.stanchion.proto.jetstream.StanAcks;
 import io.stanchion.proto.peer.PrefetchFrame;
 import io.stanchion.proto.peer.PrefetchedMessage;
 import java.util.ArrayList;
@@ -17,16 +17,16 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class UncommittedAcksTest {
-    private static final long SECOND = 1_000_000_000L;
     private static final String INBOX = "_INBOX.stan-ack-c.s1";
 
     private final List<Runnable> tasks = new ArrayList<>();
     private final List<Runnable> later = new ArrayList<>();
-    private final List<AcksFrame> sent = new ArrayList<>();
+    private final List<StanAcks> sent = new ArrayList<>();
+    private final List<StanAcks> queued = new ArrayList<>();
+    private final List<Runnable> commits = new ArrayList<>();
     private boolean isLeaderKnown = true;
-    private long now;
     private final Router router = new Router();
-    private final PrefetchBuffers prefetchBuffers = new PrefetchBuffers(account -> router, () -> now);
+    private final PrefetchBuffers prefetchBuffers = new PrefetchBuffers(account -> router, () -> 0);
     private final UncommittedAcks book = new UncommittedAcks(
             new UncommittedAcks.LeaderPath() {
                 @Override
@@ -40,13 +40,18 @@ class UncommittedAcksTest {
                 }
 
                 @Override
-                public void send(AcksFrame frame) {
-                    sent.add(frame);
+                public void enqueue(StanAcks acks, Runnable onCommitted) {
+                    queued.add(acks);
+                    commits.add(onCommitted);
+                }
+
+                @Override
+                public void flush() {
+                    sent.addAll(queued);
+                    queued.clear();
                 }
             },
-            prefetchBuffers,
-            100,
-            () -> now);
+            prefetchBuffers);
 
     private void runTasks() {
         List<Runnable> due = List.copyOf(tasks);
@@ -54,7 +59,7 @@ class UncommittedAcksTest {
         due.forEach(Runnable::run);
     }
 
-    private static List<String> texts(AcksFrame frame) {
+    private static List<String> texts(StanAcks frame) {
         return frame.getAcksList().stream()
                 .map((AckProto ack) -> ack.getAckInbox() + ": " + ack.getRangesList())
                 .sorted()
@@ -72,7 +77,6 @@ class UncommittedAcksTest {
         runTasks();
 
         assertThat(sent).hasSize(1);
-        assertThat(sent.get(0).getNumber()).isEqualTo(100);
         assertThat(texts(sent.get(0)))
                 .containsExactly(INBOX + ": [3, 4, 12, 1]", "other: [" + (Long.MAX_VALUE - 1) + ", 1]");
     }
@@ -87,8 +91,8 @@ class UncommittedAcksTest {
         int frames = sent.size();
         assertThat(frames).isLessThan(UncommittedAcks.KEPT_BYTES_MAX / 256);
 
-        book.forget(sent.stream().map(AcksFrame::getNumber).toList());
-        book.resendOverdue();
+        commits.forEach(Runnable::run);
+        book.poll();
         runTasks();
 
         assertThat(sent).hasSize(frames + 1);
@@ -101,13 +105,13 @@ class UncommittedAcksTest {
             book.ack("x".repeat(4_000) + i, 1, "flooding");
             runTasks();
         }
-        book.resendOverdue();
+        book.poll();
         runTasks();
         sent.clear();
 
         book.ack("x".repeat(5_000), 1, "flooding");
         book.ack(INBOX, 1, "other");
-        book.resendOverdue();
+        book.poll();
         runTasks();
 
         assertThat(sent).hasSize(1);
@@ -177,7 +181,8 @@ class UncommittedAcksTest {
         book.ack(INBOX, 2, "");
 
         assertThat(book.uncommitted(INBOX).getRangesList()).containsExactly(1L, 1L);
-        assertThat(book.framesForNewLeader(2).get(0).getSerializedSize()).isLessThan(AckOverflowQuota.INBOX_BYTES_MAX);
+        book.answerNewLeader(2);
+        assertThat(sent.get(0).getSerializedSize()).isLessThan(AckOverflowQuota.INBOX_BYTES_MAX);
     }
 
     @Test
@@ -198,25 +203,11 @@ class UncommittedAcksTest {
     }
 
     @Test
-    void shouldTellTheLeaderOfAnAnsweredSubscribeOnceAndNotKeepThat() {
+    void shouldTellTheLeaderOfAnAnsweredSubscribe() {
         book.onSubscribeAnswered(INBOX);
         runTasks();
         assertThat(sent)
-                .containsExactly(AcksFrame.newBuilder().setAnswered(INBOX).build());
-        assertThat(book.size()).isZero();
-    }
-
-    @Test
-    void shouldKeepAFrameUntilItIsRecorded() {
-        book.ack(INBOX, 1, "");
-        runTasks();
-        book.ack(INBOX, 2, "");
-        runTasks();
-        assertThat(book.framesForNewLeader(5)).hasSize(3);
-
-        book.forget(List.of(100L, 102L));
-        assertThat(book.size()).isEqualTo(1);
-        assertThat(texts(book.framesForNewLeader(6).get(0))).containsExactly(INBOX + ": [2, 0]");
+                .containsExactly(StanAcks.newBuilder().setAnswered(INBOX).build());
     }
 
     @Test
@@ -225,11 +216,11 @@ class UncommittedAcksTest {
         runTasks();
         book.ack(INBOX, 2, ""); // not sent yet
 
-        List<AcksFrame> answer = book.framesForNewLeader(5);
-        assertThat(answer).extracting(AcksFrame::getAnswersTerm).containsExactly(0L, 5L);
-        assertThat(texts(answer.get(1))).containsExactly(INBOX + ": [2, 0]");
+        book.answerNewLeader(5);
+        assertThat(sent).extracting(StanAcks::getAnswersTerm).containsExactly(0L, 5L);
+        assertThat(texts(sent.get(1))).containsExactly(INBOX + ": [2, 0]");
         runTasks();
-        assertThat(sent).as("nothing is left to send").hasSize(1);
+        assertThat(sent).as("nothing is left to send").hasSize(2);
     }
 
     @Test
@@ -243,27 +234,9 @@ class UncommittedAcksTest {
         assertThat(book.uncommitted(10)).hasSize(2);
         assertThat(book.uncommitted(1)).hasSize(1);
 
-        book.forget(List.of(100L));
+        commits.get(0).run();
         assertThat(book.uncommitted(INBOX).getRangesList()).containsExactly(2L, 0L);
         assertThat(book.uncommitted("other").getRangesList()).isEmpty();
-    }
-
-    @Test
-    void shouldSendAgainWhatTheLeaderDoesNotRecord() {
-        book.ack(INBOX, 1, "");
-        runTasks();
-        book.resendOverdue();
-        assertThat(sent).hasSize(1);
-
-        now += SECOND;
-        book.resendOverdue();
-        book.resendOverdue();
-        assertThat(sent).hasSize(2);
-        assertThat(sent.get(1)).isEqualTo(sent.get(0));
-        book.forget(List.of(100L));
-        now += SECOND;
-        book.resendOverdue();
-        assertThat(sent).hasSize(2);
     }
 
     @Test
@@ -271,11 +244,11 @@ class UncommittedAcksTest {
         isLeaderKnown = false;
         book.ack(INBOX, 1, "");
         book.ack(INBOX, 2, "");
-        book.resendOverdue();
+        book.poll();
         assertThat(sent).isEmpty();
 
         isLeaderKnown = true;
-        book.resendOverdue();
+        book.poll();
         runTasks();
         assertThat(texts(sent.get(0))).containsExactly(INBOX + ": [1, 1]");
     }
@@ -287,7 +260,7 @@ class UncommittedAcksTest {
         book.ack(INBOX, 2, "");
         assertThat(tasks).isEmpty();
 
-        book.resendOverdue();
+        book.poll();
         runTasks();
         assertThat(texts(sent.get(0))).containsExactly(INBOX + ": [1, 1]");
     }

@@ -1,15 +1,13 @@
 package io.stanchion.node.server;
 
-import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.node.admin.ImportClientGate;
-import io.stanchion.node.calls.LeaderCallContext;
+import io.stanchion.node.calls.LeaderCallEndpoint;
 import io.stanchion.node.calls.ProbeResponder;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.delivery.LeaderTermLifecycle;
-import io.stanchion.node.raft.QuorumCounter;
 import io.stanchion.node.resolver.AccountResolver;
 import io.stanchion.node.server.jetstream.JetStreamNode;
 import io.stanchion.node.server.jetstream.JetStreamParts;
@@ -26,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariants:
  *
  * <ul>
- *   <li>A component is built only from those before it. Two callbacks lead to a later component: a new term makes JetStream resend its calls,
- *       and the streaming service may delay a term. Neither runs in the state {@code BUILT}, because the peers and the replica start later.
+ *   <li>A component is built only from those before it. One callback leads to a later component: the streaming service may delay a term.
+ *       It does not run in the state {@code BUILT}, because the peers and the replica start later.
  *   <li>The {@link State} only advances. The {@link CloseStack} stops the components in any state, in the reverse order of their start.
  * </ul>
  */
@@ -63,7 +61,7 @@ final class ClientServices {
                 dataDirectory,
                 gateway(),
                 node.accounts().system().router());
-        this.delivery = new DeliveryServices(node, transport.paths(), counters, this::onNewTerm);
+        this.delivery = new DeliveryServices(node, transport.paths(), counters);
         this.jetStream = newJetStream(events);
         this.stan = new StanNode(node, transport, delivery, jetStream, counters);
         this.role = new RoleChangeNotifier(banner, leadership(), node.replica(), access());
@@ -75,18 +73,9 @@ final class ClientServices {
     /** Returns null if JetStream is off. Such a node still answers a leader that asks it to confirm the term. */
     private @Nullable JetStreamNode newJetStream(ReplicaEventDispatcher events) {
         LocalReplica replica = node.replica();
-        LeaderCallContext calls = new LeaderCallContext(
-                node.config().cluster().nodeId(),
-                node.peers(),
-                replica.raft()::leader,
-                replica.raft()::term,
-                new QuorumCounter(replica.raft())::areQuorum,
-                replica.machine()::appliedIndex,
-                replica.raft()::announceCommit,
-                node.timers(),
-                System::nanoTime);
+        LeaderCallEndpoint calls = delivery.calls();
         boolean isOn = node.config().jetStream().isOn();
-        node.peers().onLeaderFrames(new ProbeResponder(calls, () -> isOn && state == State.OPEN)::onFrame);
+        node.peers().onLeaderFrames(new ProbeResponder(calls.context(), () -> isOn && state == State.OPEN)::onFrame);
         if (!isOn) {
             return null;
         }
@@ -106,14 +95,6 @@ final class ClientServices {
                         node.member().reports()::onLeaderFault));
         events.register(created);
         return created;
-    }
-
-    private void onNewTerm(long term) {
-        assert state != State.BUILT;
-        node.accounts().onNewTerm(Term.of(term));
-        if (jetStream != null) {
-            jetStream.resendCalls();
-        }
     }
 
     void start() {

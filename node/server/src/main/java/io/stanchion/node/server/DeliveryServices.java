@@ -1,8 +1,12 @@
 package io.stanchion.node.server;
 
 import io.stanchion.gateway.core.MessageBus;
+import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.service.PrefetchedDeliveries;
 import io.stanchion.gateway.stan.StanCounters;
+import io.stanchion.memory.MemoryPool;
+import io.stanchion.node.calls.LeaderCallContext;
+import io.stanchion.node.calls.LeaderCallEndpoint;
 import io.stanchion.node.delivery.AccountBuses;
 import io.stanchion.node.delivery.AckForwarder;
 import io.stanchion.node.delivery.DeadLetterRules;
@@ -12,8 +16,9 @@ import io.stanchion.node.delivery.LeaderSettings;
 import io.stanchion.node.delivery.LeaderTermLifecycle;
 import io.stanchion.node.delivery.UncommittedAcks;
 import io.stanchion.node.lifecycle.FailureLoggingTask;
+import io.stanchion.node.raft.QuorumCounter;
 import io.stanchion.proto.QualifiedName;
-import java.util.function.LongConsumer;
+import io.stanchion.proto.jetstream.StanAcks;
 
 /**
  * Both ends of delivery on one node: the {@link LeaderTermLifecycle}, which delivers while this node leads, and the {@link AckForwarder}, which takes
@@ -24,27 +29,29 @@ final class DeliveryServices {
 
     private final NodeContext node;
     private final ReplicaSubscriptionNames names;
+    private final LeaderCallEndpoint calls;
     private final AckForwarder acks;
     private final LeaderTermLifecycle leadership;
 
     private volatile DeadLetterRules deadLetters;
 
-    /** @param onNewTerm called before this node answers the request of a new leader for its acks */
-    DeliveryServices(NodeContext node, AccountBuses paths, StanCounters counters, LongConsumer onNewTerm) {
+    DeliveryServices(NodeContext node, AccountBuses paths, StanCounters counters) {
         LocalReplica replica = node.replica();
         LeaderSettings settings = ComponentConfigs.leader(node.config());
         this.node = node;
         this.deadLetters = settings.deadLetters();
         this.names = new ReplicaSubscriptionNames(replica.machine()::view);
+        this.calls = new LeaderCallEndpoint(
+                newCallContext(node),
+                this::onAcks,
+                node.config().memory().bytes(MemoryPool.LEADER_CALLS),
+                node.firstFrameNumber());
         this.acks = new AckForwarder(
-                node.config().cluster().nodeId(),
-                replica.raft()::leader,
+                calls,
                 node.peers(),
                 this::leadership,
-                onNewTerm,
-                account -> busOf(node, paths, account),
-                node.timers(),
-                node.firstFrameNumber());
+                term -> node.accounts().onNewTerm(Term.of(term)),
+                account -> busOf(node, paths, account));
         LeaderContext context = new LeaderContext(
                 paths,
                 replica.log(),
@@ -58,12 +65,31 @@ final class DeliveryServices {
                 node.config().memory());
         this.leadership = node.closeStack().add("leadership", new LeaderTermLifecycle(settings, context));
         node.peers().onAcks(acks::onFrame);
+        node.peers().onLeaderFrames(calls::onFrame);
+    }
+
+    private static LeaderCallContext newCallContext(NodeContext node) {
+        LocalReplica replica = node.replica();
+        return new LeaderCallContext(
+                node.config().cluster().nodeId(),
+                node.peers(),
+                replica.raft()::leader,
+                replica.raft()::term,
+                new QuorumCounter(replica.raft())::areQuorum,
+                replica.machine()::appliedIndex,
+                replica.raft()::announceCommit,
+                node.timers(),
+                System::nanoTime);
+    }
+
+    private boolean onAcks(String gateway, StanAcks received, Runnable onCommitted) {
+        return leadership.onAcks(gateway, received, onCommitted);
     }
 
     void start() {
         node.closeStack().add("last acks", acks());
         FailureLoggingTask.schedule(
-                node.scheduler(), "sending acks again", acks()::resendOverdue, ACKS_POLL_MILLIS, ACKS_POLL_MILLIS);
+                node.scheduler(), "sending delayed acks", acks()::poll, ACKS_POLL_MILLIS, ACKS_POLL_MILLIS);
     }
 
     /** Applies new leader settings. Every node needs the dead-letter rules, because permissions depend on them. Any thread. */
@@ -74,6 +100,10 @@ final class DeliveryServices {
 
     LeaderTermLifecycle leadership() {
         return leadership;
+    }
+
+    LeaderCallEndpoint calls() {
+        return calls;
     }
 
     UncommittedAcks acks() {

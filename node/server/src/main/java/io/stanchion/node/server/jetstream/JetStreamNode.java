@@ -7,7 +7,6 @@ import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.MessageCounters;
-import io.stanchion.memory.MemoryPool;
 import io.stanchion.node.calls.LeaderCallForwarder;
 import io.stanchion.node.calls.LeaderCallServer;
 import io.stanchion.node.config.JetStreamConfig;
@@ -18,13 +17,10 @@ import io.stanchion.proto.ChannelExposure;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ClusterInfo;
-import io.stanchion.proto.jetstream.LeaderFrame;
-import io.stanchion.proto.jetstream.NumberedReply;
 import io.stanchion.raftsm.model.ReplicaEvent;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 import io.stanchion.raftsm.model.version.FeatureLevel;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,9 +34,6 @@ import org.slf4j.LoggerFactory;
 public final class JetStreamNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(JetStreamNode.class);
     private static final long POLL_MILLIS = 50;
-
-    /** A process makes fewer calls than this per millisecond, so no number is used twice. */
-    private static final int CALL_NUMBER_BITS = 20;
 
     private final JetStreamParts parts;
     private final ConfiguredJetStream configured;
@@ -73,14 +66,10 @@ public final class JetStreamNode implements AutoCloseable {
         this.copier = new StreamCopier(parts);
         this.republisher = new Republisher(parts, catalog, config.memory());
         this.queries = new LeaderQueryHandler(parts, catalog, group, configured);
-        this.server = new LeaderCallServer(parts.calls(), queries, reply -> onReplies(List.of(reply)));
-        this.calls = new LeaderCallForwarder(
-                parts.calls(),
-                frame -> server.onFrame(parts.calls().nodeId(), frame),
-                config.memory().bytes(MemoryPool.LEADER_CALLS),
-                parts.links().process() << CALL_NUMBER_BITS);
+        this.server = parts.calls().server();
+        this.calls = parts.calls().forwarder();
+        server.serveJetStream(queries);
         configured.follow(parts.gateway().authenticator().jwtVerifier());
-        parts.links().onLeaderFrames(this::onFrame);
         parts.leadership()
                 .serveJetStream(() -> new JetStreamDeliveryContext(
                         account -> parts.accounts().named(account).router(),
@@ -96,7 +85,7 @@ public final class JetStreamNode implements AutoCloseable {
                 parts.log(),
                 calls,
                 parts.prefetched(),
-                parts.calls().timers(),
+                parts.calls().context().timers(),
                 () -> inForce,
                 group::describe,
                 exposedIn(account.name()),
@@ -114,15 +103,6 @@ public final class JetStreamNode implements AutoCloseable {
         if (service != null) {
             service.publish(advisory);
         }
-    }
-
-    private void onFrame(String nodeId, LeaderFrame frame) {
-        onReplies(frame.getRepliesList());
-        server.onFrame(nodeId, frame);
-    }
-
-    private void onReplies(List<NumberedReply> replies) {
-        calls.onReplies(replies);
     }
 
     private void onJwtChanged(String account) {
@@ -196,7 +176,7 @@ public final class JetStreamNode implements AutoCloseable {
         copier.onLeaderReady();
         republisher.setLeading(true);
         if (group.nodeCount() > 1) {
-            parts.calls().timers().schedule(0, this::announceLeader);
+            parts.calls().context().timers().schedule(0, this::announceLeader);
         }
     }
 
@@ -268,7 +248,7 @@ public final class JetStreamNode implements AutoCloseable {
         copier.close();
         republisher.close();
         catalog.close();
-        calls.close();
+        calls.closeJetStream();
         server.close();
         resources.close();
     }

@@ -4,7 +4,7 @@ import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.service.PrefetchedDeliveries;
 import io.stanchion.gateway.service.StreamLog;
-import io.stanchion.node.calls.LeaderCallContext;
+import io.stanchion.node.calls.LeaderCallEndpoint;
 import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.cluster.RaftAdmin;
 import io.stanchion.node.delivery.LeaderTermLifecycle;
@@ -27,5 +27,5 @@ public record JetStreamParts(
         StreamLog log,
         LeaderTermLifecycle leadership,
         PrefetchedDeliveries prefetched,
-        LeaderCallContext calls,
+        LeaderCallEndpoint calls,
         BiConsumer<String, Throwable> onLeaderFault) {}
