@@ -74,7 +74,7 @@ enum Mutant {
             "lost-messages|real-time-order"),
     BATCH_RECORD_FORGOTTEN(
             "io.stanchion.raftsm.command.BatchApplier",
-            "apply",
+            "applyBatch",
             LogMutations.ForgetBatch.class,
             "partition-leader-deaf",
             20,

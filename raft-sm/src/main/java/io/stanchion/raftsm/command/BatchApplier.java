@@ -13,23 +13,66 @@ import java.util.List;
 
 /** Applies one log entry. Each batch is applied once; a duplicate gets the recorded reply. */
 public final class BatchApplier {
+    private static final Timing UNTIMED = new Timing() {
+        @Override
+        public void onApplied() {}
+
+        @Override
+        public ByteString addTo(ByteString reply) {
+            return reply;
+        }
+    };
+
     private BatchApplier() {}
 
+    /** Lets the caller measure the time of each command. The times are no part of the replicated state. */
+    public interface Timing {
+        /** Called after each command. */
+        void onApplied();
+
+        /** Called after each batch. Returns its reply with the times of its commands. */
+        ByteString addTo(ByteString reply);
+    }
+
     /**
-     * Applies a batch deterministically: no clock, no randomness, no IO.
+     * Applies an entry deterministically: no clock, no randomness, no IO.
      *
      * @param term the Raft term of the entry
      * @param index the Raft index of the entry
-     * @param batch as logged, {@code time_nanos} included; the log's clock is clamped inside so that it never goes back
-     * @throws IllegalStateException if the state is broken, or the batch did not pass {@link #check}: this node must
+     * @param entry as logged, {@code time_nanos} included; the log's clock is clamped inside so that it never goes back
+     * @throws IllegalStateException if the state is broken, or the entry did not pass {@link #check}: this node must
      *     stop
      */
-    public static Result apply(long term, long index, Batch batch, MachineState state) {
-        return apply(term, index, batch, state, () -> {});
+    public static Result apply(long term, long index, Batch entry, MachineState state) {
+        return apply(term, index, entry, state, UNTIMED);
     }
 
-    /** @param afterCommand lets the caller measure the time of each command */
-    public static Result apply(long term, long index, Batch batch, MachineState state, Runnable afterCommand) {
+    public static Result apply(long term, long index, Batch entry, MachineState state, Timing timing) {
+        if (entry.getMergedCount() == 0) {
+            Result result = applyBatch(term, index, entry, state, timing::onApplied);
+            return new Result(timing.addTo(result.reply), result.effects);
+        }
+        BatchReply.Builder replies = BatchReply.newBuilder();
+        List<Effect> effects = new ArrayList<>();
+        for (Batch batch : batchesOf(entry)) {
+            Result result = applyBatch(term, index, batch, state, timing::onApplied);
+            replies.addMerged(timing.addTo(result.reply));
+            effects.addAll(result.effects);
+        }
+        return new Result(replies.build().toByteString(), effects);
+    }
+
+    /** The batches of an entry in order, each with the time of the entry. */
+    public static List<Batch> batchesOf(Batch entry) {
+        if (entry.getMergedCount() == 0) {
+            return List.of(entry);
+        }
+        return entry.getMergedList().stream()
+                .map(batch -> batch.toBuilder().setTimeNanos(entry.getTimeNanos()).build())
+                .toList();
+    }
+
+    private static Result applyBatch(long term, long index, Batch batch, MachineState state, Runnable afterCommand) {
         EntryMetadata context = new EntryMetadata(term, index, state.advanceClock(term, batch.getTimeNanos()));
         ProducerState gateway = state.producerState(batch.getGateway());
         long incarnation = batch.getIncarnation();
@@ -79,9 +122,9 @@ public final class BatchApplier {
                 : SessionOwnershipCheck.apply(proto, command, context, state);
     }
 
-    /** Returns why the batch must not enter the log, in one sentence; empty if the batch is valid. */
-    public static String check(Batch batch) {
-        return BatchValidator.validate(batch);
+    /** Returns why the entry must not enter the log, in one sentence; empty if the entry is valid. */
+    public static String check(Batch entry) {
+        return BatchValidator.validateEntry(entry);
     }
 
     /** @param reply a serialized BatchReply */

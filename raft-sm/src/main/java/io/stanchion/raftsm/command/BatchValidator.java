@@ -13,7 +13,23 @@ import io.stanchion.raftsm.delivery.state.SequenceRanges;
 final class BatchValidator {
     private BatchValidator() {}
 
-    static String validate(Batch batch) {
+    static String validateEntry(Batch entry) {
+        if (entry.getMergedCount() == 0) {
+            return validate(entry);
+        }
+        if (!entry.getGateway().isEmpty() || entry.getCommandsCount() > 0) {
+            return "a merged entry that is also a batch";
+        }
+        for (Batch batch : entry.getMergedList()) {
+            String problem = batch.getMergedCount() > 0 ? "a merged entry inside another" : validate(batch);
+            if (!problem.isEmpty()) {
+                return problem;
+            }
+        }
+        return "";
+    }
+
+    private static String validate(Batch batch) {
         if (batch.getGateway().isEmpty()) {
             return "a batch without a gateway";
         }

@@ -8,6 +8,7 @@ import io.stanchion.proto.command.ChunkProto;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.cipher.Encryption;
+import io.stanchion.raftsm.command.BatchApplier;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -48,14 +49,16 @@ public final class LogMessageExtractor {
         if (!entry.hasStateMachineLogEntry()) {
             return List.of();
         }
-        Batch batch = ProposedBatchBuffer.parse(
+        Batch content = ProposedBatchBuffer.parse(
                 cipher.read(RatisBytes.fromRatis(entry.getStateMachineLogEntry().getLogData())));
         List<Published> found = new ArrayList<>();
-        for (CommandProto command : batch.getCommandsList()) {
-            if (command.hasChunk()) {
-                collect(command.getChunk());
-            } else if (command.hasAppend() || command.getStream().hasPublish()) {
-                found.addAll(messagesOf(command, entry.getIndex(), batch.getTimeNanos()));
+        for (Batch batch : BatchApplier.batchesOf(content)) {
+            for (CommandProto command : batch.getCommandsList()) {
+                if (command.hasChunk()) {
+                    collect(command.getChunk());
+                } else if (command.hasAppend() || command.getStream().hasPublish()) {
+                    found.addAll(messagesOf(command, entry.getIndex(), batch.getTimeNanos()));
+                }
             }
         }
         return found;

@@ -68,19 +68,23 @@ final class Replica {
     record Applied(ByteString reply, List<Effect> effects, List<ReplicaEvent> events) {}
 
     /** Measures the commands of one entry, so that their gateway can throttle an account whose commands are slow. */
-    private static final class CommandTimer {
+    private static final class CommandTimer implements BatchApplier.Timing {
         private final BatchReply.Builder times = BatchReply.newBuilder();
         private long begunNanos = System.nanoTime();
 
-        void onApplied() {
+        @Override
+        public void onApplied() {
             long now = System.nanoTime();
             times.addApplyMicros((int) TimeUnit.NANOSECONDS.toMicros(now - begunNanos));
             begunNanos = now;
         }
 
         /** Protobuf merges concatenated messages. */
-        ByteString addTo(ByteString reply) {
-            return reply.concat(times.build().toByteString());
+        @Override
+        public ByteString addTo(ByteString reply) {
+            ByteString timed = reply.concat(times.build().toByteString());
+            times.clear();
+            return timed;
         }
     }
 
@@ -147,10 +151,9 @@ final class Replica {
         changing.lock();
         try {
             feed.onChanged(index);
-            CommandTimer timer = new CommandTimer();
-            BatchApplier.Result result = BatchApplier.apply(term, index, batch, state, timer::onApplied);
+            BatchApplier.Result result = BatchApplier.apply(term, index, batch, state, new CommandTimer());
             store.takeRuns(state, bytes);
-            return new BatchApplier.Result(timer.addTo(result.reply()), result.effects());
+            return result;
         } finally {
             changing.unlock();
         }

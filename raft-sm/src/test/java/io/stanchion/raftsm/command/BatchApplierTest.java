@@ -48,6 +48,30 @@ final class BatchApplierTest {
         return BatchReply.parseFrom(BatchApplier.apply(1, ++index, batch, state).reply());
     }
 
+    private static Batch merged(Batch... batches) {
+        return Batch.newBuilder().addAllMerged(List.of(batches)).build();
+    }
+
+    @Test
+    void shouldCheckTheNumberOfEachBatchInAMergedEntry() throws Exception {
+        Batch early = batch(1, 2, ALICE).toBuilder().setGateway("b").build();
+
+        BatchReply reply = apply(merged(early, batch(7, 1, ALICE)));
+
+        assertThat(BatchReply.parseFrom(reply.getMerged(0)).getExpectedNumber()).isEqualTo(1);
+        assertThat(apply(batch(7, 2, ALICE)).toByteString()).isNotEqualTo(reply.getMerged(1));
+        assertThat(apply(batch(7, 1, ALICE)).toByteString()).isEqualTo(reply.getMerged(1));
+    }
+
+    @Test
+    void shouldKeepAMalformedMergedEntryOutOfTheLog() {
+        Batch valid = batch(7, 1, TICK);
+
+        assertThat(BatchApplier.check(merged(valid, batch(7, 0)))).contains("number 0");
+        assertThat(BatchApplier.check(merged(merged(valid)))).contains("inside another");
+        assertThat(BatchApplier.check(valid.toBuilder().addMerged(valid).build())).contains("also a batch");
+    }
+
     @Test
     void shouldAnswerFromTheRecordWhenABatchComesAgain() throws Exception {
         BatchReply first = apply(batch(7, 1, ALICE, TICK));

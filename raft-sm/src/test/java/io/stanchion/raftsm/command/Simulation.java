@@ -18,8 +18,8 @@ import java.util.Queue;
 import java.util.SplittableRandom;
 
 /**
- * The run of one seed: batches of three gateways, with duplicates, gaps and restarts, applied by three replicas and
- * checked by an oracle.
+ * The run of one seed: batches of three gateways, with duplicates, gaps, restarts and merged entries, applied by three
+ * replicas and checked by an oracle.
  */
 final class Simulation {
     private static final int STEPS = 100;
@@ -86,6 +86,7 @@ final class Simulation {
                         hurry();
                     }
                 }
+                case 13, 14 -> submitMerged();
                 default -> submit(draw());
             }
         }
@@ -182,6 +183,40 @@ final class Simulation {
 
     private Gateway submit(List<Command> commands) {
         Gateway gateway = gateway();
+        BatchApplier.Result result = replicate(nextBatch(gateway, commands));
+        gateway.lastReply = result.reply().toByteArray();
+        follow(result, judge(commands, gateway.lastReply));
+        return gateway;
+    }
+
+    /** One entry has a batch of each gateway. Some of these batches were applied before. */
+    private void submitMerged() {
+        Batch.Builder entry = Batch.newBuilder().setTimeNanos(now);
+        List<List<Command>> fresh = new ArrayList<>();
+        for (Gateway gateway : gateways) {
+            boolean isRepeated = gateway.last.getNumber() > 0 && random.nextInt(4) == 0;
+            List<Command> commands = isRepeated ? List.of() : draw();
+            fresh.add(commands);
+            Batch batch = isRepeated ? gateway.last : nextBatch(gateway, commands);
+            entry.addMerged(batch.toBuilder().clearTimeNanos());
+        }
+        BatchApplier.Result result = replicate(entry.build());
+        BatchReply replies = parse(result.reply().toByteArray());
+        List<Effect> effects = new ArrayList<>();
+        passTime();
+        for (int i = 0; i < gateways.size(); i++) {
+            byte[] reply = replies.getMerged(i).toByteArray();
+            if (fresh.get(i).isEmpty()) {
+                assertThat(reply).isEqualTo(gateways.get(i).lastReply);
+            } else {
+                gateways.get(i).lastReply = reply;
+                effects.addAll(judge(fresh.get(i), reply));
+            }
+        }
+        follow(result, effects);
+    }
+
+    private Batch nextBatch(Gateway gateway, List<Command> commands) {
         Batch.Builder batch = Batch.newBuilder()
                 .setGateway(gateway.name)
                 .setIncarnation(gateway.incarnation)
@@ -190,13 +225,11 @@ final class Simulation {
         commands.forEach(command -> batch.addCommands(Commands.encode(command)));
         gateway.last = batch.build();
         assertThat(BatchApplier.check(gateway.last)).isEmpty();
-        BatchApplier.Result result = replicate(gateway.last);
-        gateway.lastReply = result.reply().toByteArray();
-        judge(commands, result);
-        return gateway;
+        return gateway.last;
     }
 
-    private void judge(List<Command> commands, BatchApplier.Result result) {
+    /** Compares the reply to a batch with that of the oracle, and returns the effects that the oracle expects. */
+    private List<Effect> judge(List<Command> commands, byte[] reply) {
         List<Effect> effects = new ArrayList<>();
         List<ReplyProto> replies = new ArrayList<>();
         for (Command command : commands) {
@@ -204,9 +237,13 @@ final class Simulation {
             replies.add(outcome.reply());
             effects.addAll(outcome.effects());
         }
-        assertThat(result.effects()).isEqualTo(effects);
-        deliveries.follow(now(), effects);
-        assertThat(parse(result.reply().toByteArray()).getRepliesList()).isEqualTo(replies);
+        assertThat(parse(reply).getRepliesList()).isEqualTo(replies);
+        return effects;
+    }
+
+    private void follow(BatchApplier.Result result, List<Effect> expected) {
+        assertThat(result.effects()).isEqualTo(expected);
+        deliveries.follow(now(), expected);
     }
 
     private BatchApplier.Result replicate(Batch batch) {

@@ -5,6 +5,9 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.command.Batch;
+import io.stanchion.proto.command.BatchReply;
+import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.cipher.Aead;
 import io.stanchion.raftsm.cipher.DataKey;
 import io.stanchion.raftsm.cipher.Encryption;
@@ -16,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -54,6 +58,28 @@ class EncryptedGroupIT {
         group.nodes().forEach(node -> group.awaitApplied(node, index));
         assertThat(group.nodes().stream().map(node -> node.machine().digest()).distinct())
                 .hasSize(1);
+    }
+
+    @Test
+    void shouldApplyAMergedEntryOnAllNodesAndFindItsMessagesInTheLog() throws Exception {
+        ByteString message = MsgProto.newBuilder().setData(ByteString.copyFromUtf8("secret words")).build().toByteString();
+        try (TestGroup group = new TestGroup(directory, LogBudget.defaults(), List.of(AES, CHACHA, AES))) {
+            BatchReply reply = group.submit(Batch.newBuilder()
+                    .addMerged(batches.openSession("alice", CONN_ID))
+                    .addMerged(batches.publish("alice", "invoices", message))
+                    .addMerged(batches.publish("alice", "orders", message))
+                    .build());
+            agree(group);
+
+            assertThat(BatchReply.parseFrom(reply.getMerged(2)).getApplyMicrosList()).hasSize(1);
+            assertThat(Plaintext.find(directory, "secret words")).isEmpty();
+            TestNode leader = group.awaitLeader();
+            LogEntryProto entry = leader.division().getRaftLog().get(leader.machine().appliedIndex());
+            assertThat(new LogMessageExtractor(AES).read(entry))
+                    .allMatch(found -> found.timeNanos() == group.clockNanos.get())
+                    .extracting(LogMessageExtractor.Published::name)
+                    .containsExactly("invoices", "orders");
+        }
     }
 
     @Test

@@ -32,6 +32,9 @@ public final class FeatureLevel {
     /** A JetStream consumer is charged less memory. A new stream is compared only with the streams whose subjects begin like its own. */
     public static final int MANY_CONSUMERS = 6;
 
+    /** An entry may hold the batches of several gateways. */
+    public static final int MERGED_ENTRIES = 6;
+
     private FeatureLevel() {}
 
     /** The first version of the program that knows each level, from the first level on. */
