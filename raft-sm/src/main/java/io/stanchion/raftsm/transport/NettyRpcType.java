@@ -37,7 +37,7 @@ public final class NettyRpcType implements RpcType {
     }
 
     /**
-     * Sends a write to another server. Must be called by one thread, because the order of calls is the order of entries.
+     * Sends a write to the leader, which may be this server. Must be called by one thread, because the order of calls is the order of entries.
      *
      * @param server that uses this transport
      * @param request names the server that leads, as far as this one knows

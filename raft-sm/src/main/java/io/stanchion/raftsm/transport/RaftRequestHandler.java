@@ -16,7 +16,6 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 
@@ -27,12 +26,14 @@ final class RaftRequestHandler {
 
     private final RaftServer server;
     private final RequestGuard guard;
+    private final RaftClientAsynchronousProtocol writes;
     private final ApplyBackpressure backlog = new ApplyBackpressure(UNAPPLIED_BYTES_MAX);
     private final FollowerSafetyGuard follower;
 
-    RaftRequestHandler(RaftServer server, RequestGuard guard) {
+    RaftRequestHandler(RaftServer server, RequestGuard guard, RaftClientAsynchronousProtocol writes) {
         this.server = server;
         this.guard = guard;
+        this.writes = writes;
         this.follower = new FollowerSafetyGuard(server);
     }
 
@@ -57,10 +58,7 @@ final class RaftRequestHandler {
 
     /** Appends what another server's clients have sent, if this one leads. May block while the queue of the log is full. */
     CompletableFuture<RaftClientReplyProto> submit(RaftClientRequestProto request) throws IOException {
-        RaftClientRequest write = ClientProtoUtils.toRaftClientRequest(request);
-        // through the division: the server-level call hands each request to another thread and waits for it
-        return ((RaftClientAsynchronousProtocol) server.getDivision(write.getRaftGroupId()))
-                .submitClientRequestAsync(write)
+        return writes.submitClientRequestAsync(ClientProtoUtils.toRaftClientRequest(request))
                 .thenApply(ClientProtoUtils::toRaftClientReplyProto);
     }
 

@@ -44,6 +44,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -101,6 +102,7 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
             Threads.numberedDaemons("raft-read"));
 
     private final Bootstrap connections;
+    private final BatchMerger merger;
     private final RaftRequestHandler raftRequestHandler;
     private final Map<RaftPeerId, RaftPeerClient> links = new ConcurrentHashMap<>();
     private final Map<RaftPeerId, NettyLogAppender> appenders = new ConcurrentHashMap<>();
@@ -115,11 +117,12 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
         this.type = type;
         this.server = server;
         this.settings = settings;
-        this.raftRequestHandler = new RaftRequestHandler(server, settings.guard());
         Sockets sockets = settings.sockets();
         this.accepting = newLoop("raft-accept", sockets);
         this.urgent = new BalancedEventLoopGroup("raft-urgent", THREADS_MAX, sockets.handlers());
         this.entries = newLoop("raft-log", sockets);
+        this.merger = new BatchMerger(this::append, settings.mayMerge(), System::nanoTime, this::scheduleMergeCheck);
+        this.raftRequestHandler = new RaftRequestHandler(server, settings.guard(), merger::submit);
         disk.allowCoreThreadTimeOut(true);
         this.connections = new Bootstrap()
                 .group(entries)
@@ -248,6 +251,18 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
         return new InetSocketAddress(settings.host(), settings.port());
     }
 
+    // Writes to this server
+
+    private CompletableFuture<RaftClientReply> append(RaftClientRequest write) throws IOException {
+        // through the division: the server-level call hands each request to another thread and waits for it
+        return ((RaftClientAsynchronousProtocol) server.getDivision(write.getRaftGroupId()))
+                .submitClientRequestAsync(write);
+    }
+
+    private void scheduleMergeCheck(Runnable check) {
+        var unused = entries.schedule(check, BatchMerger.CHECK_NANOS, TimeUnit.NANOSECONDS);
+    }
+
     // Requests to other servers
 
     @Override
@@ -289,6 +304,9 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
     }
 
     CompletableFuture<RaftClientReply> submit(RaftClientRequest request) throws IOException {
+        if (request.getServerId().equals(server.getId())) {
+            return merger.submit(request);
+        }
         return linkTo(request.getServerId())
                 .submit(ClientProtoUtils.toRaftClientRequestProto(request))
                 .thenApply(ClientProtoUtils::toRaftClientReply);

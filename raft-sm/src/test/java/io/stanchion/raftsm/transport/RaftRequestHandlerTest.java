@@ -55,7 +55,8 @@ class RaftRequestHandlerTest {
                 writes.add(new CompletableFuture<>());
                 return writes.getLast();
             }),
-            RequestGuard.NONE);
+            RequestGuard.NONE,
+            write -> new CompletableFuture<>());
 
     private static <T> T played(Class<T> type, InvocationHandler part) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, part));

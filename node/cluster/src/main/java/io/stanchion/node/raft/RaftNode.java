@@ -11,6 +11,7 @@ import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.peer.LogReport;
 import io.stanchion.proto.peer.Watermark;
 import io.stanchion.raftsm.correction.SnapshotRequests;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.ratis.GroupMember;
 import io.stanchion.raftsm.ratis.RaftPeerIds;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
@@ -34,7 +35,6 @@ import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
@@ -116,7 +116,8 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
                 : List.of();
         RaftProperties properties = RatisProperties.of(settings, machine.logBudget(), data.raft());
         TransportSettings transport = tls.forRaft(settings.bindHost(), settings.listenPort())
-                .guardedBy(new LostCommitGuard(data.marks(), onLoss));
+                .guardedBy(new LostCommitGuard(data.marks(), onLoss))
+                .mergingIf(() -> machine.featureLevel() >= FeatureLevel.MERGED_ENTRIES);
         if (settings.isLasting()) {
             data.log().storeMarks();
         }
@@ -193,11 +194,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
                 .setType(RaftClientRequest.writeRequestType())
                 .build();
         try {
-            // through the division: the server-level call hands each request to another thread and waits for it
-            CompletableFuture<RaftClientReply> reply = leader.equals(running.getId())
-                    ? ((RaftClientAsynchronousProtocol) running).submitClientRequestAsync(request)
-                    : NettyRpcType.submit(present, request);
-            return reply.handle(RaftNode::answer);
+            return NettyRpcType.submit(present, request).handle(RaftNode::answer);
         } catch (IOException | RuntimeException e) {
             return unavailable(String.valueOf(e));
         }
