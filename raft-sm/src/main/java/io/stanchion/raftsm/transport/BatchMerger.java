@@ -48,6 +48,7 @@ final class BatchMerger {
 
     private final List<Submission> waiting = new ArrayList<>();
     private boolean isCheckScheduled;
+    private boolean isStopped;
 
     private static final class Submission {
         private final RaftClientRequest request;
@@ -90,6 +91,12 @@ final class BatchMerger {
         return batch.reply;
     }
 
+    /** To be called before the timer stops. No batch waits from now on, so each one gets the answer of the log. */
+    synchronized void stopMerging() {
+        isStopped = true;
+        appendWaiting();
+    }
+
     private synchronized boolean tryMerge(Submission batch) {
         removeOverdue();
         Submission previous = expected.remove(batch.request.getClientId());
@@ -99,7 +106,7 @@ final class BatchMerger {
         }
         markOverlaps(batch, expected.values());
         markOverlaps(batch, waiting);
-        if (batch.isBusy() && mayMerge.getAsBoolean()) {
+        if (batch.isBusy() && !isStopped && mayMerge.getAsBoolean()) {
             waiting.add(batch);
             appendIfDue();
             return true;

@@ -168,6 +168,7 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
         if (open != null) {
             open.close().awaitUninterruptibly(); // the port may be bound again at once
         }
+        merger.stopMerging();
         connected.close().awaitUninterruptibly(END_MILLIS_MAX);
         accepting.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         urgent.shutdownGracefully(0, 1, TimeUnit.SECONDS);

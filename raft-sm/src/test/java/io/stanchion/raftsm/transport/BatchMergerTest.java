@@ -101,6 +101,17 @@ final class BatchMergerTest {
     }
 
     @Test
+    void shouldLeaveNoBatchWaitingAtShutdown() {
+        makeBusy("a", "b", "c");
+        submitAll("a");
+
+        merger.stopMerging();
+
+        assertThat(appended).containsExactly("a");
+        assertAppendedAtOnce("b");
+    }
+
+    @Test
     void shouldLimitTheWaitOnASlowDisk() {
         makeBusy("a", "b");
         submitAll("a", "b");
