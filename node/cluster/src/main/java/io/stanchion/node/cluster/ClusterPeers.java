@@ -260,7 +260,6 @@ public final class ClusterPeers
         return mesh.processOf(nodeId);
     }
 
-    @Override
     public PeerVersion peerVersion(String nodeId) {
         return nodeId.equals(config.cluster().nodeId()) ? PeerVersion.own(config.memory()) : mesh.peerVersion(nodeId);
     }

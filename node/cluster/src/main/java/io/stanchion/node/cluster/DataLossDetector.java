@@ -302,7 +302,7 @@ final class DataLossDetector {
                         .noneMatch(member -> member.getNodeId().equals(data.nodeId()));
     }
 
-    static boolean isLeadersList(String other, PeerStateReply reply) {
+    private static boolean isLeadersList(String other, PeerStateReply reply) {
         return reply.getLeader().equals(other) && reply.getCommitted() && reply.getMembersCount() > 0;
     }
 

@@ -207,7 +207,7 @@ public final class Quarantine {
             PeerStateReply reply = others.ask(nodeId);
             return !reply.getLeader().isEmpty()
                     && reply.getQuarantineReason().isEmpty()
-                    && (!reply.hasLog() || LogReports.isInStep(reply.getLog()));
+                    && LogReports.isInStep(reply.getLog());
         } catch (IOException e) {
             log.debug("not counted: {}", e.getMessage());
             return false;

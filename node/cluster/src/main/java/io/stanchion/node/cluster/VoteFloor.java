@@ -20,7 +20,6 @@ import java.util.concurrent.TimeUnit;
  */
 record VoteFloor(LogPosition position, long term, String obstacle) {
     private static final long TERM_GAP = 1_000;
-    private static final String EARLIER_VERSION = " about its log (its version cannot report that; upgrade that node)";
 
     /**
      * @param ownEnd the last entry of this node
@@ -33,8 +32,8 @@ record VoteFloor(LogPosition position, long term, String obstacle) {
         long term = ownTerm;
         Set<String> absent = new TreeSet<>();
         for (String voter : voters) {
-            PeerStateReply answer = answers.get(voter);
-            LogReport report = answer == null ? LogReport.getDefaultInstance() : reportIn(voter, answer, ownTerm);
+            LogReport report = answers.getOrDefault(voter, PeerStateReply.getDefaultInstance())
+                    .getLog();
             LogPosition end = report.hasEnd() ? LogReports.positionOf(report.getEnd()) : LogPosition.NONE;
             if (report.getState() == LogReport.State.LEADING && report.getTerm() >= ownTerm) {
                 return new VoteFloor(end, report.getTerm(), "");
@@ -43,7 +42,7 @@ record VoteFloor(LogPosition position, long term, String obstacle) {
             switch (report.getState()) {
                 case LEADING, USABLE -> best = best.max(end);
                 case UNUSABLE -> committed = committed.max(end);
-                default -> absent.add(answer == null || answer.hasLog() ? voter : voter + EARLIER_VERSION);
+                default -> absent.add(voter);
             }
         }
         if (!absent.isEmpty()) {
@@ -51,16 +50,6 @@ record VoteFloor(LogPosition position, long term, String obstacle) {
         }
         return new VoteFloor(
                 best, term, best.isBefore(committed) ? "a node with an intact copy of " + committed.describe() : "");
-    }
-
-    /** An earlier version does not report its log, so only its answer as the leader counts. */
-    private static LogReport reportIn(String voter, PeerStateReply answer, long ownTerm) {
-        return !answer.hasLog() && DataLossDetector.isLeadersList(voter, answer)
-                ? LogReport.newBuilder()
-                        .setState(LogReport.State.LEADING)
-                        .setTerm(ownTerm)
-                        .build()
-                : answer.getLog();
     }
 
     /**

@@ -8,8 +8,6 @@ import io.stanchion.gateway.service.PrefetchedDeliveries;
 import io.stanchion.node.calls.LeaderCallEndpoint;
 import io.stanchion.node.calls.LeaderCallForwarder;
 import io.stanchion.node.peer.MeshFrameSender;
-import io.stanchion.node.peer.PeerVersion;
-import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.jetstream.StanAcks;
 import io.stanchion.proto.peer.AcksRequest;
 import io.stanchion.proto.peer.MeshFrame;
@@ -148,15 +146,7 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
             return null; // one of the subscribers may be another user
         }
         String gateway = router.nodeOf(subject, nodeId);
-        return gateway == null || gateway.equals(nodeId) || supportsPrefetch(gateway, target) ? gateway : null;
-    }
-
-    private boolean supportsPrefetch(String peerId, Prefetcher.Target target) {
-        PeerVersion version = peers.peerVersion(peerId);
-        AuthorizedRecipient recipient = target.recipient();
-        return peers.connected().contains(peerId)
-                && version.featureLevel() > 0 // 0.1.0 does not report its level
-                && (recipient == null || recipient.isOfStreaming() || version.prefetchesJetStream());
+        return gateway == null || gateway.equals(nodeId) || peers.connected().contains(gateway) ? gateway : null;
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.stanchion.node.peer;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.ResumableTaskQueue;
 import io.stanchion.gateway.core.flow.TimeSliceScheduler;
-import io.stanchion.proto.peer.Hello;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,18 +26,12 @@ final class InboundAccountQueues {
     /** The inboxes that have got tasks since the last {@link #run}. */
     private final List<ResumableTaskQueue> filled = new ArrayList<>();
 
-    private boolean mayQueue;
     private int queuedTasks;
 
     InboundAccountQueues(ScheduledExecutorService loop, LongSupplier nanoTime, Consumer<RuntimeException> onFailure) {
         this.loop = loop;
         this.nanoTime = nanoTime;
         this.onFailure = onFailure;
-    }
-
-    /** A peer of an earlier version does not wait for receipts, so its tasks must run at once. */
-    void onHello(Hello hello) {
-        mayQueue = hello.getUsesReceipts();
     }
 
     boolean isEmpty() {
@@ -52,12 +45,6 @@ final class InboundAccountQueues {
 
     /** Like adding the task this many times. */
     void add(String account, int times, Runnable task) {
-        if (!mayQueue) {
-            for (int i = 0; i < times; i++) {
-                task.run();
-            }
-            return;
-        }
         ResumableTaskQueue inbox = byAccount.computeIfAbsent(
                 RoutedMessageEncoder.accountName(account),
                 name -> new ResumableTaskQueue(new TimeSliceScheduler(loop, nanoTime), Backpressure.Policy.SERVER));

@@ -115,7 +115,6 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
             return;
         }
         process = hello.getProcess();
-        inboxes.onHello(hello);
         caller = mesh.onCaller(this, hello);
         mesh.clocks().heard(hello.getNodeId(), hello.getWallNanos());
         answer(MeshReply.newBuilder().setHello(mesh.self().hello()).build());
@@ -234,7 +233,9 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
     private static List<Subject> queueGroupsOf(RoutedMessage routed) {
         return routed.getQueueGroupsCount() == 0
                 ? List.of()
-                : routed.getQueueGroupsList().stream().map(OutboundMeshStream::subject).toList();
+                : routed.getQueueGroupsList().stream()
+                        .map(OutboundMeshStream::subject)
+                        .toList();
     }
 
     private void onRouted(OutboundMeshStream from, RoutedMessage message) {

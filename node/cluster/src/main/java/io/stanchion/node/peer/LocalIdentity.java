@@ -19,12 +19,10 @@ public record LocalIdentity(String clusterId, String nodeId, long process, Clien
     public Hello hello() {
         PeerVersion program = PeerVersion.own(memory);
         return Hello.newBuilder()
-                .setUsesReceipts(true)
-                .setReadsBatches(true)
+                .setProtocol(PeerProtocol.VERSION)
                 .setVersion(program.version())
                 .setFeatureLevel(program.featureLevel())
                 .setHeapBytes(program.heapBytes())
-                .setPrefetchesJetStream(program.prefetchesJetStream())
                 .setClusterId(clusterId)
                 .setNodeId(nodeId)
                 .setProcess(process)

@@ -8,9 +8,6 @@ public interface MeshFrameSender {
     /** Node IDs of the nodes that are connected in both directions. */
     Set<String> connected();
 
-    /** The version of a peer; unknown while the peer is not connected. */
-    PeerVersion peerVersion(String nodeId);
-
     /** Sends a frame to a node, if it is connected. */
     void send(String nodeId, MeshFrame frame);
 

@@ -5,7 +5,6 @@ import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.gateway.core.router.SendWindows;
 import io.stanchion.gateway.core.router.SendWindows.Window;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.peer.Hello;
 import io.stanchion.proto.peer.Interest;
 import io.stanchion.proto.peer.InterestFrame;
 import io.stanchion.proto.peer.MeshFrame;
@@ -60,13 +59,11 @@ final class MeshQueue implements NextHop.Path {
     private final Queue<Receipt> dueReceipts = new ArrayDeque<>();
 
     private final long bytesMax;
-    private final int batchBytesMax;
     private final LongSupplier nanoTime;
 
     private volatile long heardNanos;
 
-    MeshQueue(long bytesMax, Hello peer, LongSupplier nanoTime) {
-        this.batchBytesMax = peer.getReadsBatches() ? BATCH_BYTES_MAX : 0;
+    MeshQueue(long bytesMax, LongSupplier nanoTime) {
         this.bytesMax = bytesMax;
         this.windows = new SendWindows(bytesMax, bytesMax / WINDOW_PART, this::isSilent);
         this.nanoTime = nanoTime;
@@ -200,7 +197,7 @@ final class MeshQueue implements NextHop.Path {
         List<BatchableMessage> batch = new ArrayList<>();
         batch.add(first);
         int bytes = bytesOf(first);
-        while (bytes < batchBytesMax && items.peek() instanceof BatchableMessage next && next.hasEnvelopeOf(first)) {
+        while (bytes < BATCH_BYTES_MAX && items.peek() instanceof BatchableMessage next && next.hasEnvelopeOf(first)) {
             items.remove();
             batch.add(next);
             bytes += bytesOf(next);

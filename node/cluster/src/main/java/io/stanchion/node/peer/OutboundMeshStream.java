@@ -266,11 +266,16 @@ final class OutboundMeshStream implements AutoCloseable {
         if (answered != stream) {
             return;
         }
+        String objection = PeerProtocol.check(nodeId, hello.getProtocol());
+        if (!objection.isEmpty()) {
+            answered.cancel();
+            end(answered, objection);
+            return;
+        }
         retryMillis = RETRY_MILLIS_MIN;
-        answered.usesReceipts = hello.getUsesReceipts();
         scheduleStallCheck(answered);
         // From now on changes are queued. A change may also be part of the list below, which does no harm.
-        queue = new MeshQueue(settings.queuedBytesMax(), hello, System::nanoTime);
+        queue = new MeshQueue(settings.queuedBytesMax(), System::nanoTime);
         since = Instant.now();
         // They may have changed since this node sent its Hello, when there was no queue yet.
         answered.send(MeshFrame.newBuilder()
@@ -329,14 +334,9 @@ final class OutboundMeshStream implements AutoCloseable {
         }
     }
 
-    /** For a peer of an earlier version, the windows count only the queue. */
     private static void sendReceipts(Stream to, MeshQueue open) {
         for (Receipt due = open.pollReceipt(); due != null; due = open.pollReceipt()) {
-            if (to.usesReceipts) {
-                to.send(MeshFrame.newBuilder().setReceipt(due).build());
-            } else {
-                open.onReturned(due);
-            }
+            to.send(MeshFrame.newBuilder().setReceipt(due).build());
         }
     }
 
@@ -432,7 +432,6 @@ final class OutboundMeshStream implements AutoCloseable {
     /** One connection attempt. gRPC calls it on its event loops; it passes the work to the loop of the link. */
     private final class Stream implements ClientResponseObserver<MeshFrame, MeshReply> {
         private @Nullable ClientCallStreamObserver<MeshFrame> call;
-        private boolean usesReceipts;
 
         /** Since the last frame was sent. */
         private int stalledChecks;

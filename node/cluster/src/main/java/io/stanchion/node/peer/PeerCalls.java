@@ -71,6 +71,7 @@ public final class PeerCalls implements CheckpointSource {
 
     private PeerStateRequest.Builder peerStateRequest(String directoryId) {
         return PeerStateRequest.newBuilder()
+                .setProtocol(PeerProtocol.VERSION)
                 .setClusterId(self.clusterId())
                 .setNodeId(self.nodeId())
                 .setDirectoryId(directoryId);
@@ -85,6 +86,10 @@ public final class PeerCalls implements CheckpointSource {
                     .peerState(request);
             if (!reply.getNodeId().isEmpty() && !reply.getNodeId().equals(nodeId)) {
                 throw new IOException("node " + reply.getNodeId() + " answers at the address of node " + nodeId);
+            }
+            String objection = PeerProtocol.check(nodeId, reply.getProtocol());
+            if (!objection.isEmpty()) {
+                throw new IOException(objection);
             }
             return reply;
         } catch (StatusRuntimeException e) {

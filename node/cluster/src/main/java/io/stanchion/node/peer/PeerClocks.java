@@ -51,10 +51,8 @@ public final class PeerClocks {
     }
 
     void heard(String nodeId, long wallNanos) {
-        if (wallNanos > 0) { // older versions send no time
-            long now = nanoTime.getAsLong();
-            estimates.merge(nodeId, new Estimate(wallNanos - now, wallNanos - now, now), Estimate::updatedBy);
-        }
+        long now = nanoTime.getAsLong();
+        estimates.merge(nodeId, new Estimate(wallNanos - now, wallNanos - now, now), Estimate::updatedBy);
     }
 
     void forget(String nodeId) {

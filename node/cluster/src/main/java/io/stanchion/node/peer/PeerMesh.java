@@ -239,7 +239,7 @@ public final class PeerMesh implements AutoCloseable {
         if (!links.containsKey(hello.getNodeId())) {
             return "node " + hello.getNodeId() + " is not among the peers of node " + self.nodeId();
         }
-        return "";
+        return PeerProtocol.check(hello.getNodeId(), hello.getProtocol());
     }
 
     OutboundMeshStream onCaller(InboundMeshStream session, Hello hello) {

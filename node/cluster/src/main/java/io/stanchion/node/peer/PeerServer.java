@@ -191,15 +191,19 @@ public final class PeerServer implements AutoCloseable {
             if (refuseOtherCluster(request.getClusterId(), caller)) {
                 return;
             }
+            String objection = PeerProtocol.check(request.getNodeId(), request.getProtocol());
+            if (!objection.isEmpty()) {
+                caller.onError(refusal(objection));
+                return;
+            }
             try {
-                PeerStateReply reply = service.peerState(request.getNodeId(), request.getDirectoryId());
-                caller.onNext(
-                        request.hasWatermark()
-                                ? reply.toBuilder()
-                                        .mergeFrom(service.exchangeWatermark(
-                                                request.getNodeId(), request.getDirectoryId(), request.getWatermark()))
-                                        .build()
-                                : reply);
+                PeerStateReply.Builder reply =
+                        service.peerState(request.getNodeId(), request.getDirectoryId()).toBuilder();
+                if (request.hasWatermark()) {
+                    reply.mergeFrom(service.exchangeWatermark(
+                            request.getNodeId(), request.getDirectoryId(), request.getWatermark()));
+                }
+                caller.onNext(reply.setProtocol(PeerProtocol.VERSION).build());
                 caller.onCompleted();
             } catch (IOException e) {
                 caller.onError(Status.UNAVAILABLE

@@ -11,17 +11,16 @@ import io.stanchion.raftsm.model.version.FeatureLevel;
  * @param featureLevel the highest {@link FeatureLevel} that the node supports
  * @param heapBytes the size of its {@link MemoryPlan}; 0 if that is not known
  */
-public record PeerVersion(String version, int featureLevel, long heapBytes, boolean prefetchesJetStream) {
+public record PeerVersion(String version, int featureLevel, long heapBytes) {
     /** The version of a node that is not connected. */
-    public static final PeerVersion UNKNOWN = new PeerVersion("", 0, 0, false);
+    public static final PeerVersion UNKNOWN = new PeerVersion("", 0, 0);
 
     /** The version of this node. */
     public static PeerVersion own(MemoryPlan memory) {
-        return new PeerVersion(ProgramName.VERSION, FeatureLevel.known(), memory.totalBytes(), true);
+        return new PeerVersion(ProgramName.VERSION, FeatureLevel.known(), memory.totalBytes());
     }
 
     public static PeerVersion of(Hello hello) {
-        return new PeerVersion(
-                hello.getVersion(), hello.getFeatureLevel(), hello.getHeapBytes(), hello.getPrefetchesJetStream());
+        return new PeerVersion(hello.getVersion(), hello.getFeatureLevel(), hello.getHeapBytes());
     }
 }

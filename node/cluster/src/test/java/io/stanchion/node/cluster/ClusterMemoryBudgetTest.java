@@ -16,7 +16,7 @@ class ClusterMemoryBudgetTest {
             new ClusterMemoryBudget(members::keySet, members::get, heap -> heap / 3, budgets::add);
 
     private void run(String member, long heapBytes) {
-        members.put(member, new PeerVersion("0.1.0", 1, heapBytes, false));
+        members.put(member, new PeerVersion("0.1.0", 1, heapBytes));
         budget.poll();
     }
 

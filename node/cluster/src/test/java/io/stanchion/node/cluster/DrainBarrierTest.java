@@ -3,7 +3,6 @@ package io.stanchion.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.node.peer.MeshFrameSender;
-import io.stanchion.node.peer.PeerVersion;
 import io.stanchion.proto.peer.MeshFrame;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -94,11 +93,6 @@ class DrainBarrierTest implements MeshFrameSender {
     @Override
     public Set<String> connected() {
         return connected;
-    }
-
-    @Override
-    public PeerVersion peerVersion(String nodeId) {
-        return PeerVersion.UNKNOWN;
     }
 
     @Override

@@ -11,7 +11,6 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -43,8 +42,7 @@ public final class FakePeers implements VoterAdmission.Peers {
         public List<String> members = List.of();
         public boolean isCommitted = true;
 
-        /** Empty for an earlier version. */
-        public Optional<LogReport> log = Optional.empty();
+        public LogReport log = LogReport.getDefaultInstance();
         /** Of the names in the Raft group. */
         public String ending = "";
 
@@ -99,9 +97,9 @@ public final class FakePeers implements VoterAdmission.Peers {
     }
 
     private static PeerStateReply.Builder group(Node node) {
-        PeerStateReply.Builder reply = PeerStateReply.newBuilder();
-        node.log.ifPresent(reply::setLog);
-        return reply.setLeader(node.leader)
+        return PeerStateReply.newBuilder()
+                .setLog(node.log)
+                .setLeader(node.leader)
                 .setCommitted(node.isCommitted)
                 .addAllMembers(node.members.stream()
                         .map(id -> Member.newBuilder()

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 class FeatureLevelUpgraderTest {
     private static final CommandProto TICK =
             CommandProto.newBuilder().setTick(TickProto.getDefaultInstance()).build();
-    private static final PeerVersion NEW = new PeerVersion("0.1.0", 1, 0, false);
-    private static final PeerVersion OLD = new PeerVersion("0.0.9", 0, 0, false);
+    private static final PeerVersion NEW = new PeerVersion("0.1.0", 1, 0);
+    private static final PeerVersion OLD = new PeerVersion("0.0.9", 0, 0);
 
     private final TreeMap<String, PeerVersion> programs = new TreeMap<>();
     private final Deque<CommandProto> proposed = new ArrayDeque<>();
@@ -84,7 +84,7 @@ class FeatureLevelUpgraderTest {
 
     @Test
     void shouldKeepLinksOffWhileANodeDoesNotSupportThem() {
-        PeerVersion linking = new PeerVersion("0.1.0", FeatureLevel.LINKS, 0, false);
+        PeerVersion linking = new PeerVersion("0.1.0", FeatureLevel.LINKS, 0);
         present = FeatureLevel.FIRST;
         programs.putAll(Map.of("a", linking, "b", linking, "c", NEW));
 

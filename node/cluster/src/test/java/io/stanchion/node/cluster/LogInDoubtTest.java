@@ -13,7 +13,6 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.store.LogPosition;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -63,15 +62,6 @@ class LogInDoubtTest extends MembershipFixture {
     }
 
     @Test
-    void shouldAskForTheUpgradeOfANodeThatCannotReportItsLog() throws Exception {
-        startWith("a", "b");
-        VoterAdmission membership = membership("b");
-        others.onCall = () -> stopped = !membership.waitingFor().isEmpty();
-        assertThatThrownBy(membership::mayVote).isInstanceOf(InterruptedException.class);
-        assertThat(membership.waitingFor()).contains("of b about its log", "upgrade that node");
-    }
-
-    @Test
     void shouldRememberWhereTheTermsOfACheckpointBegan() throws Exception {
         startWith("a", "b");
         List<LogPosition> starts = List.of(new LogPosition(1, 0), new LogPosition(2, 31));
@@ -96,10 +86,10 @@ class LogInDoubtTest extends MembershipFixture {
     }
 
     private void reportLog(String nodeId, long last) {
-        others.node(nodeId).log = Optional.of(LogReport.newBuilder()
+        others.node(nodeId).log = LogReport.newBuilder()
                 .setState(LogReport.State.USABLE)
                 .setTerm(1)
                 .setEnd(EntryPosition.newBuilder().setTerm(1).setIndex(last))
-                .build());
+                .build();
     }
 }

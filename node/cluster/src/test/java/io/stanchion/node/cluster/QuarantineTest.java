@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.stanchion.node.storage.DataDirectory;
+import io.stanchion.proto.peer.EntryPosition;
+import io.stanchion.proto.peer.LogReport;
 import io.stanchion.proto.peer.PeerStateReply;
 import io.stanchion.raftsm.cipher.Encryption;
 import java.io.IOException;
@@ -23,8 +25,12 @@ import org.junit.jupiter.api.parallel.Execution;
 /** When a node stops using its data, and when it must go on with it. */
 @Execution(CONCURRENT)
 class QuarantineTest {
-    private static final PeerStateReply WELL =
-            PeerStateReply.newBuilder().setLeader("b").build();
+    private static final PeerStateReply WELL = PeerStateReply.newBuilder()
+            .setLeader("b")
+            .setLog(LogReport.newBuilder()
+                    .setTerm(1)
+                    .addTermStarts(EntryPosition.newBuilder().setTerm(1)))
+            .build();
 
     @TempDir
     private Path directory;
@@ -74,12 +80,7 @@ class QuarantineTest {
         assertThat(calls).containsOnly("transfer");
         assertThat(data.quarantineReason()).isEmpty();
 
-        answers.put(
-                "c",
-                PeerStateReply.newBuilder()
-                        .setLeader("b")
-                        .setQuarantineReason("bad too")
-                        .build());
+        answers.put("c", WELL.toBuilder().setQuarantineReason("bad too").build());
         await().until(() -> calls.stream().filter("transfer"::equals).count() >= 4);
         assertThat(data.quarantineReason()).isEmpty();
 

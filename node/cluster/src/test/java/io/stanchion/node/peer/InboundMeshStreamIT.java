@@ -72,6 +72,17 @@ class InboundMeshStreamIT {
     }
 
     @Test
+    void shouldRefuseANodeOfAnEarlierBuild() {
+        MeshFrame.Builder earlier = hello(MeshNode.CLUSTER, "b").toBuilder();
+        earlier.getHelloBuilder().clearProtocol();
+        UnknownPeer peer = new UnknownPeer();
+        peer.say(earlier.build());
+
+        assertThat(peer.refusal).startsWith("node b runs an earlier build").contains("stop all nodes");
+        assertThat(urls).isEmpty();
+    }
+
+    @Test
     void shouldShowAPeerThatItStillReadsHoweverFewTheMessagesAre() {
         UnknownPeer peer = new UnknownPeer();
         peer.say(hello(MeshNode.CLUSTER, "b"));
@@ -233,10 +244,13 @@ class InboundMeshStreamIT {
         Received slow = subscribeSlowly();
         UnknownPeer b = newPeer("b");
         RoutedMessage batch = BatchableMessage.encode(Stream.of("1", "2", "3")
-                .map(text -> BatchableMessage.tryCopy(Account.GLOBAL, MeshNode.message("slow", text), List.of(), IngressOrigin.LOCAL))
+                .map(text -> BatchableMessage.tryCopy(
+                        Account.GLOBAL, MeshNode.message("slow", text), List.of(), IngressOrigin.LOCAL))
                 .toList());
 
-        b.say(MeshFrame.newBuilder().setRouted(RoutedFrame.newBuilder().addMessages(batch)).build());
+        b.say(MeshFrame.newBuilder()
+                .setRouted(RoutedFrame.newBuilder().addMessages(batch))
+                .build());
         b.say(routed("slow", "4"));
         b.say(MeshFrame.newBuilder().setReceipt(Receipt.getDefaultInstance()).build());
         assertThat(slow.texts()).containsExactly("1");
@@ -288,7 +302,7 @@ class InboundMeshStreamIT {
                 .setHello(Hello.newBuilder()
                         .setClusterId(clusterId)
                         .setNodeId(nodeId)
-                        .setUsesReceipts(true)
+                        .setProtocol(PeerProtocol.VERSION)
                         .setClientUrls(ClientUrls.newBuilder().addUrls(nodeId + ".example")))
                 .build();
     }

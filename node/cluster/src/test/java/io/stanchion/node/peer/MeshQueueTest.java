@@ -8,7 +8,6 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.IngressOrigin;
-import io.stanchion.proto.peer.Hello;
 import io.stanchion.proto.peer.Interest;
 import io.stanchion.proto.peer.RoutedMessage;
 import java.util.Collections;
@@ -17,16 +16,23 @@ import org.junit.jupiter.api.Test;
 
 class MeshQueueTest {
     private long nanos;
-    private final MeshQueue queue = new MeshQueue(1 << 20, Hello.newBuilder().setReadsBatches(true).build(), () -> nanos);
+    private final MeshQueue queue = new MeshQueue(1 << 20, () -> nanos);
 
     @Test
     void shouldKeepAllFieldsOfTheMessagesInABatch() {
         PublishingClient sender = PublishingClient.remote("ann", true);
         List<Message> messages = List.of(
-                new Message(Subject.of("$SYS.REQ.a"), Subject.of("r".repeat(200)), 2, Unpooled.wrappedBuffer(new byte[] {1, 2, 3}), null, sender),
+                new Message(
+                        Subject.of("$SYS.REQ.a"),
+                        Subject.of("r".repeat(200)),
+                        2,
+                        Unpooled.wrappedBuffer(new byte[] {1, 2, 3}),
+                        null,
+                        sender),
                 new Message(Subject.of("$SYS.REQ.b"), null, 0, Unpooled.EMPTY_BUFFER, null, sender),
                 new Message(Subject.of("$SYS.REQ.c"), null, 0, Unpooled.wrappedBuffer(new byte[] {4}), null, sender));
-        messages.forEach(message -> queue.offer(BatchableMessage.tryCopy("SHOP", message, List.of(Subject.of("g")), IngressOrigin.LOCAL)));
+        messages.forEach(message ->
+                queue.offer(BatchableMessage.tryCopy("SHOP", message, List.of(Subject.of("g")), IngressOrigin.LOCAL)));
 
         RoutedMessage routed = queue.nextFrame().getRouted().getMessages(0);
 
@@ -47,19 +53,20 @@ class MeshQueueTest {
         queue.add(Interest.getDefaultInstance());
         queue.offer(small("SHOP", PublishingClient.remote("bob", true), Subject.of("g")));
 
-        assertThat(queue.nextFrame().getRouted().getMessagesList()).extracting(RoutedMessage::getLengthsCount).containsExactly(2, 0, 0, 0, 0);
+        assertThat(queue.nextFrame().getRouted().getMessagesList())
+                .extracting(RoutedMessage::getLengthsCount)
+                .containsExactly(2, 0, 0, 0, 0);
         assertThat(queue.nextFrame().hasInterest()).isTrue();
     }
 
     @Test
-    void shouldSendSingleMessagesToAPeerThatReadsNoBatches() {
-        MeshQueue toOldPeer = new MeshQueue(1 << 20, Hello.getDefaultInstance(), () -> nanos);
+    void shouldSendALoneMessageWithoutABatch() {
         PublishingClient sender = PublishingClient.remote("ann", true);
-        toOldPeer.offer(small("SHOP", sender, Subject.of("g")));
-        toOldPeer.offer(small("SHOP", sender, Subject.of("g")));
+        queue.offer(small("SHOP", sender, Subject.of("g")));
 
-        RoutedMessage single = RoutedMessageEncoder.of("SHOP", request(sender), List.of(Subject.of("g")), IngressOrigin.LOCAL);
-        assertThat(toOldPeer.nextFrame().getRouted().getMessagesList()).containsExactly(single, single);
+        RoutedMessage single =
+                RoutedMessageEncoder.of("SHOP", request(sender), List.of(Subject.of("g")), IngressOrigin.LOCAL);
+        assertThat(queue.nextFrame().getRouted().getMessagesList()).containsExactly(single);
     }
 
     @Test
@@ -81,7 +88,8 @@ class MeshQueueTest {
 
     /** On this subject, the name of the user travels with the message. */
     private static Message request(PublishingClient sender) {
-        return new Message(Subject.of("$SYS.REQ.a"), Subject.of("r"), 1, Unpooled.wrappedBuffer(new byte[] {1, 2}), null, sender);
+        return new Message(
+                Subject.of("$SYS.REQ.a"), Subject.of("r"), 1, Unpooled.wrappedBuffer(new byte[] {1, 2}), null, sender);
     }
 
     @Test

@@ -44,6 +44,7 @@ class OutboundMeshStreamIT {
             new NodeMetadata(),
             MeshSettings.defaults(Account.GLOBAL));
     private Server peer;
+    private volatile boolean isCanceled;
 
     @AfterEach
     void stop() {
@@ -54,20 +55,27 @@ class OutboundMeshStreamIT {
 
     @Test
     void shouldSendAPageAsAWhole() throws IOException {
-        send(PAGE, Hello.getDefaultInstance());
+        connectToPeerWith(PeerProtocol.VERSION);
+        awaitThat(link::isConnected);
+        link.forward(Account.GLOBAL, PAGE);
         awaitThat(() -> received.size() == 1);
         assertThat(received.get(0).getLengthsList()).containsExactly(3, 0, 3);
     }
 
-    /** @param answer what the peer says about itself */
-    private void send(MessagePage page, Hello answer) throws IOException {
+    @Test
+    void shouldEndTheStreamToAPeerOfAnEarlierBuild() throws IOException {
+        connectToPeerWith(0);
+        awaitThat(() -> isCanceled);
+        assertThat(link.isConnected()).isFalse();
+    }
+
+    private void connectToPeerWith(int protocol) throws IOException {
+        Hello answer = Hello.newBuilder().setProtocol(protocol).build();
         peer = NettyServerBuilder.forAddress(new InetSocketAddress(address.host(), address.port()))
                 .addService(new PlayedPeer(answer))
                 .build()
                 .start();
         link.start();
-        awaitThat(link::isConnected);
-        link.forward(Account.GLOBAL, page);
     }
 
     private final class PlayedPeer extends PeerGrpc.PeerImplBase {
@@ -89,7 +97,9 @@ class OutboundMeshStreamIT {
                 }
 
                 @Override
-                public void onError(Throwable failure) {}
+                public void onError(Throwable failure) {
+                    isCanceled = true;
+                }
 
                 @Override
                 public void onCompleted() {}

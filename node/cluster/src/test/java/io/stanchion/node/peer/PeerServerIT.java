@@ -9,7 +9,9 @@ import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.peer.Member;
+import io.stanchion.proto.peer.PeerGrpc;
 import io.stanchion.proto.peer.PeerStateReply;
+import io.stanchion.proto.peer.PeerStateRequest;
 import io.stanchion.testkit.AuditLines;
 import java.io.IOException;
 import java.net.Socket;
@@ -59,6 +61,17 @@ class PeerServerIT {
         assertThat(reply.getRefusal())
                 .startsWith("this node has failed to do it")
                 .endsWith("not in this test");
+    }
+
+    @Test
+    void shouldNotAnswerAStartingNodeOfAnEarlierBuild() {
+        PeerStateRequest earlier = PeerStateRequest.newBuilder()
+                .setClusterId(MeshNode.CLUSTER)
+                .setNodeId("known")
+                .build();
+
+        assertThatThrownBy(() -> PeerGrpc.newBlockingStub(channels.to("leader")).peerState(earlier))
+                .hasMessageContaining("node known runs an earlier build");
     }
 
     @Test

@@ -42,6 +42,7 @@ class StuckPeerIT {
     private void start(long stalledMillisMax) throws IOException {
         MeshSettings settings = new MeshSettings(QUEUED_BYTES_MAX, stalledMillisMax, Account.GLOBAL);
         stuck = NettyServerBuilder.forAddress(new InetSocketAddress(addressOfStuck.host(), addressOfStuck.port()))
+                .flowControlWindow(QUEUED_BYTES_MAX / 16)
                 .addService(new TakesNothing())
                 .build()
                 .start();
@@ -123,7 +124,10 @@ class StuckPeerIT {
             public void onCompleted() {}
         });
         calls.onNext(MeshFrame.newBuilder()
-                .setHello(Hello.newBuilder().setClusterId(MeshNode.CLUSTER).setNodeId("stuck"))
+                .setHello(Hello.newBuilder()
+                        .setClusterId(MeshNode.CLUSTER)
+                        .setNodeId("stuck")
+                        .setProtocol(PeerProtocol.VERSION))
                 .build());
         calls.onNext(MeshFrame.newBuilder()
                 .setInterest(InterestFrame.newBuilder()
@@ -147,7 +151,7 @@ class StuckPeerIT {
                 @Override
                 public void onNext(MeshFrame hello) {
                     answers.onNext(MeshReply.newBuilder()
-                            .setHello(Hello.getDefaultInstance())
+                            .setHello(Hello.newBuilder().setProtocol(PeerProtocol.VERSION))
                             .build());
                 }
 
