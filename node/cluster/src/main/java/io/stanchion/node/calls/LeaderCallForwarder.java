@@ -54,11 +54,11 @@ public final class LeaderCallForwarder implements LeaderRpcClient {
     private long nextNumber;
     private @Nullable Destination destination;
 
-    /** Requests that the destination has refused. They are sent again before all others. */
+    /** Requests that the destination has refused. They are sent again before all that wait. */
     private final Deque<PendingCall> refused = new ArrayDeque<>();
 
-    /** Pulls and queries that wait because the destination is only presumed to lead. */
-    private final List<PendingCall> held = new ArrayList<>();
+    /** The requests that {@link #mustWait}. They are older than the unsent ones. */
+    private final Deque<PendingCall> held = new ArrayDeque<>();
 
     /** Only one thread sends, so that the frames stay in order. */
     private boolean isFlushing;
@@ -138,18 +138,21 @@ public final class LeaderCallForwarder implements LeaderRpcClient {
             locator.onAnnounced(nodeId, term);
             sent.values().stream().filter(PendingCall::isStan).forEach(refused::add);
             sent.values().removeIf(PendingCall::isStan);
-            requeueRefused();
+            requeueWaiting();
         }
         flush();
     }
 
     /** Sends what is waiting, without the delay of the next poll. Call this when a leader may have become ready. */
     public void retry() {
-        requeueRefused();
+        requeueWaiting();
         flush();
     }
 
-    private synchronized void requeueRefused() {
+    private synchronized void requeueWaiting() {
+        while (!held.isEmpty()) {
+            unsent.addFirst(held.removeLast());
+        }
         while (!refused.isEmpty()) {
             unsent.addFirst(refused.removeLast());
         }
@@ -188,11 +191,11 @@ public final class LeaderCallForwarder implements LeaderRpcClient {
     /** Returns null, and ends the flush, if nothing can be sent now. */
     private synchronized @Nullable Outgoing nextFrame(List<Runnable> finished) {
         Destination present = followLeader(finished);
-        if (present != null && present.isPresumed() && refused.isEmpty()) {
-            unsent.stream().filter(call -> !call.isAck()).forEach(held::add);
-            unsent.removeIf(call -> !call.isAck());
+        if (present != null && (present.isPresumed() || !refused.isEmpty())) {
+            unsent.stream().filter(this::mustWait).forEach(held::add);
+            unsent.removeIf(this::mustWait);
         }
-        if (present == null || unsent.isEmpty() || !refused.isEmpty()) {
+        if (present == null || unsent.isEmpty()) {
             isFlushing = false;
             return null;
         }
@@ -207,6 +210,14 @@ public final class LeaderCallForwarder implements LeaderRpcClient {
                     NumberedRequest.newBuilder().setNumber(nextNumber++).setRequest(request));
         }
         return new Outgoing(present.nodeId(), frame.build());
+    }
+
+    /**
+     * For a destination that has refused a request, or is only presumed to lead. The requests of JetStream must not overtake a refused one.
+     * Streaming acks never wait, because a leader without JetStream refuses all other requests.
+     */
+    private boolean mustWait(PendingCall call) {
+        return refused.isEmpty() ? !call.isAck() : !call.isStan();
     }
 
     /** Reads the term after all unsent requests have arrived: the leader counts it as this node's answer to a {@link ReadIndexProbes probe}. */

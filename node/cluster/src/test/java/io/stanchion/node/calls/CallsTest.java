@@ -574,4 +574,17 @@ class CallsTest {
         pass(200);
         assertThat(a.stanAcks).containsExactly(1L, 2L);
     }
+
+@Test
+void shouldHoldOnlyTheCallsOfJetStreamBehindARefusedOne() {
+a.server.onNotLeader();
+c.call(ACKS);
+a.server.onLeaderReady(1);
+c.stanAck(1);
+c.call(PULL);
+assertThat(a.stanAcks).containsExactly(1L);
+
+pass(50);
+assertThat(a.received).containsExactly(ACKS.getConsumer(), PULL.getConsumer());
+}
 }

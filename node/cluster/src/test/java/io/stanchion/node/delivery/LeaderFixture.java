@@ -70,7 +70,7 @@ final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageRea
     final List<String> reads = new ArrayList<>();
     final List<Throwable> faults = new ArrayList<>();
 
-    /** Frames with acks that the gateways may forget. */
+    /** Calls with acks that the gateways may forget. */
     final List<Long> recorded = new ArrayList<>();
 
     /** The gateway that supports prefetching; null if none can. */
