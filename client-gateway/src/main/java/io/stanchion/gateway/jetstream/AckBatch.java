@@ -117,14 +117,23 @@ final class AckBatch {
     static void sendAll() {
         List<AckBatch> open = OPEN.get();
         while (!open.isEmpty()) {
-            open.remove(0).send();
+            AckBatch batch = open.remove(0);
+            batch.send();
+            if (batch.isDelayed) {
+                batch.context.resources().countDelayedAckBatches(-1);
+            }
         }
     }
 
     /** Lets the acks of later iterations join this batch, unless {@link #sendAll} comes first. */
     void sendLater() {
-        isDelayed = isDelayed || EventLoopIteration.runLater(DELAY_MILLIS, this::sendIfOpen);
-        if (!isDelayed) {
+        if (isDelayed) {
+            return;
+        }
+        isDelayed = EventLoopIteration.runLater(DELAY_MILLIS, this::sendIfOpen);
+        if (isDelayed) {
+            context.resources().countDelayedAckBatches(1);
+        } else {
             sendAll();
         }
     }

@@ -10,6 +10,7 @@ import io.stanchion.memory.MemoryPool;
 import io.stanchion.thread.Threads;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** What the JetStream services of all accounts on a node share: threads for JSON, memory for open requests, and slots in the log. Thread-safe. */
 public final class JetStreamResources implements AutoCloseable {
@@ -22,6 +23,7 @@ public final class JetStreamResources implements AutoCloseable {
     private final ApiCommandLimiter commands = new ApiCommandLimiter();
     private final Map<String, PublisherIds> publishers = new ConcurrentHashMap<>();
     private final MessageCounters traffic = new MessageCounters();
+    private final AtomicInteger delayedAckBatches = new AtomicInteger();
 
     public JetStreamResources(MemoryPlan plan) {
         this(
@@ -56,6 +58,15 @@ public final class JetStreamResources implements AutoCloseable {
 
     public MessageCounters traffic() {
         return traffic;
+    }
+
+    void countDelayedAckBatches(int change) {
+        delayedAckBatches.addAndGet(change);
+    }
+
+    /** Whether an event loop still collects acks that it has read in an earlier iteration. */
+    public boolean hasDelayedAcks() {
+        return delayedAckBatches.get() > 0;
     }
 
     /** Only for tasks of {@link #execute}. */

@@ -91,8 +91,10 @@ class ConsumerRequestsTest {
             ack("C", 1, null, "");
             loop.runPendingTasks();
             ack("C", 2, null, "");
+            assertThat(js.resources.hasDelayedAcks()).isTrue();
             loop.advanceTimeBy(5, TimeUnit.MILLISECONDS);
             loop.runPendingTasks();
+            assertThat(js.resources.hasDelayedAcks()).isFalse();
             assertThat(requests()).hasSize(1);
             assertThat(requests().get(0).getAckedList()).containsExactly(1L, 1L);
 

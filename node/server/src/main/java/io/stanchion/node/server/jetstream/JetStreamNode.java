@@ -223,7 +223,9 @@ public final class JetStreamNode implements AutoCloseable {
 
     /** Whether no ack or query is waiting for the leader, and no response for a reconnecting client. */
     public boolean hasAnsweredAll() {
-        return calls.hasOnlyPulls() && services().values().stream().allMatch(JetStreamService::hasAnsweredAll);
+        return !resources.hasDelayedAcks()
+                && calls.hasOnlyPulls()
+                && services().values().stream().allMatch(JetStreamService::hasAnsweredAll);
     }
 
     String domain() {
