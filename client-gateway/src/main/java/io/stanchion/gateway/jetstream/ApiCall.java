@@ -20,6 +20,7 @@ import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.proto.jetstream.RecallBarrier;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.proto.stream.StreamReply;
 import java.util.Objects;
@@ -257,6 +258,14 @@ final class ApiCall {
     void afterCatalogUpdate(Step<LeaderReply> next) {
         LeaderRequest barrier = service.newRequest(login)
                 .setBarrier(CatalogBarrier.getDefaultInstance())
+                .build();
+        service.leader().call(barrier, reply -> execute(next, reply));
+    }
+
+    /** Runs the next step when no prefetch buffer can deliver what was deleted from the stream in the subject. */
+    void afterRecalls(Step<LeaderReply> next) {
+        LeaderRequest barrier = service.newRequest(login)
+                .setRecalls(RecallBarrier.newBuilder().setStream(stream()))
                 .build();
         service.leader().call(barrier, reply -> execute(next, reply));
     }

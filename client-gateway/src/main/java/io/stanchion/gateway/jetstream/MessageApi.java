@@ -42,7 +42,9 @@ final class MessageApi {
     static void delete(ApiCall call) throws ApiException {
         ApiException.refuseIf(JsonFieldTypeValidator.isEmpty(call.body()), JetStreamError.BAD_REQUEST);
         long sequence = JsonFieldTypeValidator.read(call.body()).unsigned("seq");
-        call.append(StreamCommand.newBuilder().setDeleteMessage(sequence), reply -> call.respond(SuccessJson.TRUE));
+        call.append(
+                StreamCommand.newBuilder().setDeleteMessage(sequence),
+                reply -> call.afterRecalls(recalled -> call.respond(SuccessJson.TRUE)));
     }
 
     static void purge(ApiCall call) throws ApiException {
@@ -62,7 +64,7 @@ final class MessageApi {
             if (reply.hasResume()) {
                 purge(call, purge.setResume(reply.getResume()), purged);
             } else {
-                call.respond(new Purged(true, purged));
+                call.afterRecalls(recalled -> call.respond(new Purged(true, purged)));
             }
         });
     }

@@ -176,6 +176,7 @@ class ApiRequestsTest {
 
         js.applied(StreamReply.newBuilder().setPurged(7).setResume(progress));
         js.applied(StreamReply.newBuilder().setPurged(2));
+        js.replied(LeaderReply.newBuilder());
 
         assertThat(js.commands.get(1).getStream().getPurge().getResume()).isEqualTo(progress);
         assertThat(js.answer()).endsWith("'success':true,'purged':9}");
@@ -292,5 +293,26 @@ class ApiRequestsTest {
         }
 
         assertThat(subject.length()).isEqualTo(16_001);
+    }
+
+    @Test
+    void shouldConfirmADeletionOnlyAfterTheRecallOfPrefetchedMessages() {
+        js.ask("$JS.API.STREAM.DELETE.S", "");
+        js.applied(StreamReply.newBuilder());
+        js.replied(LeaderReply.newBuilder());
+        js.ask("$JS.API.STREAM.MSG.DELETE.T", "{'seq':1}");
+        js.applied(StreamReply.newBuilder());
+        js.ask("$JS.API.STREAM.PURGE.U", "");
+        js.applied(StreamReply.newBuilder());
+        js.ask("$JS.API.CONSUMER.DELETE.V.C", "");
+        js.applied(ReplyProto.newBuilder());
+        assertThat(js.answers).isEmpty();
+        assertThat(js.calls).extracting(call -> call.getRecalls().getStream()).endsWith("S", "T", "U", "V");
+
+        for (int i = 0; i < 4; i++) {
+            js.replied(LeaderReply.newBuilder());
+        }
+
+        assertThat(js.answers).hasSize(4).allMatch(answer -> answer.contains("'success':true"));
     }
 }

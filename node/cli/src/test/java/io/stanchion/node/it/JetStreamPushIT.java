@@ -50,6 +50,21 @@ class JetStreamPushIT {
     }
 
     @JetStreamCheck
+    void shouldNotSendAFastSubscriberAMessageThatWasDeletedBeforeItsAck(JetStreamClient js) throws IOException {
+        js.createStreamOfFive();
+        js.store(Stream.generate(() -> "s.a").limit(45).toArray(String[]::new));
+        js.createConsumer(PUSH, NO_REDELIVERY, "'max_ack_pending':1");
+        JetStreamInbox inbox = js.subscribe("d.1");
+        for (int sequence = 1; sequence < 40; sequence++) {
+            js.send(inbox.next().reply(), null, "+ACK");
+        }
+        JetStreamFrame last = inbox.next().isDelivery(40, 1);
+        js.deleteMessage(41).succeeds();
+        js.send(last.reply(), null, "+ACK");
+        inbox.receives(42);
+    }
+
+    @JetStreamCheck
     void shouldSendHeartbeatsWhileIdle(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         JetStreamInbox inbox = js.subscribe("d.1");

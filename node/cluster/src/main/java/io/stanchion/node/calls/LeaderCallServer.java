@@ -109,25 +109,34 @@ public final class LeaderCallServer implements AutoCloseable {
         LeaderRequest request = call.request();
         if (request.hasBarrier()) {
             barriers.await(() -> call.reply(LeaderReply.getDefaultInstance()));
+        } else if (request.hasRecalls()) {
+            Runnable confirm = () -> call.reply(LeaderReply.getDefaultInstance());
+            if (!jetStream()
+                    .afterRecalls(request.getAccount(), request.getRecalls().getStream(), confirm)) {
+                call.refuse();
+            }
         } else if (!request.hasConsumer()) {
             call.reply(LeaderCallForwarder.UNAVAILABLE); // a request of a later version
-        } else if (!jetStream().onConsumerRequest(
-                request.getAccount(),
-                request.getConsumer(),
-                reply -> call.reply(LeaderReply.newBuilder().setConsumer(reply).build()))) {
+        } else if (!jetStream()
+                .onConsumerRequest(
+                        request.getAccount(),
+                        request.getConsumer(),
+                        reply -> call.reply(
+                                LeaderReply.newBuilder().setConsumer(reply).build()))) {
             call.refuse();
         }
     }
 
     private void onConfirmed(ReceivedCall call) {
-        if (!jetStream().onQuery(call.request().getAccount(), call.request().getRead(), call::reply, () -> reads.add(call))) {
+        if (!jetStream()
+                .onQuery(call.request().getAccount(), call.request().getRead(), call::reply, () -> reads.add(call))) {
             call.refuse();
         }
     }
 
     private boolean tryReadCached(ReceivedCall call) {
-        QueryReply reply =
-                jetStream().readIfCached(call.request().getAccount(), call.request().getRead());
+        QueryReply reply = jetStream()
+                .readIfCached(call.request().getAccount(), call.request().getRead());
         if (reply != null) {
             onRead(call, reply);
         }
@@ -135,7 +144,9 @@ public final class LeaderCallServer implements AutoCloseable {
     }
 
     private void read(ReceivedCall call, BooleanSupplier isInterrupted) {
-        onRead(call, jetStream().read(call.request().getAccount(), call.request().getRead(), isInterrupted));
+        onRead(
+                call,
+                jetStream().read(call.request().getAccount(), call.request().getRead(), isInterrupted));
     }
 
     /** A former leader may replace its database at any time, and finds nothing meanwhile. */

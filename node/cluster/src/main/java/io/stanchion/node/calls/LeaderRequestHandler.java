@@ -13,6 +13,9 @@ public interface LeaderRequestHandler {
     /** Takes acks, a pull, or an answer to flow control. Does not block. Returns false if this node does not lead. */
     boolean onConsumerRequest(String account, ConsumerRequest request, Consumer<ConsumerReply> onReply);
 
+    /** Runs the task when the prefetch buffers have given up what was deleted from a stream. Does not block. Returns false if this node does not lead. */
+    boolean afterRecalls(String account, String stream, Runnable task);
+
     /**
      * Begins a query, after leadership has been confirmed. Does not block. Returns false if this node does not lead.
      *

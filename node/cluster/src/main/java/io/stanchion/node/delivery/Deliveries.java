@@ -213,6 +213,13 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
         whenBegun(account, QUERY_NANOS_MAX, query);
     }
 
+    /** The buffers of earlier leaders deliver nothing once this term has begun. */
+    void afterRecalls(String account, String stream, Runnable task) {
+        onQuery(
+                account,
+                consumers -> Objects.requireNonNull(jetStream).recalls().await(account, stream, task));
+    }
+
     /** Handles pulls, acks and flow control. The reply to acks waits until they are committed. */
     void onConsumerRequest(String account, ConsumerRequest request, Consumer<ConsumerReply> onReply) {
         whenBegun(

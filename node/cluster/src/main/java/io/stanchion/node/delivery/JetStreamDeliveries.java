@@ -47,6 +47,7 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
     private final ViewMessageFinder views;
     private final JetStreamEncoder encoder;
     private final MemberTimers timers;
+    private final PendingRecalls recalls;
     private long iteration;
 
     /** A timer sends heartbeats and statuses, so it needs a turn. Equal ones merge. */
@@ -82,6 +83,7 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
         scans = new ConsumerScanScheduler(scanThreads, leader.mailbox, leader.clocks::monotonicNanos);
         encoder = new JetStreamEncoder(loop, context.routers());
         timers = new MemberTimers(leader.tasks, this);
+        recalls = new PendingRecalls(leader.clocks::logNanos);
         watches = new SubscriberWatches(
                 context.routers(),
                 (account, task) -> leader.mailbox.post(() -> leader.tasks.add(account, task)),
@@ -94,20 +96,26 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
         return views;
     }
 
+    PendingRecalls recalls() {
+        return recalls;
+    }
+
     JetStreamConsumers consumers() {
         return consumers;
     }
 
     /** Queues the timers that are due, and sends the statuses that requests have caused. Called once in each iteration. */
     void poll() {
-        timers.queueDue(leader.clocks.logNanos());
+        long now = leader.clocks.logNanos();
+        timers.queueDue(now);
+        recalls.expire(now);
         encoder.flush();
         iteration++;
     }
 
     /** On the log's clock, or {@link DeadlineQueue#NONE}. */
     long nextTimer() {
-        return timers.next();
+        return Math.min(timers.next(), recalls.nextDeadline());
     }
 
     /** Ends all waiting pulls, and sends their statuses at once. */
@@ -260,8 +268,8 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
 
     @Override
     public @Nullable BufferHandle tryOpenBuffer(JetStreamMemberState consumer, Destination destination) {
-        JetStreamPrefetch buffer = new JetStreamPrefetch(loop, context, destination);
-        return buffer.tryOpen(leader.prefetcher, consumer, consumers) ? buffer : null;
+        JetStreamPrefetch buffer = new JetStreamPrefetch(loop, context, recalls, consumer, destination);
+        return buffer.tryOpen(leader.prefetcher, consumers) ? buffer : null;
     }
 
     @Override

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class JetStreamPrefetch implements JetStreamSink.BufferHandle {
     private final SendLoop loop;
     private final JetStreamDeliveryContext context;
+    private final PendingRecalls recalls;
+    private final JetStreamMemberState consumer;
     private final Destination to;
     private final Router router;
     private final Subject inbox;
@@ -27,9 +29,16 @@ final class JetStreamPrefetch implements JetStreamSink.BufferHandle {
     private Prefetcher.@Nullable Buffer buffer;
     private boolean isUsed;
 
-    JetStreamPrefetch(SendLoop loop, JetStreamDeliveryContext context, Destination to) {
+    JetStreamPrefetch(
+            SendLoop loop,
+            JetStreamDeliveryContext context,
+            PendingRecalls recalls,
+            JetStreamMemberState consumer,
+            Destination to) {
         this.loop = loop;
         this.context = context;
+        this.recalls = recalls;
+        this.consumer = consumer;
         this.to = to;
         router = context.routers().apply(to.account());
         inbox = Subject.ofBytes(to.subject().toByteArray());
@@ -37,7 +46,7 @@ final class JetStreamPrefetch implements JetStreamSink.BufferHandle {
     }
 
     /** Must succeed before any other call. */
-    boolean tryOpen(Prefetcher prefetcher, JetStreamMemberState consumer, JetStreamConsumers consumers) {
+    boolean tryOpen(Prefetcher prefetcher, JetStreamConsumers consumers) {
         long member = consumer.id();
         String name = consumer.record().getName();
         String key = PrefetchedDeliveries.keyOf(to.account(), consumer.stream(), name);
@@ -46,6 +55,7 @@ final class JetStreamPrefetch implements JetStreamSink.BufferHandle {
             if (isEnded) {
                 onDelivered(deliveredUntil);
                 consumers.onBufferEnded(member, this, deliveredUntil);
+                recalls.end(this);
             }
         });
         return buffer != null;
@@ -86,6 +96,7 @@ final class JetStreamPrefetch implements JetStreamSink.BufferHandle {
     @Override
     public void close() {
         if (isUsed) {
+            recalls.add(this, to.account(), consumer.stream());
             buffer().close();
         }
     }

@@ -187,6 +187,11 @@ public final class LeaderTermLifecycle implements AutoCloseable {
                 deliveries -> deliveries.onQuery(account, consumers -> deliveries.afterReport(account, task)));
     }
 
+    /** Like {@link #onConsumerRequest}, for a task that waits for the {@link PendingRecalls} of a stream. */
+    public boolean afterRecalls(String account, String stream, Runnable task) {
+        return withDeliveries(deliveries -> deliveries.afterRecalls(account, stream, task));
+    }
+
     private boolean withDeliveries(Consumer<Deliveries> action) {
         LeaderTerm leading = current.get();
         return leading != null && leading.execute(() -> action.accept(leading.deliveries()));

@@ -16,6 +16,7 @@ import io.stanchion.proto.jetstream.NumberedReply;
 import io.stanchion.proto.jetstream.PullRequest;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.proto.jetstream.RecallBarrier;
 import io.stanchion.proto.jetstream.StanAcks;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -77,6 +78,7 @@ class CallsTest {
         final List<NumberedReply> receivedReplies = new ArrayList<>();
         final List<Long> stanAcks = new ArrayList<>();
         final List<Runnable> commits = new ArrayList<>();
+        final List<Runnable> awaitingRecalls = new ArrayList<>();
         boolean isWritable = true;
         MeshConnection connection = new MeshConnection(
                 new NextHop.Path() {
@@ -149,6 +151,11 @@ class CallsTest {
         @Override
         public boolean onConsumerRequest(String account, ConsumerRequest request, Consumer<ConsumerReply> onReply) {
             return received.add(request);
+        }
+
+        @Override
+        public boolean afterRecalls(String account, String stream, Runnable task) {
+            return awaitingRecalls.add(task);
         }
 
         @Override
@@ -575,16 +582,30 @@ class CallsTest {
         assertThat(a.stanAcks).containsExactly(1L, 2L);
     }
 
-@Test
-void shouldHoldOnlyTheCallsOfJetStreamBehindARefusedOne() {
-a.server.onNotLeader();
-c.call(ACKS);
-a.server.onLeaderReady(1);
-c.stanAck(1);
-c.call(PULL);
-assertThat(a.stanAcks).containsExactly(1L);
+    @Test
+    void shouldHoldOnlyTheCallsOfJetStreamBehindARefusedOne() {
+        a.server.onNotLeader();
+        c.call(ACKS);
+        a.server.onLeaderReady(1);
+        c.stanAck(1);
+        c.call(PULL);
+        assertThat(a.stanAcks).containsExactly(1L);
 
-pass(50);
-assertThat(a.received).containsExactly(ACKS.getConsumer(), PULL.getConsumer());
-}
+        pass(50);
+        assertThat(a.received).containsExactly(ACKS.getConsumer(), PULL.getConsumer());
+    }
+
+    @Test
+    void shouldAskTheNextLeaderAboutRecallsThatWereNotAnswered() {
+        c.call(LeaderRequest.newBuilder()
+                .setRecalls(RecallBarrier.newBuilder().setStream("S"))
+                .build());
+        electB();
+        pass(100);
+        assertThat(replies).isEmpty();
+
+        b.awaitingRecalls.forEach(Runnable::run);
+        pass(0);
+        assertThat(answeredBy()).containsExactly("NONE");
+    }
 }

@@ -69,6 +69,11 @@ final class LeaderQueryHandler implements LeaderRequestHandler {
     }
 
     @Override
+    public boolean afterRecalls(String account, String stream, Runnable task) {
+        return leadership.afterRecalls(account, stream, task);
+    }
+
+    @Override
     public boolean onQuery(String account, Query query, Consumer<QueryReply> onReply, Runnable readLater) {
         StreamConfig stream = query.getMessage().getDirect()
                 ? catalog.findForDirectGet(account, query.getStream())
