@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -67,6 +68,9 @@ public final class JetStreamLeader implements JetStreamSink {
     PrefetchBuffer<Sent> buffer;
 
     boolean answersRecalls = true;
+
+    /** Takes messages and the frames of buffers to the node of the clients, in order. */
+    Executor mesh = Runnable::run;
 
     private final StreamLog log;
     private final Consumer<Sent> clients;
@@ -291,7 +295,8 @@ public final class JetStreamLeader implements JetStreamSink {
 
     @Override
     public void send(long member, Destination destination, OutgoingMessage message) {
-        clients.accept(toSent(destination, message));
+        Sent sent = toSent(destination, message);
+        mesh.execute(() -> clients.accept(sent));
     }
 
     private static Sent toSent(Destination destination, OutgoingMessage message) {
@@ -400,26 +405,29 @@ public final class JetStreamLeader implements JetStreamSink {
             clients.accept(sent);
             return true;
         });
-        buffer = opened;
+        mesh.execute(() -> buffer = opened);
         return new BufferHandle() {
             @Override
             public boolean tryAdd(OutgoingMessage message) {
-                opened.add(message.sequence(), toSent(destination, message));
+                Sent sent = toSent(destination, message);
+                mesh.execute(() -> opened.add(sent.sequence(), sent));
                 return true;
             }
 
             @Override
             public boolean tryRelease(long sequence) {
-                opened.deliverUntil(sequence);
+                mesh.execute(() -> opened.deliverUntil(sequence));
                 return true;
             }
 
             @Override
             public void close() {
-                opened.clear();
-                if (answersRecalls) {
-                    otherThreads.add(() -> consumers.onBufferEnded(consumer.id(), this, opened.lastDelivered()));
-                }
+                mesh.execute(() -> {
+                    opened.clear();
+                    if (answersRecalls) {
+                        otherThreads.add(() -> consumers.onBufferEnded(consumer.id(), this, opened.lastDelivered()));
+                    }
+                });
             }
         };
     }
