@@ -6,9 +6,9 @@ import io.stanchion.chaos.workload.BridgePlan;
 import io.stanchion.chaos.workload.ClientPlan;
 import io.stanchion.chaos.workload.MessageStamp;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * A durable consumer of the workload, with explicit acks.
@@ -22,6 +22,9 @@ public record ConsumerPlan(String name, String stream, int writer) {
     static final List<ConsumerPlan> PULL = List.of(
             new ConsumerPlan("pull", Streams.LOG, ANY_WRITER), new ConsumerPlan("workers", Streams.JOBS, ANY_WRITER));
 
+    /** A push consumer with a window of one, so that its node prefetches. The first client process reads it. */
+    static final ConsumerPlan SERIAL = new ConsumerPlan("serial", Streams.LOG, ANY_WRITER);
+
     /** The queue group of the bridge. NATS Streaming creates it, so {@link #all} does not have it. */
     public static final ConsumerPlan SHARED =
             new ConsumerPlan(BridgePlan.SHARED_CONSUMER, BridgePlan.CHANNEL_STREAM, ANY_WRITER);
@@ -29,9 +32,10 @@ public record ConsumerPlan(String name, String stream, int writer) {
     private static final Duration ACK_WAIT = Duration.ofSeconds(2);
 
     public static List<ConsumerPlan> all() {
-        return Stream.concat(
-                        PULL.stream(), IntStream.range(0, ClientPlan.PROCESSES).mapToObj(ConsumerPlan::pushTo))
-                .toList();
+        List<ConsumerPlan> all = new ArrayList<>(PULL);
+        IntStream.range(0, ClientPlan.PROCESSES).forEach(process -> all.add(pushTo(process)));
+        all.add(SERIAL);
+        return all;
     }
 
     /** The push consumer of a client process. It has the messages of the next process, which prefers another node. */
@@ -62,6 +66,7 @@ public record ConsumerPlan(String name, String stream, int writer) {
                 .durable(name)
                 .ackPolicy(AckPolicy.Explicit)
                 .ackWait(ACK_WAIT)
+                .maxAckPending(equals(SERIAL) ? Long.valueOf(1) : null)
                 .filterSubject(writer == ANY_WRITER ? null : Streams.subjectOf(stream, writer))
                 .deliverSubject(isPull() ? null : "deliver." + name)
                 .build();

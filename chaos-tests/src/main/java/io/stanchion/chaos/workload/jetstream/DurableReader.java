@@ -36,6 +36,11 @@ final class DurableReader {
     private static final FetchConsumeOptions PULL =
             FetchConsumeOptions.builder().maxMessages(16).expiresIn(1_000).build();
 
+    /** A prefetch buffer needs a backlog, and a series of acks without a pause of 50 ms. So the serial consumer works slowly, and fails less often. */
+    private static final long SERIAL_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private static final int SERIAL_FAILURE_DIVISOR = 3;
+
     private final ConsumerPlan plan;
     private final Connection connection;
     private final JetStreamOptions options;
@@ -108,7 +113,11 @@ final class DurableReader {
                 event -> Recorder.withStampOf(message.getData(), event)
                         .on(Streams.channelOf(plan.stream(), message.getSubject()), plan.name())
                         .stored(sequence, pullNanos, isRedelivered));
-        int percentile = random.nextInt(100);
+        boolean isSerial = plan.equals(ConsumerPlan.SERIAL);
+        if (isSerial && !stopped.get()) {
+            LockSupport.parkNanos(SERIAL_WORK_NANOS);
+        }
+        int percentile = random.nextInt(100) * (isSerial ? SERIAL_FAILURE_DIVISOR : 1);
         if (isRedelivered || stopped.get() || percentile >= IGNORED_PERCENT + REJECTED_PERCENT) {
             acknowledge(message, sequence);
         } else if (percentile < REJECTED_PERCENT) {

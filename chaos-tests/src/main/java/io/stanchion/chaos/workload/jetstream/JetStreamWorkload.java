@@ -139,6 +139,9 @@ public final class JetStreamWorkload {
             startReader(consumer);
         }
         startReader(ConsumerPlan.pushTo(plan.number()));
+        if (plan.number() == 0) {
+            startReader(ConsumerPlan.SERIAL);
+        }
         if (plan.number() == BridgePlan.PULLING_PROCESS) {
             startReader(ConsumerPlan.SHARED);
         }
