@@ -201,7 +201,8 @@ final class JetStreamConsumerTest extends JetStreamConsumerFixture {
 
     @Test
     void shouldDoubleTheReservationOfAConsumerWithAWindowOfOneAtEachWait() {
-        create(explicit().setDeliverSubject("d").setMaxAckPending(1));
+        // A deliver group gets no prefetch buffer, which would reserve more.
+        create(explicit().setDeliverSubject("d").setDeliverGroup("g").setMaxAckPending(1));
         publish(Collections.nCopies(200, "s.a").toArray(String[]::new));
         for (int sequence = 1; sequence <= 200; sequence++) {
             assertThat(after(1)).hasSize(1);
