@@ -12,7 +12,7 @@ import java.util.List;
  * suspended for more and more batches.
  */
 final class Linger {
-    /** The delay is half the round trip of the answered batch, and never more than this. */
+    /** The delay is at most the round trip of the answered batch, and never more than this. Slower publishers are better off in two groups. */
     static final long NANOS_MAX = 10_000_000L;
 
     static final int BACKOFF_BATCHES_MAX = 127;
@@ -35,7 +35,7 @@ final class Linger {
             }
         }
         awaitedItems = waiting.urgent() + awaited.size();
-        deadlineNanos = now + Math.min(NANOS_MAX, answered.ageNanos(now) / 2);
+        deadlineNanos = now + Math.min(NANOS_MAX, answered.ageNanos(now));
         if (awaitedItems == 1) {
             awaited.clear();
         }

@@ -52,10 +52,10 @@ class LingerTest extends LogFixture {
     }
 
     @Test
-    void shouldWaitForHalfARoundTrip() {
+    void shouldWaitForOneRoundTrip() {
         publishAs("ann", "bob");
         answerAfter(ROUND_TRIP);
-        pass(ROUND_TRIP / 2 - 1);
+        pass(ROUND_TRIP - 1);
         assertThat(leader.open()).isEmpty();
 
         pass(1);
