@@ -33,6 +33,9 @@ public interface RoleListener {
     /** An entry is about to be applied, or is the last one in the database that was opened. On the apply thread. */
     default void onCommitted(LogPosition entry) {}
 
+    /** The applied index has advanced by one entry. On the apply thread. */
+    default void onApplied() {}
+
     /** The membership has changed. On the apply thread, or on a thread of Ratis. */
     void onMembersChanged();
 

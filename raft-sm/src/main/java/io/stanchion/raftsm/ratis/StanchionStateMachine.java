@@ -228,6 +228,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
             // first the events: an applied index promises that this node listens on the subjects of its streams
             applied.events().forEach(setup.role()::onReplicaEvent);
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+            setup.role().onApplied();
             if (isAnotherLeading) {
                 clock.observe(appliedClockNanos());
             }
@@ -266,6 +267,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
             setup.role().onCommitted(position);
             running().skip(position);
             updateLastAppliedTermIndex(term, index);
+            setup.role().onApplied();
             if (isLeaderReady) {
                 isLeaderReady = false;
                 lead(term);

@@ -498,7 +498,8 @@ class CallsTest {
         pass(1_000);
         assertThat(replies).isEmpty();
         c.applied = 5;
-        pass(10);
+        c.answers.onApplied();
+        pass(0);
         assertThat(replies).hasSize(1);
 
         a.applied = 6;

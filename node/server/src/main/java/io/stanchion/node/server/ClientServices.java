@@ -75,7 +75,9 @@ final class ClientServices {
         LocalReplica replica = node.replica();
         LeaderCallEndpoint calls = delivery.calls();
         boolean isOn = node.config().jetStream().isOn();
-        node.peers().onLeaderFrames(new ProbeResponder(calls.context(), () -> isOn && state == State.OPEN)::onFrame);
+        ProbeResponder responder = new ProbeResponder(calls.context(), () -> isOn && state == State.OPEN);
+        node.peers().onLeaderFrames(responder::onFrame);
+        events.afterEachEntry(responder::onApplied);
         if (!isOn) {
             return null;
         }

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaEventDispatcher implements RoleListener {
     private final List<RoleObserver> roleWatchers = new CopyOnWriteArrayList<>();
     private final List<DataObserver> dataWatchers = new CopyOnWriteArrayList<>();
+    private final List<Runnable> applyWatchers = new CopyOnWriteArrayList<>();
     private final Runnable writeGuard;
     private final RaftLogWatermarks marks;
 
@@ -73,6 +74,11 @@ final class ReplicaEventDispatcher implements RoleListener {
         dataWatchers.add(watcher);
     }
 
+    /** @param watcher runs on the apply thread, and must not block */
+    void afterEachEntry(Runnable watcher) {
+        applyWatchers.add(watcher);
+    }
+
     @Override
     public void onLeaderReady(long term) {
         tellJetStream(node -> node.onLeaderReady(term));
@@ -117,6 +123,11 @@ final class ReplicaEventDispatcher implements RoleListener {
     @Override
     public void onCommitted(LogPosition entry) {
         marks.commit(entry);
+    }
+
+    @Override
+    public void onApplied() {
+        applyWatchers.forEach(Runnable::run);
     }
 
     @Override
