@@ -113,7 +113,7 @@ final class LinkInput implements LinkSink {
 
         @Override
         public void ping(Runnable onPong) {
-            link.pings().ping(onPong);
+            link.pings().pingNow(onPong);
         }
 
         @Override

@@ -73,7 +73,7 @@ final class LinkOutput {
 
         @Override
         public void ping(Runnable onPong) {
-            link.pings().ping(onPong);
+            link.pings().pingNow(onPong);
         }
 
         @Override
@@ -181,7 +181,8 @@ final class LinkOutput {
         });
     }
 
-    private void sendLine(int lineBytes, Runnable write) {
+    /** Runs {@code write} on the event loop, after everything that was sent before. */
+    void sendLine(int lineBytes, Runnable write) {
         int budgetBytes = lineBytes + 2 * OutboundBuffer.OVERHEAD_BYTES;
         if (link.isClosed()) {
             return;

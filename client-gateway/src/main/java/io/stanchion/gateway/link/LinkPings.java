@@ -23,6 +23,9 @@ final class LinkPings implements PingTimer.Target {
     private final PingTimer timer;
     private final ArrayDeque<CompletableFuture<Void>> unanswered = new ArrayDeque<>();
 
+    /** The PINGs that wait behind queued messages, and are not in the output buffer yet. */
+    private final ArrayDeque<CompletableFuture<Void>> queued = new ArrayDeque<>();
+
     LinkPings(Link link, GatewayContext gateway, EventLoop loop, LinkTimeouts timeouts) {
         this.link = link;
         this.gateway = gateway;
@@ -39,19 +42,41 @@ final class LinkPings implements PingTimer.Target {
         return gateway.nanoTime() - timer.lastActivityNanos();
     }
 
-    void ping(Runnable onPong) {
+    /** The PING follows what is in the output buffer, and passes the messages that other threads have queued. */
+    void pingNow(Runnable onPong) {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         var unused = answer.thenRun(onPong);
-        ping(answer);
+        if (tryCharge(answer)) {
+            append(answer);
+        }
     }
 
+    /** The PING follows everything that was sent before, on any thread. */
     void ping(CompletableFuture<Void> answer) {
+        if (tryCharge(answer)) {
+            queued.add(answer);
+            link.output().sendLine(NatsLineEncoder.ping().length, this::appendQueued);
+        }
+    }
+
+    private void appendQueued() {
+        CompletableFuture<Void> answer = queued.poll();
+        if (answer != null) { // null after stop
+            append(answer);
+        }
+    }
+
+    private boolean tryCharge(CompletableFuture<Void> answer) {
         if (!link.wasEstablished() || link.isClosed() || !link.tryCharge(UNANSWERED_BYTES)) {
             answer.completeExceptionally(new ClosedChannelException());
-            return;
+            return false;
         }
+        return true;
+    }
+
+    private void append(CompletableFuture<Void> answer) {
         unanswered.add(answer);
-        link.output().send(NatsLineEncoder.ping());
+        link.output().buffer().append(NatsLineEncoder.ping());
     }
 
     void onPong() {
@@ -64,6 +89,8 @@ final class LinkPings implements PingTimer.Target {
 
     void stop() {
         timer.stop();
+        unanswered.addAll(queued);
+        queued.clear();
         while (!unanswered.isEmpty()) {
             unanswered.remove().completeExceptionally(new ClosedChannelException());
         }
@@ -86,7 +113,7 @@ final class LinkPings implements PingTimer.Target {
 
     @Override
     public void sendPing() {
-        ping(timer::onPong);
+        pingNow(timer::onPong);
     }
 
     @Override

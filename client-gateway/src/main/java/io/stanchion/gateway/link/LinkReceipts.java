@@ -53,6 +53,7 @@ final class LinkReceipts {
         awaitsPongs = true;
     }
 
+    /** The link may measure its round trip again behind a flood. That value includes the queue, and must not enlarge the windows. */
     long shortestRoundTripNanos() {
         return Math.min(roundTripNanosMin, target.roundTripNanos());
     }
@@ -92,7 +93,7 @@ final class LinkReceipts {
         long now = nanoTime.getAsLong();
         pongs++;
         waitingSinceNanos = now;
-        roundTripNanosMin = Math.min(roundTripNanosMin, now - sentNanos);
+        roundTripNanosMin = Math.min(shortestRoundTripNanos(), now - sentNanos);
         if (!isTimerArmed) {
             checkSilence();
         }

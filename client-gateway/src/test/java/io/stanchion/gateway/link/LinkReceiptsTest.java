@@ -12,6 +12,7 @@ class LinkReceiptsTest {
     private final ArrayDeque<Runnable> pongs = new ArrayDeque<>();
     private final ArrayDeque<Runnable> timers = new ArrayDeque<>();
     private long millis;
+    private long roundTripMillis = 500;
     private long position;
     private long written = Long.MAX_VALUE;
     private final LinkReceipts receipts =
@@ -25,7 +26,7 @@ class LinkReceiptsTest {
 
         @Override
         public long roundTripNanos() {
-            return TimeUnit.MILLISECONDS.toNanos(500);
+            return TimeUnit.MILLISECONDS.toNanos(roundTripMillis);
         }
 
         @Override
@@ -79,6 +80,18 @@ class LinkReceiptsTest {
         send(1);
         assertThat(windows.bytes()).isEqualTo(1);
         assertThat(timers).hasSize(1);
+    }
+
+    @Test
+    void shouldKeepTheShortestRoundTripWhenTheLinkMeasuresAgainBehindAFlood() {
+        receipts.awaitPongs();
+        roundTripMillis = 2;
+        send(1);
+        answerAfter(180);
+
+        roundTripMillis = 200;
+
+        assertThat(receipts.shortestRoundTripNanos()).isEqualTo(TimeUnit.MILLISECONDS.toNanos(2));
     }
 
     private void send(int count) {

@@ -10,11 +10,17 @@ import java.util.function.LongSupplier;
  * Any thread may add and read; the sending thread calls the other methods.
  */
 final class AdaptiveLimit {
+    /** An item uses at least this much of a light publisher's allowance. Otherwise its 64 KB would hold 1000 empty messages, or two windows. */
+    static final int ALLOWANCE_BYTES_MIN = 512;
+
     private static final int ITEMS_MIN = 512;
     private static final int ITEMS_PER_RECEIPT = 256;
 
     /** Beyond the minimum, the window holds what the receiver handles in this time and one round trip. */
     private static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** Added to the shortest round trip, because the threads at both ends take turns with other work. */
+    private static final long SCHEDULING_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** After this time without a receipt, the window starts again at the minimum. */
     private static final long RATE_VALID_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -23,6 +29,7 @@ final class AdaptiveLimit {
     private final LongSupplier nanoTime;
     private final AtomicLong items = new AtomicLong();
     private final ArrayDeque<PendingReceipt> pending = new ArrayDeque<>();
+    private Baseline baseline = new Baseline(0, 0, 0);
     private int uncountedItems;
     private long confirmedItems;
     private long confirmedBytes;
@@ -30,8 +37,10 @@ final class AdaptiveLimit {
     private volatile long transitBytes;
     private volatile long measuredNanos;
 
-    /** Has the totals from the time when the receipt was requested. */
-    private record PendingReceipt(int items, long sentNanos, long confirmedItems, long confirmedBytes) {}
+    /** The confirmed totals at the time when the first item of a receipt was sent. */
+    private record Baseline(long nanos, long items, long bytes) {}
+
+    private record PendingReceipt(int items, Baseline baseline) {}
 
     AdaptiveLimit(LongSupplier roundTripNanos, LongSupplier nanoTime) {
         this.roundTripNanos = roundTripNanos;
@@ -44,26 +53,30 @@ final class AdaptiveLimit {
 
     /** Returns whether a receipt must follow this item. Items count again once a receipt is requested for them, as their bytes do. */
     boolean onSent(boolean isDueByBytes) {
+        if (uncountedItems == 0) {
+            baseline = new Baseline(nanoTime.getAsLong(), confirmedItems, confirmedBytes);
+        }
         if (++uncountedItems < ITEMS_PER_RECEIPT && !isDueByBytes) {
             items.decrementAndGet();
             return false;
         }
         items.addAndGet(uncountedItems - 1L);
-        pending.add(new PendingReceipt(uncountedItems, nanoTime.getAsLong(), confirmedItems, confirmedBytes));
+        pending.add(new PendingReceipt(uncountedItems, baseline));
         uncountedItems = 0;
         return true;
     }
 
-    /** The rate is measured over the whole wait for the receipt, so receipts that arrive together do not inflate it. */
+    /** The rate is measured from the first item of the receipt, so neither a slow publisher nor receipts that arrive together inflate it. */
     void onReceipt(long bytes) {
         PendingReceipt receipt = pending.remove();
         confirmedItems += receipt.items;
         confirmedBytes += bytes;
         long now = nanoTime.getAsLong();
         long roundTrip = roundTripNanos.getAsLong();
-        double waitedNanos = (double) Math.max(now - receipt.sentNanos, Math.max(1, roundTrip));
-        extraItems = Math.round((confirmedItems - receipt.confirmedItems) / waitedNanos * (roundTrip + QUEUE_NANOS));
-        transitBytes = Math.round((confirmedBytes - receipt.confirmedBytes) / waitedNanos * roundTrip);
+        double waitedNanos = (double) Math.max(now - receipt.baseline.nanos, Math.max(1, roundTrip));
+        extraItems = Math.round((confirmedItems - receipt.baseline.items) / waitedNanos * (roundTrip + QUEUE_NANOS));
+        transitBytes =
+                Math.round((confirmedBytes - receipt.baseline.bytes) / waitedNanos * (roundTrip + SCHEDULING_NANOS));
         measuredNanos = now;
         items.addAndGet(-receipt.items);
     }
@@ -75,7 +88,7 @@ final class AdaptiveLimit {
         return excess >= 0 && (excess >= allowed || nanoTime.getAsLong() - measuredNanos > RATE_VALID_NANOS);
     }
 
-    /** The bytes that are on the network and in no queue: the bandwidth-delay product. */
+    /** The bytes that are on the network, or wait for a thread to run: the bandwidth-delay product. */
     long transitBytes() {
         return transitBytes;
     }

@@ -141,7 +141,8 @@ public final class SendWindows {
             if (limit != null) {
                 limit.add();
             }
-            Backpressure.onAdded(this, itemBytes);
+            Backpressure.onAdded(
+                    this, limit == null ? itemBytes : Math.max(itemBytes, AdaptiveLimit.ALLOWANCE_BYTES_MIN));
         }
 
         /** Returns the bytes for which the caller must now ask a receipt, and then call {@link #release}; mostly 0. Sending thread. */

@@ -3,6 +3,10 @@ package io.stanchion.gateway.core.router;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.stanchion.gateway.core.flow.Backpressure;
+import io.stanchion.gateway.core.flow.ResumableTaskQueue;
+import io.stanchion.gateway.core.flow.TimeSliceScheduler;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,7 +18,7 @@ class AdaptiveLimitTest {
     private final SendWindows windows = new SendWindows(64 << 20, 1 << 20, () -> false, Long.MAX_VALUE, () -> nanos);
 
     @ParameterizedTest
-    @CsvSource({"0, 64, 1, 16384", "0, 64, 50, 2560", "0, 64, 500, 768", "0, 262144, 1, 4", "100, 262144, 1, 20"})
+    @CsvSource({"0, 256, 1, 20480", "0, 64, 50, 2560", "0, 64, 500, 768", "0, 262144, 10000, 6", "100, 262144, 1, 20"})
     void shouldFitTheWindowToTheReceiverAndTheRoundTrip(int roundTripMillis, int bytes, int costMicros, int expected) {
         windows.adaptToReceipts(() -> MILLISECONDS.toNanos(roundTripMillis));
         for (int i = 0; i < 20; i++) {
@@ -47,6 +51,35 @@ class AdaptiveLimitTest {
         }
 
         assertThat(queued).isEqualTo(4048);
+    }
+
+    @Test
+    void shouldNotTakeTheQuickReceiptOfASlowPublisherForAFastReceiver() {
+        windows.adaptToReceipts(() -> 0);
+        SendWindows.Window window = windows.of("A").plain();
+        long awaited = 0;
+        while (awaited == 0) {
+            window.add(64);
+            awaited = window.onSent(64);
+            nanos += MILLISECONDS.toNanos(1);
+        }
+        window.release(awaited);
+
+        assertThat(sendWindow(0, 64, 1)).isEqualTo(768);
+    }
+
+    @Test
+    void shouldPauseAPublisherOfEmptyMessagesSoonAfterTheFirstWindow() {
+        windows.adaptToReceipts(() -> 0);
+        ResumableTaskQueue publisher = new ResumableTaskQueue(
+                new TimeSliceScheduler(new EmbeddedChannel().eventLoop(), () -> nanos), Backpressure.Policy.CLIENT);
+        for (int i = 0; i < 2000; i++) {
+            publisher.add(() -> windows.of("A").plain().add(64));
+        }
+
+        publisher.run();
+
+        assertThat(windows.bytes() / 64).isEqualTo(640);
     }
 
     /** Fills the window, and then confirms all of it at once. Returns the number of messages. */

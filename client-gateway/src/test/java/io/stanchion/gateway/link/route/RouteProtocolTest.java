@@ -7,11 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.gateway.core.flow.Backpressure;
+import io.stanchion.gateway.core.flow.ResumableTaskQueue;
+import io.stanchion.gateway.core.flow.TimeSliceScheduler;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.link.NodeMetadata;
@@ -328,6 +332,23 @@ class RouteProtocolTest {
         peer.roundTrip();
 
         assertThat(received).hasSize(1200);
+    }
+
+    @Test
+    void shouldAskForEachReceiptAheadOfTheMessagesThatAreStillQueued() throws IOException {
+        RawPeer peer = join("R", ",\"stanchion_pong_receipts\":true");
+        peer.say("RS+ A flood");
+        peer.roundTrip();
+        ResumableTaskQueue publisher = new ResumableTaskQueue(
+                new TimeSliceScheduler(new EmbeddedChannel().eventLoop(), () -> 0), Backpressure.Policy.NEVER);
+
+        publisher.execute(() -> IntStream.range(0, 1000).forEach(i -> publish("A", "flood")));
+
+        int messages = 0;
+        for (String line = ""; messages == 0 || !line.equals("PING"); line = peer.readLineOrPing()) {
+            messages += line.startsWith("RMSG") ? 1 : 0;
+        }
+        assertThat(messages).isLessThanOrEqualTo(256);
     }
 
     @Test
