@@ -32,6 +32,9 @@ public final class Backpressure {
     /** Null while there are none, which saves memory for most connections. */
     private @Nullable Set<OutputBacklog> congested;
 
+    /** Whether the job has added to a congested backlog since it last looked at its backlogs. Looking takes a tenth of the time of a small publish. */
+    private boolean hasAdded;
+
     /** Added to congested backlogs since {@link #sinceNanos}. */
     private long addedBytes;
 
@@ -134,6 +137,7 @@ public final class Backpressure {
                 sinceNanos = share.nanoTime();
             }
             congested.add(backlog);
+            hasAdded = true;
             addedBytes += policy == Policy.SHARED_LINK && backlog.isOfLeafLink() ? bytes / LEAF_RATE_FACTOR : bytes;
             if (backlog.isFull()) {
                 share.onFull(backlog);
@@ -161,7 +165,7 @@ public final class Backpressure {
             slowBytes = 0;
             pause = Pause.SLOW_SUBSCRIBER;
             pauseEndNanos = nowNanos + SLOW_SUBSCRIBER_NANOS;
-        } else if (isBlocked(share)) {
+        } else if (mustWait(share)) {
             pause = Pause.BACKLOG;
             if (policy != Policy.CLIENT) {
                 long rate = policy.bytesPerSecondMin;
@@ -169,6 +173,12 @@ public final class Backpressure {
             }
         }
         return pause != Pause.NONE;
+    }
+
+    private boolean mustWait(TimeSliceScheduler share) {
+        boolean mayBeBlocked = hasAdded || nextBytes > SMALL_MESSAGE_BYTES_MAX;
+        hasAdded = false;
+        return mayBeBlocked && isBlocked(share);
     }
 
     private void renewAllowance(Set<OutputBacklog> backlogs, long nowNanos) {
