@@ -182,6 +182,11 @@ final class ClientSubscription implements Subscriber {
         }
     }
 
+    @Override
+    public boolean takesPlainPages() {
+        return true;
+    }
+
     /** Only the leader knows that JetStream has no responder. A client without headers would take that status for an empty answer. */
     private boolean isUnwantedStatus(Message message) {
         return message.recipient() != null

@@ -165,10 +165,11 @@ public final class OutboundBuffer {
 
     /** Any thread. The delivery must have reserved its space. */
     public void enqueue(QueuedDelivery delivery) {
-        if (deliveries.add(delivery)) {
+        int weight = delivery.weight();
+        if (deliveries.add(delivery, weight)) {
             loopContext.markForFlush(this);
         }
-        Backpressure.onAdded(deliveries.account(), OVERHEAD_BYTES);
+        Backpressure.onAdded(deliveries.account(), weight * OVERHEAD_BYTES);
     }
 
     /** Appends the deliveries that are queued now. They come first, because their publisher may have caused what is written next. */

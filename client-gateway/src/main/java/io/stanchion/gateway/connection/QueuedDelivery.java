@@ -12,6 +12,11 @@ public interface QueuedDelivery {
     /** What is reserved. */
     int budgetBytes();
 
+    /** How many deliveries this counts as in the backlog of the event loop. */
+    default int weight() {
+        return 1;
+    }
+
     /** Writes the delivery, on the event loop of the connection. */
     void write();
 
@@ -36,6 +41,11 @@ public interface QueuedDelivery {
     }
 
     record OfPage(ClientSubscription subscription, MessagePage page, int budgetBytes) implements QueuedDelivery {
+        /** A leader waits for room before it sends a page. Only the backlog pauses the publishers of plain messages. */
+        @Override
+        public int weight() {
+            return page.isPlain() ? page.count() : 1;
+        }
 
         @Override
         public void write() {

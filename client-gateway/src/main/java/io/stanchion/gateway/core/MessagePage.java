@@ -2,6 +2,7 @@ package io.stanchion.gateway.core;
 
 import io.netty.buffer.Unpooled;
 import io.stanchion.proto.AuthorizedRecipient;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -9,12 +10,15 @@ import org.jspecify.annotations.Nullable;
  * Several messages that a leader delivers to one subscriber, concatenated in one array. Those of NATS Streaming have neither reply subjects nor
  * headers; for those of JetStream see {@link JetStreamPageFormat}. A page is routed, sent to another node and written to the client as a whole, so a small message costs little more than its
  * bytes. Immutable.
+ *
+ * <p>A page can also hold plain messages that have come from another node. It then has a sender and no term, and goes only to local clients.
  */
 public final class MessagePage {
     private final Subject subject;
     private final byte[] bytes;
     private final int[] ends;
-    private final Term term;
+    private final @Nullable Term term;
+    private final @Nullable PublishingClient sender;
     private final @Nullable AuthorizedRecipient recipient;
 
     /**
@@ -25,6 +29,22 @@ public final class MessagePage {
      * @param recipient as in {@link Message}
      */
     public MessagePage(Subject subject, byte[] bytes, int[] ends, Term term, @Nullable AuthorizedRecipient recipient) {
+        this(subject, bytes, ends, term, null, recipient);
+    }
+
+    /** Plain messages without reply subjects and headers. */
+    public MessagePage(Subject subject, byte[] bytes, int[] ends, PublishingClient sender) {
+        this(subject, bytes, ends, null, sender, null);
+    }
+
+    private MessagePage(
+            Subject subject,
+            byte[] bytes,
+            int[] ends,
+            @Nullable Term term,
+            @Nullable PublishingClient sender,
+            @Nullable AuthorizedRecipient recipient) {
+        this.sender = sender;
         this.subject = subject;
         this.bytes = bytes;
         this.ends = ends;
@@ -34,15 +54,19 @@ public final class MessagePage {
 
     /** The same messages with another subject. */
     public MessagePage withSubject(Subject other) {
-        return new MessagePage(other, bytes, ends, term, recipient);
+        return new MessagePage(other, bytes, ends, term, sender, recipient);
     }
 
     public Subject subject() {
         return subject;
     }
 
+    public boolean isPlain() {
+        return term == null;
+    }
+
     public Term term() {
-        return term;
+        return Objects.requireNonNull(term, "plain messages have no term");
     }
 
     public @Nullable AuthorizedRecipient recipient() {
@@ -84,7 +108,7 @@ public final class MessagePage {
         }
         int start = start(index);
         return new Message(
-                subject, null, 0, Unpooled.wrappedBuffer(bytes, start, ends[index] - start), term, null, recipient);
+                subject, null, 0, Unpooled.wrappedBuffer(bytes, start, ends[index] - start), term, sender, recipient);
     }
 
     /** For receivers that take one message at a time. */

@@ -18,6 +18,11 @@ public interface Subscriber {
         page.forEach(this::deliver);
     }
 
+    /** Whether plain messages may arrive as a page. A subscriber that passes messages on must get them one by one. */
+    default boolean takesPlainPages() {
+        return false;
+    }
+
     /** The user who has subscribed. The streaming service sends a message only to subscribers that share the inboxes of its recipient. */
     default Login login() {
         return Login.ANONYMOUS;

@@ -49,6 +49,10 @@ final class EmbeddedClient implements AutoCloseable {
         return gateway;
     }
 
+    EventLoopContext loopContext() {
+        return gateway.loopContextOf(socket.eventLoop());
+    }
+
     ClientPortSettings port() {
         return port;
     }

@@ -2,15 +2,22 @@ package io.stanchion.gateway.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.stanchion.gateway.core.JetStreamPageFormat;
 import io.stanchion.gateway.core.MessagePage;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.core.flow.Backpressure;
+import io.stanchion.gateway.core.flow.ResumableJob;
+import io.stanchion.gateway.core.flow.ResumableTaskQueue;
+import io.stanchion.gateway.core.flow.TimeSliceScheduler;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +43,28 @@ class PageDeliveryTest {
         assertThat(client.read())
                 .isEqualTo("MSG inbox 42 0\r\n\r\nMSG inbox 42 9\r\n" + "x".repeat(9) + "\r\nMSG inbox 42 10\r\n"
                         + "y".repeat(10) + "\r\nMSG inbox 42 1000\r\n" + "z".repeat(1_000) + "\r\n");
+    }
+
+    @Test
+    void shouldCountEachPlainMessageOfAQueuedPageInTheBacklogOfTheLoop() {
+        client.write("CONNECT {\"verbose\":false}\r\nSUB news 1\r\n");
+        client.read();
+        MessagePage page = new MessagePage(
+                Subject.of("news"), new byte[] {'a', 'b'}, new int[] {1, 2}, PublishingClient.remote(""));
+        AtomicLong nanos = new AtomicLong();
+        ResumableTaskQueue peer = new ResumableTaskQueue(
+                new TimeSliceScheduler(new EmbeddedChannel().eventLoop(), nanos::get), Backpressure.Policy.NEVER);
+
+        peer.execute(() -> {
+            nanos.set(TimeSliceScheduler.TURN_NANOS);
+            assertThat(ResumableJob.hasTimeToCopy(1 << 20)).isFalse(); // so the page is queued
+            assertThat(accounts.global().router().tryDeliverFromPeer(page.subject(), () -> page))
+                    .isTrue();
+        });
+
+        assertThat(client.loopContext().queuedDeliveries()).isEqualTo(2);
+        assertThat(client.read()).isEqualTo("MSG news 1 1\r\na\r\nMSG news 1 1\r\nb\r\n");
+        assertThat(client.loopContext().queuedDeliveries()).isZero();
     }
 
     @Test

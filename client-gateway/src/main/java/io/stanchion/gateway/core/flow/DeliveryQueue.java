@@ -14,6 +14,9 @@ public final class DeliveryQueue<T> {
     /** Guarded by this. Null if empty, like the batch, so that an idle connection keeps no array. */
     private @Nullable ArrayDeque<T> added;
 
+    /** The total weight of {@link #added}. Guarded by this. */
+    private int addedSize;
+
     // Owned by the loop
     private @Nullable ArrayDeque<T> batch;
 
@@ -29,19 +32,21 @@ public final class DeliveryQueue<T> {
     }
 
     /** Returns true for the first delivery of a batch. The caller then wakes the loop. */
-    public synchronized boolean add(T delivery) {
+    public synchronized boolean add(T delivery, int weight) {
         if (added == null) {
             added = new ArrayDeque<>();
         }
         added.add(delivery);
-        account.countDeliveries(1);
+        addedSize += weight;
+        account.countDeliveries(weight);
         return added.size() == 1;
     }
 
     /** Makes the deliveries that were added so far available to {@link #poll}, which must have returned null before. */
     public synchronized void takeBatch() {
         batch = added;
-        batchSize = added == null ? 0 : added.size();
+        batchSize = addedSize;
+        addedSize = 0;
         added = null;
     }
 
@@ -60,7 +65,7 @@ public final class DeliveryQueue<T> {
     }
 
     public synchronized void moveTo(AccountTimeShares other) {
-        int count = batchSize + (added == null ? 0 : added.size());
+        int count = batchSize + addedSize;
         account.countDeliveries(-count);
         other.countDeliveries(count);
         account = other;

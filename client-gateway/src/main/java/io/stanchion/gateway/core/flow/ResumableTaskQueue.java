@@ -2,30 +2,20 @@ package io.stanchion.gateway.core.flow;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Runs tasks in order as one {@link ResumableJob}. The caller bounds their number. Owned by the event loop. */
 public final class ResumableTaskQueue {
     /** Linked, so that it keeps no memory after a burst. */
-    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    private final Queue<BooleanSupplier> tasks = new ConcurrentLinkedQueue<>();
 
     private final ResumableJob job;
+
+    /** The task that has further steps. */
+    private @Nullable BooleanSupplier unfinished;
+
     private boolean isRunning;
-
-    private static final class Repeated implements Runnable {
-        private final Runnable task;
-        private int left;
-
-        Repeated(int times, Runnable task) {
-            this.left = times;
-            this.task = task;
-        }
-
-        @Override
-        public void run() {
-            left--;
-            task.run();
-        }
-    }
 
     public ResumableTaskQueue(TimeSliceScheduler share, Backpressure.Policy policy) {
         this.job = new ResumableJob(share, policy, this::runTasks);
@@ -33,17 +23,20 @@ public final class ResumableTaskQueue {
 
     /** The task waits for {@link #run}. */
     public void add(Runnable task) {
-        tasks.add(task);
+        addSteps(() -> {
+            task.run();
+            return false;
+        });
     }
 
-    /** Like adding the task this many times, at least once, but it takes only one place in the queue. */
-    public void add(int times, Runnable task) {
-        add(times > 1 ? new Repeated(times, task) : task);
+    /** Adds a task that repeats a step until the step returns false. A turn can end after any step. */
+    public void addSteps(BooleanSupplier step) {
+        tasks.add(step);
     }
 
     /** Runs as many tasks as the account has time for, and the others in its later turns. */
     public void run() {
-        if (!isRunning && !tasks.isEmpty()) {
+        if (!isRunning && !isEmpty()) {
             job.run();
         }
     }
@@ -54,7 +47,7 @@ public final class ResumableTaskQueue {
     }
 
     public boolean isEmpty() {
-        return tasks.isEmpty();
+        return unfinished == null && tasks.isEmpty();
     }
 
     /** See {@link ResumableJob#moveTo}. */
@@ -65,12 +58,12 @@ public final class ResumableTaskQueue {
     private void runTasks() {
         isRunning = true;
         try {
-            while (!tasks.isEmpty() && job.mayContinue()) {
-                Runnable next = tasks.element();
-                if (!(next instanceof Repeated repeated && repeated.left > 1)) {
-                    tasks.remove();
+            while (!isEmpty() && job.mayContinue()) {
+                BooleanSupplier step = unfinished == null ? tasks.remove() : unfinished;
+                unfinished = null;
+                if (step.getAsBoolean()) {
+                    unfinished = step;
                 }
-                next.run();
             }
         } finally {
             isRunning = false;

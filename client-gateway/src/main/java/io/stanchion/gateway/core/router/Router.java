@@ -27,6 +27,7 @@ import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -154,6 +155,19 @@ public final class Router implements MessageBus {
         if (isInTime(page.term())) {
             MessageFanOut.deliver(page, IngressOrigin.MESH, match(page.subject()));
         }
+    }
+
+    /**
+     * Delivers plain messages of a peer as one page, if their subject has only a few subscribers, and all are connections of this account. Otherwise
+     * returns false and builds no page: imports and links take time for each message, and a turn cannot end within a page.
+     */
+    public boolean tryDeliverFromPeer(Subject subject, Supplier<MessagePage> page) {
+        SubscriberSet interests = tryMatch(subject);
+        if (interests == null || !interests.takesPlainPages() || RoutedReplyPrefix.isIn(subject)) {
+            return false;
+        }
+        MessageFanOut.deliver(page.get(), IngressOrigin.MESH, interests);
+        return true;
     }
 
     private SubscriberSet match(Subject subject) {

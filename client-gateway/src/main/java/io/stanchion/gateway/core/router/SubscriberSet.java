@@ -1,6 +1,7 @@
 package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -19,6 +20,9 @@ final class SubscriberSet {
 
     /** One member of a group gets the message. The others cost time only if they refuse it, and far less than a delivery. */
     private static final int MEMBERS_PER_RECEIVER = 32;
+
+    /** A page has up to 500 messages. With more subscribers, one page would congest an event loop before its publisher can be paused. */
+    private static final int PAGE_SUBSCRIBERS_MAX = 64;
 
     static final SubscriberSet NONE =
             new SubscriberSet(LocalInterestList.EMPTY, NO_PEERS, NO_GROUPS, LinkInterests.NONE);
@@ -88,6 +92,18 @@ final class SubscriberSet {
     /** Whether a service of this node is among the subscribers. */
     boolean hasService() {
         return plain.hasService() || serviceGroups > 0;
+    }
+
+    /** See {@link Router#tryDeliverFromPeer}. */
+    boolean takesPlainPages() {
+        return links.isEmpty()
+                && plain.size() <= PAGE_SUBSCRIBERS_MAX
+                && !plain.anyMatch(
+                        0,
+                        plain.size(),
+                        SubscriptionScope.CLUSTER,
+                        (local, scope) ->
+                                local.scope() == scope && !local.subscriber().takesPlainPages());
     }
 
     boolean isEmpty() {

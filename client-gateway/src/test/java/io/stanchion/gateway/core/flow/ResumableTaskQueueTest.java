@@ -18,10 +18,11 @@ class ResumableTaskQueueTest {
     void shouldWakeAnotherThreadOnceAtTheEndOfEachTurn() {
         loop.freezeTime();
         Runnable wakeUp = () -> events.add("wake");
-        queue.add(3, () -> {
+        queue.addSteps(() -> {
             ResumableJob.wakeAtEnd(wakeUp);
             events.add("task");
             nowNanos += TimeSliceScheduler.TURN_NANOS / 2;
+            return nowNanos <= TimeSliceScheduler.TURN_NANOS;
         });
 
         queue.run();

@@ -48,7 +48,8 @@ final class BatchableMessage {
     }
 
     /** Null if the message is too large, or needs more fields than the envelope has. */
-    static @Nullable BatchableMessage tryCopy(String account, Message message, List<Subject> queueGroups, IngressOrigin origin) {
+    static @Nullable BatchableMessage tryCopy(
+            String account, Message message, List<Subject> queueGroups, IngressOrigin origin) {
         PublishingClient sender = message.sender();
         if (sender == null
                 || message.content().readableBytes() > CONTENT_BYTES_MAX
@@ -79,7 +80,7 @@ final class BatchableMessage {
                 && Objects.equals(queueGroup, other.queueGroup);
     }
 
-    /** @param messages with the same envelope. A single message is not encoded as a batch, so every version can read it. */
+    /** @param messages with the same envelope. A single message is not encoded as a batch. */
     static RoutedMessage encode(List<BatchableMessage> messages) {
         BatchableMessage first = messages.get(0);
         RoutedMessage.Builder routed = first.envelope();
@@ -95,7 +96,8 @@ final class BatchableMessage {
     }
 
     private RoutedMessage.Builder envelope() {
-        RoutedMessage.Builder routed = RoutedMessage.newBuilder().setByClient(true).setUser(user).setRestricted(isRestricted);
+        RoutedMessage.Builder routed =
+                RoutedMessage.newBuilder().setByClient(true).setUser(user).setRestricted(isRestricted);
         if (!account.equals(Account.GLOBAL)) {
             routed.setAccount(account);
         }

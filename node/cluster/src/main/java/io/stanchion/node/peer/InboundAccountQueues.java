@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -40,28 +41,34 @@ final class InboundAccountQueues {
 
     /** @param account empty for the global one */
     void add(String account, Runnable task) {
-        add(account, 1, task);
+        addSteps(account, () -> {
+            task.run();
+            return false;
+        });
     }
 
-    /** Like adding the task this many times. */
-    void add(String account, int times, Runnable task) {
+    /** See {@link ResumableTaskQueue#addSteps}. */
+    void addSteps(String account, BooleanSupplier step) {
         ResumableTaskQueue inbox = byAccount.computeIfAbsent(
                 RoutedMessageEncoder.accountName(account),
                 name -> new ResumableTaskQueue(new TimeSliceScheduler(loop, nanoTime), Backpressure.Policy.SERVER));
         if (inbox.isEmpty()) {
             filled.add(inbox);
         }
-        queuedTasks += times;
-        inbox.add(times, () -> runTask(task));
+        queuedTasks++;
+        inbox.addSteps(() -> runStep(step));
     }
 
-    private void runTask(Runnable task) {
-        queuedTasks--;
+    private boolean runStep(BooleanSupplier step) {
         try {
-            task.run();
+            if (step.getAsBoolean()) {
+                return true;
+            }
         } catch (RuntimeException e) {
             onFailure.accept(e);
         }
+        queuedTasks--;
+        return false;
     }
 
     /** Runs a task after the present tasks of all accounts. */

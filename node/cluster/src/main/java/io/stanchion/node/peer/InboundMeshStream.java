@@ -11,7 +11,6 @@ import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.router.IngressOrigin;
-import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.jetstream.NumberedReply;
@@ -213,21 +212,16 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
         return isBrokenButLatest || mesh.isCurrent(this, from);
     }
 
-    /** Each message of a batch is a task of its own, so that the turn of the account can end between any two. */
+    /** Each message or page of a batch is a step of its own, so that the turn of the account can end between any two. */
     private void queueRouted(OutboundMeshStream from, RoutedMessage routed) {
         from.received().add(routed);
         if (routed.getLengthsCount() == 0 || routed.getBatch().isEmpty()) {
             inboxes.add(routed.getAccount(), () -> onRouted(from, routed));
             return;
         }
-        RoutedBatchReader batch = new RoutedBatchReader(routed);
-        Router router = mesh.routerOf(routed.getAccount());
-        List<Subject> groups = queueGroupsOf(routed);
-        inboxes.add(routed.getAccount(), routed.getLengthsCount(), () -> {
-            if (mayDeliver(from)) {
-                router.deliverFromPeer(batch.next(), groups, IngressOrigin.MESH);
-            }
-        });
+        RoutedBatchReader batch =
+                new RoutedBatchReader(routed, queueGroupsOf(routed), mesh.routerOf(routed.getAccount()));
+        inboxes.addSteps(routed.getAccount(), () -> mayDeliver(from) && batch.deliverNext());
     }
 
     private static List<Subject> queueGroupsOf(RoutedMessage routed) {

@@ -5,11 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.router.IngressOrigin;
+import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.peer.Interest;
 import io.stanchion.proto.peer.RoutedMessage;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,6 +24,29 @@ import org.junit.jupiter.api.Test;
 class MeshQueueTest {
     private long nanos;
     private final MeshQueue queue = new MeshQueue(1 << 20, () -> nanos);
+    private final Router router = new Accounts().global().router();
+    private final PageRecorder client = new PageRecorder();
+
+    private static final class PageRecorder implements Subscriber {
+        final List<Message> messages = new ArrayList<>();
+        final List<Integer> pageCounts = new ArrayList<>();
+
+        @Override
+        public boolean deliver(Message message) {
+            return messages.add(message);
+        }
+
+        @Override
+        public void deliver(MessagePage page) {
+            pageCounts.add(page.count());
+            page.forEach(messages::add);
+        }
+
+        @Override
+        public boolean takesPlainPages() {
+            return true;
+        }
+    }
 
     @Test
     void shouldKeepAllFieldsOfTheMessagesInABatch() {
@@ -38,8 +68,38 @@ class MeshQueueTest {
 
         assertThat(routed.getAccount()).isEqualTo("SHOP");
         assertThat(routed.getQueueGroupsList()).containsExactly(ByteString.copyFromUtf8("g"));
-        RoutedBatchReader reader = new RoutedBatchReader(routed);
-        assertThat(List.of(reader.next(), reader.next(), reader.next())).isEqualTo(messages);
+        router.subscribe(Subject.of(">"), null, SubscriptionScope.CLUSTER, client);
+        deliver(routed);
+        assertThat(client.messages).isEqualTo(messages);
+    }
+
+    @Test
+    void shouldDeliverConsecutiveMessagesThatDifferOnlyInTheirPayloadsAsOnePage() {
+        router.subscribe(Subject.of(">"), null, SubscriptionScope.CLUSTER, client);
+        router.subscribe(Subject.of("imported"), null, SubscriptionScope.CLUSTER, message -> true);
+        List<Message> messages = new ArrayList<>();
+        for (String subject :
+                List.of("a", "a", "a", "b", "ask", "ask", "headers", "headers", "imported", "imported", "a", "a")) {
+            messages.add(new Message(
+                    Subject.of(subject),
+                    subject.equals("ask") ? Subject.of("r") : null,
+                    subject.equals("headers") ? 1 : 0,
+                    Unpooled.copiedBuffer(subject.repeat(messages.size()), StandardCharsets.UTF_8),
+                    null,
+                    PublishingClient.remote("", true)));
+        }
+        messages.forEach(
+                message -> queue.offer(BatchableMessage.tryCopy("SHOP", message, List.of(), IngressOrigin.LOCAL)));
+
+        deliver(queue.nextFrame().getRouted().getMessages(0));
+
+        assertThat(client.messages).isEqualTo(messages);
+        assertThat(client.pageCounts).containsExactly(3, 2);
+    }
+
+    private void deliver(RoutedMessage batch) {
+        RoutedBatchReader reader = new RoutedBatchReader(batch, List.of(), router);
+        while (reader.deliverNext()) {}
     }
 
     @Test
