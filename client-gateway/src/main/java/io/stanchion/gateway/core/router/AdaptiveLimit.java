@@ -10,14 +10,14 @@ import java.util.function.LongSupplier;
  * Any thread may add and read; the sending thread calls the other methods.
  */
 final class AdaptiveLimit {
-    /** An item uses at least this much of a light publisher's allowance. Otherwise its 64 KB would hold 1000 empty messages, or two windows. */
+    /** An item uses at least this much of a light publisher's allowance. Otherwise its 64 KB would hold 1000 empty messages, or four windows. */
     static final int ALLOWANCE_BYTES_MIN = 512;
 
-    private static final int ITEMS_MIN = 512;
-    private static final int ITEMS_PER_RECEIPT = 256;
+    private static final int ITEMS_MIN = 256;
+    private static final int ITEMS_PER_RECEIPT = 128;
 
     /** Beyond the minimum, the window holds what the receiver handles in this time and one round trip. */
-    private static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** Added to the shortest round trip, because the threads at both ends take turns with other work. */
     private static final long SCHEDULING_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

@@ -18,7 +18,7 @@ class AdaptiveLimitTest {
     private final SendWindows windows = new SendWindows(64 << 20, 1 << 20, () -> false, Long.MAX_VALUE, () -> nanos);
 
     @ParameterizedTest
-    @CsvSource({"0, 256, 1, 20480", "0, 64, 50, 2560", "0, 64, 500, 768", "0, 262144, 10000, 6", "100, 262144, 1, 20"})
+    @CsvSource({"0, 256, 1, 20480", "0, 64, 50, 1280", "0, 64, 500, 384", "0, 262144, 10000, 6", "100, 262144, 1, 20"})
     void shouldFitTheWindowToTheReceiverAndTheRoundTrip(int roundTripMillis, int bytes, int costMicros, int expected) {
         windows.adaptToReceipts(() -> MILLISECONDS.toNanos(roundTripMillis));
         for (int i = 0; i < 20; i++) {
@@ -31,17 +31,17 @@ class AdaptiveLimitTest {
     @Test
     void shouldStartSmallAlsoAfterAPause() {
         windows.adaptToReceipts(() -> 0);
-        assertThat(sendWindow(0, 64, 1)).isEqualTo(512);
+        assertThat(sendWindow(0, 64, 1)).isEqualTo(256);
 
         nanos += MILLISECONDS.toNanos(1001);
 
-        assertThat(sendWindow(0, 64, 1)).isEqualTo(512);
+        assertThat(sendWindow(0, 64, 1)).isEqualTo(256);
     }
 
     @Test
-    void shouldStopLightPublishersBeforeTheQueueTakesHalfASecond() {
+    void shouldStopLightPublishersBeforeTheQueueTakesAQuarterOfASecond() {
         windows.adaptToReceipts(() -> 0);
-        assertThat(sendWindow(0, 64, 100)).isEqualTo(512);
+        assertThat(sendWindow(0, 64, 100)).isEqualTo(256);
         SendWindows.Window window = windows.of("A").plain();
 
         int queued = 0;
@@ -50,7 +50,7 @@ class AdaptiveLimitTest {
             queued++;
         }
 
-        assertThat(queued).isEqualTo(4048);
+        assertThat(queued).isEqualTo(2024);
     }
 
     @Test
@@ -65,7 +65,7 @@ class AdaptiveLimitTest {
         }
         window.release(awaited);
 
-        assertThat(sendWindow(0, 64, 1)).isEqualTo(768);
+        assertThat(sendWindow(0, 64, 1)).isEqualTo(384);
     }
 
     @Test
@@ -79,7 +79,7 @@ class AdaptiveLimitTest {
 
         publisher.run();
 
-        assertThat(windows.bytes() / 64).isEqualTo(640);
+        assertThat(windows.bytes() / 64).isEqualTo(384);
     }
 
     /** Fills the window, and then confirms all of it at once. Returns the number of messages. */

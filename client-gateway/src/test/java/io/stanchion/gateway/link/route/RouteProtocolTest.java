@@ -348,7 +348,7 @@ class RouteProtocolTest {
         for (String line = ""; messages == 0 || !line.equals("PING"); line = peer.readLineOrPing()) {
             messages += line.startsWith("RMSG") ? 1 : 0;
         }
-        assertThat(messages).isLessThanOrEqualTo(256);
+        assertThat(messages).isLessThanOrEqualTo(128);
     }
 
     @Test

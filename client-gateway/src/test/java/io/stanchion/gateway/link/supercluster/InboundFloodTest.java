@@ -90,7 +90,7 @@ class InboundFloodTest {
 
     @Test
     void shouldDropTheFloodOfAnotherStanchionClusterIfOneWindowTakesTooLong() throws Exception {
-        messages = 500;
+        messages = 350;
         deliveryMicros = 4000;
         TestNode far = named("far").start(resources);
         TestNode near = named("near").dialling("far", far.port()).start(resources);
