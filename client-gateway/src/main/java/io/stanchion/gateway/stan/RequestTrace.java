@@ -44,6 +44,12 @@ final class RequestTrace implements Subscriber {
         page.forEach(this::deliver);
     }
 
+    /** Requests are traced one by one. */
+    @Override
+    public boolean takesPlainPages() {
+        return false;
+    }
+
     @Override
     public Login login() {
         return served.login();

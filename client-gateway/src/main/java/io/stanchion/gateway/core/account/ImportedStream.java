@@ -160,6 +160,12 @@ final class ImportedStream {
             }
         }
 
+        /** Each message of an import takes time of its own. */
+        @Override
+        public boolean takesPlainPages() {
+            return false;
+        }
+
         private boolean isDisconnected() {
             return receiver != null && receiver.isDisconnected();
         }

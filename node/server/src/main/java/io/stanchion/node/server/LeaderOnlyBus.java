@@ -39,6 +39,12 @@ record LeaderOnlyBus(MessageBus bus, BooleanSupplier admission) implements Messa
             }
         }
 
+        /** Requests are admitted one by one. */
+        @Override
+        public boolean takesPlainPages() {
+            return false;
+        }
+
         @Override
         public Login login() {
             return subscriber.login();
