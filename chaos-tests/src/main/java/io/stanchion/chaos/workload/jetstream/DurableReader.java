@@ -36,7 +36,10 @@ final class DurableReader {
     private static final FetchConsumeOptions PULL =
             FetchConsumeOptions.builder().maxMessages(16).expiresIn(1_000).build();
 
-    /** A prefetch buffer needs a backlog, and a series of acks without a pause of 50 ms. So the serial consumer works slowly, and fails less often. */
+    /** A prefetch buffer opens after 16 quick acks. So the serial consumer lets a backlog grow, and fails less often than the others. */
+    private static final int SERIAL_BACKLOG = 40;
+
+    /** For each message in the second half of that backlog, so that faults meet an open buffer. A pause of 50 ms would close it. */
     private static final long SERIAL_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private static final int SERIAL_FAILURE_DIVISOR = 3;
@@ -47,6 +50,7 @@ final class DurableReader {
     private final Recorder recorder;
     private final Random random;
     private final AtomicBoolean stopped;
+    private boolean isAwaitingBacklog = true;
 
     DurableReader(
             ConsumerPlan plan,
@@ -114,8 +118,8 @@ final class DurableReader {
                         .on(Streams.channelOf(plan.stream(), message.getSubject()), plan.name())
                         .stored(sequence, pullNanos, isRedelivered));
         boolean isSerial = plan.equals(ConsumerPlan.SERIAL);
-        if (isSerial && !stopped.get()) {
-            LockSupport.parkNanos(SERIAL_WORK_NANOS);
+        if (isSerial && !stopped.get() && !tryWorkOffBacklog(message.metaData().pendingCount())) {
+            return;
         }
         int percentile = random.nextInt(100) * (isSerial ? SERIAL_FAILURE_DIVISOR : 1);
         if (isRedelivered || stopped.get() || percentile >= IGNORED_PERCENT + REJECTED_PERCENT) {
@@ -123,6 +127,15 @@ final class DurableReader {
         } else if (percentile < REJECTED_PERCENT) {
             message.nak();
         }
+    }
+
+    /** Returns false if the message must be ignored. Its redelivery shows how far the backlog has grown. */
+    private boolean tryWorkOffBacklog(long backlog) {
+        isAwaitingBacklog = isAwaitingBacklog ? backlog < SERIAL_BACKLOG : backlog == 0;
+        if (backlog < SERIAL_BACKLOG / 2) {
+            LockSupport.parkNanos(SERIAL_WORK_NANOS);
+        }
+        return !isAwaitingBacklog;
     }
 
     private void acknowledge(Message message, long sequence) {
