@@ -93,7 +93,7 @@ final class ConsumerPrefetchSimulationTest {
         switch (random.nextInt(9)) {
             case 0 -> elect();
             case 1 -> atClient.clear();
-            case 2 -> toLeader.clear();
+            case 2, 7 -> loseAcks();
             case 3 -> reject();
             case 4 -> delete(StreamCommand.newBuilder().setDeleteMessage(near), near, near);
             case 5 ->
@@ -103,9 +103,17 @@ final class ConsumerPrefetchSimulationTest {
                         0,
                         near);
             case 6 -> configure();
-            case 7 -> leader.answersRecalls = !leader.answersRecalls;
             default -> log.nowNanos += random.nextInt(1_500) * MILLIS;
         }
+    }
+
+    /** The buffer may deliver messages of which no ack tells the leader. */
+    private void loseAcks() {
+        leader.answersRecalls = random.nextBoolean();
+        acknowledge();
+        acknowledge();
+        atClient.clear();
+        toLeader.clear();
     }
 
     /** The node drops the buffer and the frames of the old leader, and repeats its acks. */
