@@ -19,6 +19,9 @@ public final class HeapRequirement {
     private static final long STEP_BYTES = 64 * MIB;
     private static final long OPTION_BYTES_MAX = 1L << 40;
 
+    /** A heap up to this size keeps its spare room for the garbage collector. */
+    private static final long SMALL_HEAP_BYTES_MAX = 2048 * MIB;
+
     private HeapRequirement() {}
 
     /** Returns a warning with the size that is needed; empty if a heap of {@code heapBytes}, as the JVM reports it, holds all pools at once. */
@@ -69,7 +72,7 @@ public final class HeapRequirement {
 
     /**
      * The value of {@code max_memory} that this node sets when it leads. If the limits do not fit otherwise, those of JetStream come out of the
-     * default. So the base pools of JetStream need no larger heap.
+     * default. So the base pools of JetStream need no larger heap. In a large heap, the default also takes the room that all other pools leave.
      */
     static long budgetBytes(NodeConfig config, long heapBytes) {
         long configured = config.streaming().memoryBytesMax();
@@ -78,6 +81,10 @@ public final class HeapRequirement {
             return Math.min(configured, plan.budgetBytesMax());
         }
         long usual = plan.bytes(MemoryPool.REPLICATED_STATE);
+        long spare = (long) (USABLE_PART * heapBytes) - sum(config, plan, pool -> pool != MemoryPool.REPLICATED_STATE);
+        if (heapBytes > SMALL_HEAP_BYTES_MAX && spare > usual) {
+            return Math.min(spare, plan.budgetBytesMax());
+        }
         long least = usual - sum(config, plan, pool -> pool.isBase() && pool.scope() == MemoryPool.Scope.JETSTREAM);
         return Math.max(least, Math.min(usual, bytesLeftForBudget(config, heapBytes)));
     }

@@ -79,6 +79,15 @@ class HeapRequirementTest {
         assertThatThrownBy(() -> HeapRequirement.check(tooMuch, 1024 * MIB)).hasMessageContaining("is too small");
     }
 
+    @Test
+    void shouldGiveTheSpareRoomOfALargeHeapToTheDefaultBudget() throws Exception {
+        assertThat(HeapRequirement.budgetBytes(config(""), 4096 * MIB) / MIB).isEqualTo(1365);
+
+        NodeConfig tight = config("parked_bytes: 1200MB");
+        assertThat(HeapRequirement.budgetBytes(tight, 4096 * MIB) / MIB).isStrictlyBetween(1024L, 1365L);
+        assertThat(HeapRequirement.warning(tight, 4096 * MIB)).isEmpty();
+    }
+
     private NodeConfig withMaxPayload(String size) throws Exception {
         return load("max_payload: " + size + "\nstreaming { store: memory }");
     }

@@ -282,7 +282,7 @@ public final class SettingDefinitions {
             "max_memory",
             ValueTypes.size(1 * MIB, Long.MAX_VALUE),
             null,
-            "for sessions, channels and subscriptions; a quarter of the heap if not given");
+            "for sessions, channels and subscriptions; a quarter to a third of the heap if not given");
     static final Setting<Long> RAFT_LOG_BUDGET = streaming(
             "raft_log_budget", ValueTypes.size(64 * MIB, Long.MAX_VALUE), 1 * GIB, "size of the Raft log on disk");
 
