@@ -15,6 +15,7 @@ import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.DeliverySink;
 import io.stanchion.raftsm.delivery.Dispatchers;
@@ -354,6 +355,11 @@ public final class JetStreamLeader implements JetStreamSink {
                 otherThreads.add(() -> scan.accept(request));
             }
         });
+    }
+
+    @Override
+    public void afterScans(BudgetOwner user, Runnable task) {
+        otherThreads.add(task);
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.stanchion.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.jetstream.DeleteConsumerProto;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.budget.BudgetOwner;
@@ -70,6 +72,54 @@ final class ManyConsumersTest extends JetStreamConsumerFixture {
 
         assertThat(log.state().streams().usage(StreamLog.ACCOUNT).getConsumers())
                 .isZero();
+    }
+
+    @Test
+    void shouldRestoreIdleConsumersInStepsAndThoseWithAClientFirst() {
+        createStream(StreamConfig.Retention.LIMITS);
+        leader.absent.add("d");
+        for (int i = 0; i < 99; i++) {
+            leader.apply(
+                    StreamLog.put("D" + i, explicit().setDurableName("D" + i).setDeliverSubject("d")));
+        }
+        put(explicit().setDeliverSubject("c"));
+        after(0);
+        commit();
+        publish("s.a");
+
+        failOver();
+        leader.absent.add("d");
+        assertThat(leader.reaches).isZero();
+        leader.runOtherThread();
+        assertThat(leader.reaches).isBetween(1, 50);
+        assertThat(leader.scans).isOne();
+        leader.absent.clear();
+        assertThat(after(200)).hasSize(100);
+    }
+
+    @Test
+    void shouldRestoreAnIdleConsumerBeforeARequestAChangeOfItsStreamOrItsDeletion() {
+        create(explicit().setFilterSubject("s.c"));
+        failOver();
+        assertThat(leader.info("C").getNumPending()).isZero();
+
+        failOver();
+        publish("s.c");
+        assertThat(leader.info("C").getNumPending()).isOne();
+
+        failOver();
+        put(explicit().setFilterSubject("s.a"));
+        assertThat(leader.info("C").getNumPending()).isEqualTo(3);
+
+        failOver();
+        leader.apply(CommandProto.newBuilder()
+                .setDeleteConsumer(DeleteConsumerProto.newBuilder()
+                        .setAccount(StreamLog.ACCOUNT)
+                        .setStream(StreamLog.STREAM)
+                        .setName("C"))
+                .build());
+        after(0);
+        assertThat(leader.advisories).hasSize(1);
     }
 
     private long chargeAlsoAfterRestart() {

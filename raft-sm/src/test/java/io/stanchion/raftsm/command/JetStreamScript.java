@@ -31,6 +31,7 @@ import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.proto.stream.UnstoredRecords;
 import io.stanchion.raftsm.StreamLog;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.delivery.jetstream.Destination;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
@@ -341,6 +342,11 @@ final class JetStreamScript implements JetStreamSink {
                 onResult.accept(ConsumerScan.run(request, stream.content(), WorkBudget.unlimited()));
             }
         });
+    }
+
+    @Override
+    public void afterScans(BudgetOwner user, Runnable task) {
+        tasks.add(task);
     }
 
     @Override

@@ -31,8 +31,8 @@ final class ConsumerScanScheduler {
     private final FairQueue<Entry> shortScans = new FairQueue<>(SHORT_SCANS);
     private final FairQueue<Entry> longScans = new FairQueue<>(LONG_SCANS);
 
-    /** The scans that wait or run. */
-    private final Map<Long, Entry> byMember = new HashMap<>();
+    /** The scans that wait or run, by member. A task of {@link #afterScans} is its own key. */
+    private final Map<Object, Entry> entries = new HashMap<>();
 
     /** The part of a scan that runs on another thread. */
     @FunctionalInterface
@@ -43,14 +43,14 @@ final class ConsumerScanScheduler {
 
     private static final class Entry {
         final BudgetOwner owner;
-        final long member;
+        final Object key;
         final Supplier<Scan> onStarted;
         final Runnable onInterrupted;
         volatile boolean isCancelled;
 
-        Entry(BudgetOwner owner, long member, Supplier<Scan> onStarted, Runnable onInterrupted) {
+        Entry(BudgetOwner owner, Object key, Supplier<Scan> onStarted, Runnable onInterrupted) {
             this.owner = owner;
-            this.member = member;
+            this.key = key;
             this.onStarted = onStarted;
             this.onInterrupted = onInterrupted;
         }
@@ -64,15 +64,27 @@ final class ConsumerScanScheduler {
 
     /** A member has one scan at a time. Both callbacks run on the owner's thread. */
     void add(BudgetOwner owner, long member, Supplier<Scan> onStarted, Runnable onInterrupted) {
-        Entry entry = new Entry(owner, member, onStarted, onInterrupted);
-        byMember.put(member, entry);
-        shortScans.add(owner.account(), owner, entry);
+        enqueue(new Entry(owner, member, onStarted, onInterrupted));
+    }
+
+    /** Queues an empty scan whose outcome is this task. */
+    void afterScans(BudgetOwner owner, Runnable task) {
+        enqueue(new Entry(owner, task, () -> work -> task, () -> {}));
+    }
+
+    private void enqueue(Entry entry) {
+        entries.put(entry.key, entry);
+        shortScans.add(entry.owner.account(), entry.owner, entry);
         start(shortScans, TURN_NANOS);
     }
 
     /** Drops or interrupts the scan of a member. */
     void cancel(long member) {
-        Entry entry = byMember.remove(member);
+        drop(member);
+    }
+
+    private void drop(Object key) {
+        Entry entry = entries.remove(key);
         if (entry != null) {
             entry.isCancelled = true;
             shortScans.remove(entry);
@@ -81,7 +93,7 @@ final class ConsumerScanScheduler {
     }
 
     void close() {
-        List.copyOf(byMember.keySet()).forEach(this::cancel);
+        List.copyOf(entries.keySet()).forEach(this::drop);
     }
 
     private void start(FairQueue<Entry> queue, long nanosMax) {
@@ -101,7 +113,7 @@ final class ConsumerScanScheduler {
         long usedNanos = nanoTime.getAsLong() - start;
         mailbox.post(() -> {
             turn.end(usedNanos);
-            if (byMember.remove(entry.member, entry)) {
+            if (entries.remove(entry.key, entry)) {
                 outcome.run();
             }
             start(shortScans, TURN_NANOS);
@@ -116,7 +128,7 @@ final class ConsumerScanScheduler {
         } catch (CancellationException e) {
             return () -> {
                 entry.onInterrupted.run();
-                byMember.put(entry.member, entry);
+                entries.put(entry.key, entry);
                 longScans.add(entry.owner.account(), entry.owner, entry);
             };
         } catch (RuntimeException | Error e) {

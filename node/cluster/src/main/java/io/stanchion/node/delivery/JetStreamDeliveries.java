@@ -222,6 +222,11 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
     }
 
     @Override
+    public void afterScans(BudgetOwner user, Runnable task) {
+        scans.afterScans(user, task);
+    }
+
+    @Override
     public boolean tryFollow(String account, long estimatedNanos) {
         return matchingOf(account).tryFollow(iteration, estimatedNanos);
     }

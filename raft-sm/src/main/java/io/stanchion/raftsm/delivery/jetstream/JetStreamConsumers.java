@@ -54,9 +54,10 @@ public final class JetStreamConsumers {
     private final Map<Long, StreamChangeFanOut> followers = new HashMap<>();
 
     private final MatchListCache lists = new MatchListCache();
+    private final DeferredConsumers deferred;
     private long deliveredUntilNanos;
 
-    private record StreamName(String account, String name) {}
+    record StreamName(String account, String name) {}
 
     /** @param logNanos the log's clock */
     public JetStreamConsumers(Dispatchers dispatchers, long term, LongSupplier logNanos, JetStreamSink sink) {
@@ -64,6 +65,7 @@ public final class JetStreamConsumers {
         this.term = term;
         this.logNanos = logNanos;
         this.sink = sink;
+        deferred = new DeferredConsumers(sink, (consumer, state) -> add(consumer, state, false));
     }
 
     // Effects of applied entries
@@ -75,11 +77,16 @@ public final class JetStreamConsumers {
 
     /** @param isCreated whether the consumer is new, and not only new to this leader */
     public void onMember(ConsumerState consumer, JetStreamMemberState state, boolean isCreated) {
+        deferred.restoreMember(state.id());
         JetStreamConsumer known = byId.get(state.id());
         if (known != null) {
             known.configure(state);
-            return;
+        } else if (isCreated || !deferred.tryAdd(consumer, state)) {
+            add(consumer, state, isCreated);
         }
+    }
+
+    private void add(ConsumerState consumer, JetStreamMemberState state, boolean isCreated) {
         PullMember member = new PullMember(dispatchers, consumer, state.id(), state.pending());
         StreamChangeFanOut ofChannel = followers.computeIfAbsent(
                 consumer.channelId(), id -> new StreamChangeFanOut(sink, state.streamVersion()));
@@ -95,6 +102,7 @@ public final class JetStreamConsumers {
 
     /** @param isMoved whether another member replaces it. Then its pulls end with a status after which clients pull again */
     public void onMemberLeft(long member, boolean isMoved) {
+        deferred.restoreMember(member);
         JetStreamConsumer gone = byId.remove(member);
         if (gone == null) {
             return;
@@ -115,6 +123,7 @@ public final class JetStreamConsumers {
 
     /** Subscribers of NATS Streaming learn of the change through an effect of their own. */
     public void onStreamChanged(StreamChange change) {
+        deferred.restoreChannel(change.channelId());
         NavigableMap<String, JetStreamConsumer> ofStream = byChannel.get(change.channelId());
         if (ofStream == null) {
             return;
@@ -247,6 +256,8 @@ public final class JetStreamConsumers {
     }
 
     private NavigableMap<String, JetStreamConsumer> of(String account, String stream) {
-        return byStream.getOrDefault(new StreamName(account, stream), Collections.emptyNavigableMap());
+        StreamName name = new StreamName(account, stream);
+        deferred.restoreStream(name);
+        return byStream.getOrDefault(name, Collections.emptyNavigableMap());
     }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -42,6 +43,9 @@ public interface JetStreamSink {
      * @param onInterrupted runs on the owner's thread if the scan has to wait again. Another call of {@code onStarted} follows
      */
     void scan(long member, Supplier<ScanRequest> onStarted, Runnable onInterrupted, Consumer<ScanResult> onResult);
+
+    /** Runs a task later on the owner's thread, when the scans that this user has asked for until now have begun. */
+    void afterScans(BudgetOwner user, Runnable task);
 
     /** Counts the time for passing a change of a stream to a member. Returns false if the thread would fall behind the log because of this account. */
     boolean tryFollow(String account, long estimatedNanos);
