@@ -81,8 +81,10 @@ final class ManyConsumersTest extends JetStreamConsumerFixture {
         for (int i = 0; i < 99; i++) {
             leader.apply(
                     StreamLog.put("D" + i, explicit().setDurableName("D" + i).setDeliverSubject("d")));
+            if (i == 50) {
+                put(explicit().setDeliverSubject("c"));
+            }
         }
-        put(explicit().setDeliverSubject("c"));
         after(0);
         commit();
         publish("s.a");

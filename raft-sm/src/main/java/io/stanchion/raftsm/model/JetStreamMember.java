@@ -191,6 +191,7 @@ public final class JetStreamMember extends StoredRow {
                 stream.config().getChannel(),
                 stream.content().version(),
                 consumer.deliverableUntil(),
+                stream.channel().lastTimestampNanos(),
                 record,
                 pending().ranges());
         return new Effect.JetStreamMemberChanged(consumer.state(), state, isCreated);

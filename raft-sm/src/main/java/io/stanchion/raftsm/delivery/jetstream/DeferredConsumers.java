@@ -5,12 +5,13 @@ import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers.StreamName;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.function.BiConsumer;
 
 /**
@@ -22,6 +23,11 @@ import java.util.function.BiConsumer;
 final class DeferredConsumers {
     private static final int STEP_CONSUMERS_MAX = 32;
 
+    /** A reservation suggests a waiting client, and the newest messages are the most likely to be undelivered. */
+    private static final Comparator<Rank> URGENT_FIRST = Comparator.comparing(Rank::hasReservation)
+            .thenComparingLong(Rank::lastStoredNanos)
+            .reversed();
+
     private final JetStreamSink sink;
     private final BiConsumer<ConsumerState, JetStreamMemberState> onRestore;
     private final Map<Long, Deferred> byId = new HashMap<>();
@@ -29,9 +35,11 @@ final class DeferredConsumers {
     // These may still list members that were restored.
     private final Map<Long, List<Long>> byChannel = new HashMap<>();
     private final Map<StreamName, Long> channelIds = new HashMap<>();
-    private final Map<BudgetOwner, Deque<Long>> byOwner = new HashMap<>();
+    private final Map<BudgetOwner, Queue<Rank>> byOwner = new HashMap<>();
 
     private record Deferred(ConsumerState consumer, JetStreamMemberState member) {}
+
+    private record Rank(long member, boolean hasReservation, long lastStoredNanos) {}
 
     DeferredConsumers(JetStreamSink sink, BiConsumer<ConsumerState, JetStreamMemberState> onRestore) {
         this.sink = sink;
@@ -50,24 +58,21 @@ final class DeferredConsumers {
             channelIds.put(new StreamName(member.account(), member.stream()), consumer.channelId());
         }
         ofChannel.add(id);
-        Deque<Long> queue = byOwner.computeIfAbsent(consumer.owner(), first -> new ArrayDeque<>());
+        Queue<Rank> queue = byOwner.computeIfAbsent(consumer.owner(), first -> new PriorityQueue<>(URGENT_FIRST));
         if (queue.isEmpty()) {
             scheduleStep(consumer.owner(), queue);
         }
         JetStreamProgress progress = member.record().getProgress();
-        if (progress.getReservedConsumerSeq() > progress.getConsumerSeq()) {
-            queue.addFirst(id); // a client was probably waiting for messages
-        } else {
-            queue.addLast(id);
-        }
+        queue.add(
+                new Rank(id, progress.getReservedConsumerSeq() > progress.getConsumerSeq(), member.lastStoredNanos()));
         return true;
     }
 
     /** A restored consumer may start a scan. Each step waits for those of the step before, so that no backlog delays an active consumer. */
-    private void scheduleStep(BudgetOwner owner, Deque<Long> queue) {
+    private void scheduleStep(BudgetOwner owner, Queue<Rank> queue) {
         sink.afterScans(owner, () -> {
             for (int i = 0; i < STEP_CONSUMERS_MAX && !queue.isEmpty(); i++) {
-                restoreMember(queue.remove());
+                restoreMember(queue.remove().member);
             }
             if (!queue.isEmpty()) {
                 scheduleStep(owner, queue);

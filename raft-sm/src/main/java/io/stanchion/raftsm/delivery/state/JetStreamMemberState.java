@@ -11,6 +11,7 @@ import java.util.List;
  * @param channel the subject of the messages that have none; empty unless the stream is a channel of NATS Streaming
  * @param streamVersion the {@link StreamChange#version} of the stream at this moment
  * @param deliverableUntil no earlier leader has delivered a later message
+ * @param lastStoredNanos when the stream has stored its last message
  * @param record without the pending messages
  */
 public record JetStreamMemberState(
@@ -20,6 +21,7 @@ public record JetStreamMemberState(
         String channel,
         long streamVersion,
         long deliverableUntil,
+        long lastStoredNanos,
         JetStreamMemberRecord record,
         List<Range> pending) {
     /** Consumer sequences that are always reserved without acks. They cost nothing, because no message is flagged for them. */
@@ -27,7 +29,7 @@ public record JetStreamMemberState(
 
     public JetStreamMemberState withoutPending() {
         return new JetStreamMemberState(
-                id, account, stream, channel, streamVersion, deliverableUntil, record, List.of());
+                id, account, stream, channel, streamVersion, deliverableUntil, lastStoredNanos, record, List.of());
     }
 
     public ConsumerConfig config() {
