@@ -68,7 +68,8 @@ public final class BatchApplier {
             return List.of(entry);
         }
         return entry.getMergedList().stream()
-                .map(batch -> batch.toBuilder().setTimeNanos(entry.getTimeNanos()).build())
+                .map(batch ->
+                        batch.toBuilder().setTimeNanos(entry.getTimeNanos()).build())
                 .toList();
     }
 

@@ -161,7 +161,7 @@ public final class MachineState {
      * @param term term of the entry. The time between two terms does not count as inactivity of a channel
      */
     public long advanceClock(long term, long nanos) {
-        streams.beginEntry();
+        streams.beginBatch();
         return header.advanceClock(term, nanos);
     }
 

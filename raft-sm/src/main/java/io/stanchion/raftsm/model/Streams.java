@@ -209,7 +209,7 @@ public final class Streams {
         return featureLevel.getAsInt() >= FeatureLevel.WORK_SHARES;
     }
 
-    void beginEntry() {
+    void beginBatch() {
         askingWork.clear();
         work.clear();
     }

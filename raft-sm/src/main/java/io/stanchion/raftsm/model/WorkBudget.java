@@ -6,7 +6,7 @@ import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 
 /**
- * Limits how much one entry, or one step of a reader, does in the index, so that neither blocks apply for long. It counts rows and messages,
+ * Limits how much one batch, or one step of a reader, does in the index, so that neither blocks apply for long. It counts rows and messages,
  * never cache misses or time, so all replicas stop at the same point.
  */
 public final class WorkBudget {
@@ -52,7 +52,7 @@ public final class WorkBudget {
         return new WorkBudget(ENTRY_ROWS * ROW);
     }
 
-    /** For the commands of one account in an entry, or for a part of a tick. Apply decides by these costs, so changing them needs a new feature level. */
+    /** For the commands of one account in a batch, or for a part of a tick. Apply decides by these costs, so changing them needs a new feature level. */
     static WorkBudget ofShare(int parts) {
         return new WorkBudget(ENTRY_ROWS * ROW / parts, true);
     }
@@ -104,7 +104,7 @@ public final class WorkBudget {
         spend(isShare ? bytes / STORED_BYTES_PER_MESSAGE : 0);
     }
 
-    /** Whether a share was used up in this entry. What was granted since then pays for single rows, and not for a whole page or run. */
+    /** Whether a share was used up in this batch. What was granted since then pays for single rows, and not for a whole page or run. */
     boolean isShareUsedUp() {
         return isShare && hasRunOut;
     }

@@ -33,7 +33,7 @@ public interface RoleListener {
     /** An entry is about to be applied, or is the last one in the database that was opened. On the apply thread. */
     default void onCommitted(LogPosition entry) {}
 
-    /** The applied index has advanced by one entry. On the apply thread. */
+    /** The applied index has advanced. On the apply thread, or on the thread that opens the database. */
     default void onApplied() {}
 
     /** The membership has changed. On the apply thread, or on a thread of Ratis. */

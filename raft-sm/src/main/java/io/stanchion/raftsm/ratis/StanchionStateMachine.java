@@ -130,6 +130,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
         latestSnapshot = DatabaseSnapshot.at(position);
         replica = opened;
         setup.role().onReplicaEvent(new ReplicaEvent.Opened());
+        setup.role().onApplied();
         log.info("opened the database at term {} index {}", position.term(), position.index());
     }
 

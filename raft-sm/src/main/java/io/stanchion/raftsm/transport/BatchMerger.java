@@ -16,8 +16,9 @@ import org.apache.ratis.protocol.RaftClientRequest;
 
 /**
  * Group commit across gateways: the leader appends the small batches of busy gateways as one entry. A gateway is <i>busy</i> if it keeps
- * sending its next batch soon after each reply, while other gateways append too. The batch of a busy gateway waits until no other busy gateway is
- * expected. Every other batch ends that wait, and gets an entry of its own at once. So at most one batch of each gateway waits.
+ * sending its next batch soon after each reply, with messages of several publishers, while other gateways append too. The batch of a busy
+ * gateway waits until no other busy gateway is expected.
+ * Every other batch ends that wait, and is appended at once. So at most one batch of each gateway waits.
  *
  * <p>Thread-safe. Waiting batches are appended under the monitor, so that the next batch of their gateway cannot pass them. Replies never take
  * the monitor, because Ratis may hold its own locks then.
@@ -28,6 +29,9 @@ final class BatchMerger {
 
     /** The streak from which a gateway is busy. Sporadic publishers rarely reach it. */
     static final int BUSY_STREAK = 3;
+
+    /** With this streak, a gateway stays busy after one late batch, and not after two. */
+    private static final int STREAK_MAX = 2 * BUSY_STREAK;
 
     /** After a reply, the next batch is expected for twice the time that the entry has taken, and never for longer than this. */
     static final long LINGER_NANOS_MAX = 10_000_000L;
@@ -52,6 +56,9 @@ final class BatchMerger {
 
     private static final class Submission {
         private final RaftClientRequest request;
+        private final long arrivedNanos;
+        private final boolean isSmall;
+        private final boolean isMergeable;
         private final CompletableFuture<RaftClientReply> reply = new CompletableFuture<>();
 
         /** How many small batches in a row have arrived in time, each after one that has overlapped. */
@@ -60,14 +67,21 @@ final class BatchMerger {
         /** Whether a batch of another gateway was unanswered at the same time. Gateways that take turns must not wait for each other. */
         private boolean hasOverlapped;
 
+        private boolean wasMerged;
         private volatile long expectedUntilNanos;
 
-        Submission(RaftClientRequest request) {
+        /** The time from the append to the reply. */
+        private volatile long entryNanos;
+
+        Submission(RaftClientRequest request, long now) {
             this.request = request;
+            this.arrivedNanos = now;
+            this.isSmall = request.getMessage().size() <= BATCH_BYTES_MAX;
+            this.isMergeable = isSmall && MergedRequest.isMergeable(request);
         }
 
         boolean isBusy() {
-            return streak >= BUSY_STREAK;
+            return isMergeable && streak >= BUSY_STREAK;
         }
     }
 
@@ -75,7 +89,8 @@ final class BatchMerger {
      * @param mayMerge whether all members can apply merged entries
      * @param timer runs a task after {@link #CHECK_NANOS}
      */
-    BatchMerger(RaftClientAsynchronousProtocol raftLog, BooleanSupplier mayMerge, LongSupplier nanoTime, Executor timer) {
+    BatchMerger(
+            RaftClientAsynchronousProtocol raftLog, BooleanSupplier mayMerge, LongSupplier nanoTime, Executor timer) {
         this.raftLog = raftLog;
         this.mayMerge = mayMerge;
         this.nanoTime = nanoTime;
@@ -84,7 +99,7 @@ final class BatchMerger {
 
     /** Appends a batch after the earlier ones of its gateway, and returns its own reply. May block while the queue of the log is full. */
     CompletableFuture<RaftClientReply> submit(RaftClientRequest request) {
-        Submission batch = new Submission(request);
+        Submission batch = new Submission(request, nanoTime.getAsLong());
         if (!tryMerge(batch)) {
             append(List.of(batch)); // outside the monitor, because a large batch takes time to copy and check
         }
@@ -100,10 +115,7 @@ final class BatchMerger {
     private synchronized boolean tryMerge(Submission batch) {
         removeOverdue();
         Submission previous = expected.remove(batch.request.getClientId());
-        boolean isSmall = batch.request.getMessage().size() <= BATCH_BYTES_MAX;
-        if (isSmall && previous != null && previous.reply.isDone() && previous.hasOverlapped) {
-            batch.streak = previous.streak + 1;
-        }
+        batch.streak = previous == null ? 0 : nextStreak(batch, previous);
         markOverlaps(batch, expected.values());
         markOverlaps(batch, waiting);
         if (batch.isBusy() && !isStopped && mayMerge.getAsBoolean()) {
@@ -111,9 +123,24 @@ final class BatchMerger {
             appendIfDue();
             return true;
         }
+        if (batch.streak > 0 && !waiting.isEmpty()) {
+            waiting.add(batch);
+            appendWaiting();
+            return true;
+        }
         appendWaiting();
         expectNext(batch);
         return false;
+    }
+
+    /** A gateway that keeps the others waiting for longer than an entry takes costs them more than merging saves. */
+    private long nextStreak(Submission batch, Submission previous) {
+        if (!batch.isSmall || !previous.reply.isDone() || !previous.hasOverlapped) {
+            return 0;
+        }
+        long awaitedNanos = waiting.isEmpty() ? 0 : batch.arrivedNanos - waiting.get(0).arrivedNanos;
+        boolean isLate = previous.wasMerged && awaitedNanos > previous.entryNanos;
+        return isLate ? Math.max(0, previous.streak - BUSY_STREAK) : Math.min(STREAK_MAX, previous.streak + 1);
     }
 
     private static void markOverlaps(Submission batch, Iterable<Submission> others) {
@@ -156,20 +183,25 @@ final class BatchMerger {
         if (!waiting.isEmpty()) {
             List<Submission> batches = List.copyOf(waiting);
             waiting.clear();
-            batches.forEach(this::expectNext);
+            for (Submission batch : batches) {
+                batch.wasMerged = batches.size() > 1;
+                expectNext(batch);
+            }
             append(batches);
         }
     }
 
     private void append(List<Submission> batches) {
         long begunNanos = nanoTime.getAsLong();
-        MergedRequest entry = new MergedRequest(batches.stream().map(batch -> batch.request).toList());
+        MergedRequest entry =
+                new MergedRequest(batches.stream().map(batch -> batch.request).toList());
         var unused = submitEntry(entry).whenComplete((replies, failure) -> {
             long now = nanoTime.getAsLong();
             long entryNanos = now - begunNanos;
             boolean isQuick = replies != null && replies.get(0).isSuccess() && entryNanos < ENTRY_NANOS_MAX;
             for (int i = 0; i < batches.size(); i++) {
                 Submission batch = batches.get(i);
+                batch.entryNanos = entryNanos;
                 batch.expectedUntilNanos = now + (isQuick ? Math.min(LINGER_NANOS_MAX, 2 * entryNanos) : 0);
                 if (replies == null) {
                     batch.reply.completeExceptionally(failure);

@@ -10,12 +10,33 @@ import java.util.List;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
 
 /** The requests whose batches share one entry. A single request and its reply stay unchanged. */
 record MergedRequest(List<RaftClientRequest> parts) {
-    /** The request for Ratis, with the IDs of the first part. The batches are copied without parsing them. */
+    /** Reads {@code Batch.mergeable} without parsing the commands. A malformed batch is not mergeable, so that only it is refused. */
+    static boolean isMergeable(RaftClientRequest request) {
+        CodedInputStream in = request.getMessage().getContent().newCodedInput();
+        try {
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                if (WireFormat.getTagFieldNumber(tag) == Batch.MERGEABLE_FIELD_NUMBER) {
+                    return in.readBool();
+                }
+                in.skipField(tag);
+            }
+            return false;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /**
+     * The request for Ratis. The batches are copied without parsing them. It has the IDs of the first part, so a gateway must never use a call ID
+     * twice: Ratis would return the cached reply of an entry with other parts.
+     */
     RaftClientRequest toRequest() throws IOException {
         RaftClientRequest first = parts.get(0);
         if (parts.size() == 1) {
@@ -23,7 +44,8 @@ record MergedRequest(List<RaftClientRequest> parts) {
         }
         int bytes = 0;
         for (RaftClientRequest part : parts) {
-            bytes += CodedOutputStream.computeBytesSize(Batch.MERGED_FIELD_NUMBER, part.getMessage().getContent());
+            bytes += CodedOutputStream.computeBytesSize(
+                    Batch.MERGED_FIELD_NUMBER, part.getMessage().getContent());
         }
         byte[] entry = new byte[bytes];
         CodedOutputStream out = CodedOutputStream.newInstance(entry);

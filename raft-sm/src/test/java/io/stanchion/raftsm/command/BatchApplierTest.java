@@ -69,7 +69,8 @@ final class BatchApplierTest {
 
         assertThat(BatchApplier.check(merged(valid, batch(7, 0)))).contains("number 0");
         assertThat(BatchApplier.check(merged(merged(valid)))).contains("inside another");
-        assertThat(BatchApplier.check(valid.toBuilder().addMerged(valid).build())).contains("also a batch");
+        assertThat(BatchApplier.check(valid.toBuilder().addMerged(valid).build()))
+                .contains("also a batch");
     }
 
     @Test

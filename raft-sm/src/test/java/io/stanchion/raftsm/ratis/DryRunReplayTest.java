@@ -26,7 +26,8 @@ final class DryRunReplayTest {
         replay.apply(merged(batches.tick(), batches.tick()));
 
         Batch early = batches.tick().toBuilder().setNumber(9).build();
-        BatchReply reply = BatchReply.parseFrom(BatchApplier.apply(1, 2, early, state).reply());
+        BatchReply reply =
+                BatchReply.parseFrom(BatchApplier.apply(1, 2, early, state).reply());
         assertThat(reply.getExpectedNumber()).isEqualTo(3);
     }
 

@@ -40,7 +40,9 @@ final class BatchMergerTest {
         void commit() {
             BatchReply.Builder replies = BatchReply.newBuilder();
             content.getMergedList().forEach(batch -> replies.addMerged(batch.getGatewayBytes()));
-            byte[] bytes = content.getMergedCount() == 0 ? content.getGatewayBytes().toByteArray() : replies.build().toByteArray();
+            byte[] bytes = content.getMergedCount() == 0
+                    ? content.getGatewayBytes().toByteArray()
+                    : replies.build().toByteArray();
             reply.complete(RaftClientReply.newBuilder()
                     .setRequest(request)
                     .setSuccess()
@@ -76,6 +78,41 @@ final class BatchMergerTest {
             }
             commitAfter(ENTRY_NANOS);
         }
+    }
+
+    @Test
+    void shouldNeitherDelayNorAwaitTheOnlyPublisherOfAGateway() {
+        makeBusy("alone", "b");
+
+        assertAppendedAtOnce("alone");
+        assertAppendedAtOnce("b");
+    }
+
+    @Test
+    void shouldStopAwaitingAGatewayThatKeepsDelayingTheOthersForLongerThanAnEntry() {
+        makeBusy("a", "b");
+        for (int round = 0; round < 2; round++) {
+            submitAll("a");
+            pass(ENTRY_NANOS + 1);
+            submitAll("b");
+            commitAfter(ENTRY_NANOS);
+        }
+
+        assertThat(appended).startsWith("a+b");
+        assertAppendedAtOnce("a");
+    }
+
+    @Test
+    void shouldPassTheRefusalOfAnEntryToAllItsGateways() {
+        makeBusy("a", "b");
+        List<CompletableFuture<RaftClientReply>> replies = List.of(submit("a"), submit("b"));
+        Entry entry = inFlight.remove();
+        RaftClientReply refusal =
+                RaftClientReply.newBuilder().setRequest(entry.request).build();
+
+        entry.reply.complete(refusal);
+
+        assertThat(replies).allSatisfy(reply -> assertThat(reply).isCompletedWithValue(refusal));
     }
 
     @Test
@@ -173,7 +210,8 @@ final class BatchMergerTest {
         assertThat(appended).hasSizeLessThan(names.size());
         assertThat(String.join("+", appended)).isEqualTo(String.join("+", names));
         replies.forEach((name, reply) -> assertThat(reply)
-                .isCompletedWithValueMatching(own -> own.getMessage().getContent().toStringUtf8().equals(name)));
+                .isCompletedWithValueMatching(
+                        own -> own.getMessage().getContent().toStringUtf8().equals(name)));
     }
 
     private void assertAppendedAtOnce(String name) {
@@ -185,7 +223,7 @@ final class BatchMergerTest {
     /** Each gateway sends a batch whenever its previous one is answered, until all have shared an entry. */
     private void makeBusy(String... names) {
         Map<String, CompletableFuture<RaftClientReply>> latest = new HashMap<>();
-        for (int round = 0; round < 2 * BatchMerger.BUSY_STREAK; round++) {
+        for (int round = 0; round < 3 * BatchMerger.BUSY_STREAK; round++) {
             for (String name : names) {
                 latest.compute(name, (key, reply) -> reply == null || reply.isDone() ? submit(name) : reply);
             }
@@ -201,7 +239,11 @@ final class BatchMergerTest {
     }
 
     private CompletableFuture<RaftClientReply> submit(String name) {
-        byte[] batch = Batch.newBuilder().setGateway(name).build().toByteArray();
+        byte[] batch = Batch.newBuilder()
+                .setGateway(name)
+                .setMergeable(!name.endsWith("lone"))
+                .build()
+                .toByteArray();
         return merger.submit(RaftClientRequest.newBuilder()
                 .setClientId(gateways.computeIfAbsent(name.charAt(0), first -> ClientId.randomId()))
                 .setServerId(RaftPeerId.valueOf("leader"))
@@ -213,7 +255,8 @@ final class BatchMergerTest {
 
     private CompletableFuture<RaftClientReply> append(RaftClientRequest request) throws IOException {
         Batch content = Batch.parseFrom(request.getMessage().getContent().toByteArray());
-        appended.add(content.getGateway() + content.getMergedList().stream().map(Batch::getGateway).collect(Collectors.joining("+")));
+        appended.add(content.getGateway()
+                + content.getMergedList().stream().map(Batch::getGateway).collect(Collectors.joining("+")));
         Entry entry = new Entry(request, content, new CompletableFuture<>());
         inFlight.add(entry);
         return entry.reply;

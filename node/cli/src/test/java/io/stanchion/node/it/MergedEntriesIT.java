@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** A failover while the leader merges the batches of busy gateways. Each node has its own publishers and its own subject. */
 class MergedEntriesIT {
-    private static final int PUBLISHERS_PER_NODE = 2;
+    private static final int PUBLISHERS_PER_NODE = 4;
     private static final int ENTRIES_PER_LEADER = 10;
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -92,7 +92,12 @@ class MergedEntriesIT {
 
     private void publish(Connection connection, String subject, String body) {
         try {
-            acknowledged.put(body, connection.jetStream().publish(subject, body.getBytes(UTF_8)).getSeqno());
+            acknowledged.put(
+                    body,
+                    connection
+                            .jetStream()
+                            .publish(subject, body.getBytes(UTF_8))
+                            .getSeqno());
         } catch (IOException | JetStreamApiException | IllegalStateException e) {
             // The outcome is unknown: the message may be stored, but not twice.
         }
@@ -106,9 +111,11 @@ class MergedEntriesIT {
 
     private static long mergedEntries(TestNode node) throws IOException {
         Map<Long, Set<ByteString>> subjects = new HashMap<>();
-        LogSalvage.readMessages(node.data(), Encryption.off(), message -> subjects
-                .computeIfAbsent(message.index(), index -> new HashSet<>())
-                .add(message.fields().subject()));
+        LogSalvage.readMessages(
+                node.data(),
+                Encryption.off(),
+                message -> subjects.computeIfAbsent(message.index(), index -> new HashSet<>())
+                        .add(message.fields().subject()));
         return subjects.values().stream().filter(ofEntry -> ofEntry.size() > 1).count();
     }
 

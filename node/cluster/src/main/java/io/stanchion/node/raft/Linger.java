@@ -51,13 +51,13 @@ final class Linger {
         return awaited.isEmpty() ? 0 : Math.max(0, deadlineNanos - now);
     }
 
-    /** The next batch is sent. The delay was useful if at least half of the awaited publishers are in it. */
+    /** The next batch is sent. The delay was useful if more than half of the awaited publishers are in it. */
     void end(LogBatch next) {
         if (awaited.isEmpty()) {
             return;
         }
         long returned = awaited.stream().filter(next.publishers()::contains).count();
-        backoffBatches = 2 * returned >= awaited.size() ? 0 : Math.min(BACKOFF_BATCHES_MAX, 2 * backoffBatches + 1);
+        backoffBatches = 2 * returned > awaited.size() ? 0 : Math.min(BACKOFF_BATCHES_MAX, 2 * backoffBatches + 1);
         batchesToSkip = backoffBatches;
         awaited.clear();
     }

@@ -205,7 +205,8 @@ final class LogBatch {
         return Batch.newBuilder()
                 .setGateway(gateway)
                 .setIncarnation(incarnation)
-                .setNumber(number);
+                .setNumber(number)
+                .setMergeable(publishers().size() > 1);
     }
 
     /** The time since the batch was sealed. */

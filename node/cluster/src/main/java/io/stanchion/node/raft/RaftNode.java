@@ -189,7 +189,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
                 .setClientId(clientId)
                 .setServerId(leader)
                 .setGroupId(groupId)
-                .setCallId(callIds.incrementAndGet())
+                .setCallId(callIds.incrementAndGet()) // also for a retry, which may be merged with other batches
                 .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(batch.asReadOnlyByteBuffer())))
                 .setType(RaftClientRequest.writeRequestType())
                 .build();

@@ -74,7 +74,7 @@ final class ReplicaEventDispatcher implements RoleListener {
         dataWatchers.add(watcher);
     }
 
-    /** @param watcher runs on the apply thread, and must not block */
+    /** @param watcher must not block; see {@link RoleListener#onApplied} */
     void afterEachEntry(Runnable watcher) {
         applyWatchers.add(watcher);
     }
