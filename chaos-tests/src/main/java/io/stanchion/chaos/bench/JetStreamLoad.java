@@ -144,7 +144,8 @@ final class JetStreamLoad {
 
         double cpuSecondsBefore = cluster.cpuSeconds();
         LoadCluster.pass(settings.time());
-        double cpus = (cluster.cpuSeconds() - cpuSecondsBefore) / settings.time().toSeconds();
+        double cpus =
+                (cluster.cpuSeconds() - cpuSecondsBefore) / settings.time().toSeconds();
         out.row("all nodes, while the consumers are idle", String.format(Locale.ROOT, "%.2f CPUs", cpus));
 
         ClientLoop load = start(1, client -> meter.repeat(() -> publishAndFetch(client)));

@@ -58,7 +58,9 @@ final class OperationMeter {
     /** Ends early when the clients have used up a backlog of this many operations. */
     void measure(String counted, long backlog) throws InterruptedException {
         bystander.takeLongestMillis(); // the pauses during the preparation are not reported
-        cluster.awaitSetUp("the first operation", () -> operations.sum() > 0 || !cluster.errors().isEmpty());
+        cluster.awaitSetUp(
+                "the first operation",
+                () -> operations.sum() > 0 || !cluster.errors().isEmpty());
         LoadCluster.await(settings.warmUp(), () -> operations.sum() >= backlog / WARM_UP_PART);
         double cpuSecondsBefore = cluster.cpuSeconds();
         micros.reset();

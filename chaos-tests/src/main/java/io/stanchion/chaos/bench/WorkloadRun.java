@@ -77,7 +77,8 @@ final class WorkloadRun {
         for (NodeUsage node : cluster.sample()) {
             String written = payloadBytes == 0
                     ? ""
-                    : String.format(Locale.ROOT, ", %.1f bytes written per payload byte", node.writtenBytes() / payloadBytes);
+                    : String.format(
+                            Locale.ROOT, ", %.1f bytes written per payload byte", node.writtenBytes() / payloadBytes);
             out.row(
                     "node " + node.id() + " (" + node.state() + ")",
                     String.format(

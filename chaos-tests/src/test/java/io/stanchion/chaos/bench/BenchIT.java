@@ -32,7 +32,10 @@ class BenchIT {
 
                 new WorkloadRun(cluster, settings, new BenchTable(new PrintWriter(output))).run(workload);
 
-                assertThat(output.toString()).as(workload.toString()).contains(" /s").doesNotContain("NaN", "Infinity", "JetStream refused");
+                assertThat(output.toString())
+                        .as(workload.toString())
+                        .contains(" /s")
+                        .doesNotContain("NaN", "Infinity", "JetStream refused");
             }
         }
     }
@@ -40,7 +43,17 @@ class BenchIT {
     @Test
     void shouldRunEveryWorkloadOfStreaming() {
         for (Workload workload : STREAMING) {
-            String output = bench("workload", workload.toString(), "--count", "4", "--size", "1024", "--warm-up", "0", "--seconds", "1");
+            String output = bench(
+                    "workload",
+                    workload.toString(),
+                    "--count",
+                    "4",
+                    "--size",
+                    "1024",
+                    "--warm-up",
+                    "0",
+                    "--seconds",
+                    "1");
 
             assertThat(output).contains(workload + ": " + workload.describe(4));
         }

@@ -62,7 +62,10 @@ class EncryptedGroupIT {
 
     @Test
     void shouldApplyAMergedEntryOnAllNodesAndFindItsMessagesInTheLog() throws Exception {
-        ByteString message = MsgProto.newBuilder().setData(ByteString.copyFromUtf8("secret words")).build().toByteString();
+        ByteString message = MsgProto.newBuilder()
+                .setData(ByteString.copyFromUtf8("secret words"))
+                .build()
+                .toByteString();
         try (TestGroup group = new TestGroup(directory, LogBudget.defaults(), List.of(AES, CHACHA, AES))) {
             BatchReply reply = group.submit(Batch.newBuilder()
                     .addMerged(batches.openSession("alice", CONN_ID))
@@ -71,10 +74,12 @@ class EncryptedGroupIT {
                     .build());
             agree(group);
 
-            assertThat(BatchReply.parseFrom(reply.getMerged(2)).getApplyMicrosList()).hasSize(1);
+            assertThat(BatchReply.parseFrom(reply.getMerged(2)).getApplyMicrosList())
+                    .hasSize(1);
             assertThat(Plaintext.find(directory, "secret words")).isEmpty();
             TestNode leader = group.awaitLeader();
-            LogEntryProto entry = leader.division().getRaftLog().get(leader.machine().appliedIndex());
+            LogEntryProto entry =
+                    leader.division().getRaftLog().get(leader.machine().appliedIndex());
             assertThat(new LogMessageExtractor(AES).read(entry))
                     .allMatch(found -> found.timeNanos() == group.clockNanos.get())
                     .extracting(LogMessageExtractor.Published::name)
