@@ -31,6 +31,7 @@ public final class PingTimer {
 
     private boolean pinged;
     private long pingedNanos;
+    private boolean isMeasured;
     private volatile long roundTripNanos;
 
     /** The connection that is pinged. */
@@ -129,8 +130,20 @@ public final class PingTimer {
     public void onPong() {
         if (unanswered > 0) {
             roundTripNanos = gateway.nanoTime() - pingedNanos;
+            isMeasured = true;
         }
         unanswered = 0;
+    }
+
+    /**
+     * Takes the round trip of another PING, unless one was measured already. The estimate is near zero for a server that sends CONNECT without
+     * waiting for INFO, however far away it is.
+     */
+    public void replaceEstimate(long measuredNanos) {
+        if (!isMeasured) {
+            isMeasured = true;
+            roundTripNanos = measuredNanos;
+        }
     }
 
     /** Any thread: the time from the last PING to its PONG. Before the first PONG an estimate, and 0 before CONNECT. */

@@ -54,6 +54,8 @@ final class LinkPings implements PingTimer.Target {
     /** The PING follows everything that was sent before, on any thread. */
     void ping(CompletableFuture<Void> answer) {
         if (tryCharge(answer)) {
+            long sentNanos = gateway.nanoTime();
+            var unused = answer.thenRun(() -> timer.replaceEstimate(gateway.nanoTime() - sentNanos));
             queued.add(answer);
             link.output().sendLine(NatsLineEncoder.ping().length, this::appendQueued);
         }

@@ -352,6 +352,20 @@ class RouteProtocolTest {
     }
 
     @Test
+    void shouldMeasureTheRoundTripOfAnAcceptedRouteWithItsFirstPing() throws IOException {
+        RawPeer peer = connect(CONNECT, info("R", ""));
+        while (!"PING".equals(Objects.requireNonNull(peer.readLineOrPing()))) {}
+        long pingedNanos = System.nanoTime();
+        long estimateNanos = node.links().get(0).roundTripNanos();
+        await().until(() -> System.nanoTime() - pingedNanos > estimateNanos);
+
+        peer.say("PONG");
+        peer.roundTrip();
+
+        assertThat(node.links().get(0).roundTripNanos()).isGreaterThan(estimateNanos);
+    }
+
+    @Test
     void shouldTakeMemoryFromClientsOnlyIfLinksAreConfigured() throws IOException {
         MemoryCharge client =
                 new MemoryCharge(node.server.state().clientMemory(), ClientMemoryQuota.Owner.of("A", "user", 0));
