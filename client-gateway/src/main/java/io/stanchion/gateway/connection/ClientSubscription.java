@@ -174,7 +174,8 @@ final class ClientSubscription implements Subscriber {
             return;
         }
         OutboundBuffer outbound = writer.outbound();
-        int budgetBytes = page.length() + page.count() * OutboundBuffer.OVERHEAD_BYTES;
+        int budgetBytes = page.length()
+                + page.count() * (OutboundBuffer.OVERHEAD_BYTES + page.subject().length() + sidBytes.length);
         if (outbound.mayAppend(budgetBytes)) {
             write(page);
         } else if (outbound.tryReserve(budgetBytes)) {

@@ -76,7 +76,7 @@ final class LocalInterest implements SubscriptionHandle {
                 && subscriber().deliver(message);
     }
 
-    /** A page comes from the cluster itself, so a service does not receive it. */
+    /** A page comes from the leader or from another node, so a service of this node does not receive it. */
     void deliver(MessagePage page) {
         if (scope == SubscriptionScope.CLUSTER) {
             subscriber().deliver(page);
