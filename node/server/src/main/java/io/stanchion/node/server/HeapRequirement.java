@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.node.config.NodeConfig;
+import io.stanchion.node.config.ResolverConfig;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.LongPredicate;
@@ -82,11 +83,17 @@ public final class HeapRequirement {
         }
         long usual = plan.bytes(MemoryPool.REPLICATED_STATE);
         long spare = (long) (USABLE_PART * heapBytes) - sum(config, plan, pool -> pool != MemoryPool.REPLICATED_STATE);
-        if (heapBytes > SMALL_HEAP_BYTES_MAX && spare > usual) {
+        if (heapBytes > SMALL_HEAP_BYTES_MAX && spare > usual && !mayGainAccounts(config)) {
             return Math.min(spare, plan.budgetBytesMax());
         }
         long least = usual - sum(config, plan, pool -> pool.isBase() && pool.scope() == MemoryPool.Scope.JETSTREAM);
         return Math.max(least, Math.min(usual, bytesLeftForBudget(config, heapBytes)));
+    }
+
+    /** The pools of accounts from a resolver are in no sum, so they need the spare room. */
+    private static boolean mayGainAccounts(NodeConfig config) {
+        ResolverConfig resolver = config.accounts().resolver();
+        return resolver.hasDirectory() || resolver.server() != null;
     }
 
     /** A member with a smaller heap than this node limits {@code max_memory} to the value that it would set as the leader. */

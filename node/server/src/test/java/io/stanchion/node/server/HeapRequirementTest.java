@@ -7,6 +7,7 @@ import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
+import io.stanchion.testkit.TestOperator;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -86,6 +87,25 @@ class HeapRequirementTest {
         NodeConfig tight = config("parked_bytes: 1200MB");
         assertThat(HeapRequirement.budgetBytes(tight, 4096 * MIB) / MIB).isStrictlyBetween(1024L, 1365L);
         assertThat(HeapRequirement.warning(tight, 4096 * MIB)).isEmpty();
+    }
+
+    @Test
+    void shouldLeaveTheSpareRoomToTheAccountsOfAResolver() throws Exception {
+        assertThat(budgetMibWithResolver("MEMORY")).isEqualTo(1365);
+        assertThat(budgetMibWithResolver("{ type: full, dir: '" + directory + "' }"))
+                .isEqualTo(1024);
+        assertThat(budgetMibWithResolver("'URL(http://127.0.0.1:1/)'")).isEqualTo(1024);
+    }
+
+    private long budgetMibWithResolver(String resolver) throws Exception {
+        TestOperator operator = new TestOperator();
+        NodeConfig config =
+                load("""
+                operator: "%s", resolver: %s, system_account: %s
+                resolver_preload { %3$s: "%s" }
+                streaming { store: memory }
+                """.formatted(operator.operatorJwt(""), resolver, operator.accountId(), operator.accountJwt()));
+        return HeapRequirement.budgetBytes(config, 4096 * MIB) / MIB;
     }
 
     private NodeConfig withMaxPayload(String size) throws Exception {
