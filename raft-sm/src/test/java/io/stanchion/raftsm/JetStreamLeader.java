@@ -195,15 +195,15 @@ public final class JetStreamLeader implements JetStreamSink {
     }
 
     public ConsumerInfo info(String consumer) {
-        takeEffects();
         List<QueryReply> replies = new ArrayList<>();
-        Query query = Query.newBuilder()
-                .setStream(StreamLog.STREAM)
-                .setConsumerInfo(ConsumerQuery.newBuilder().setName(consumer))
-                .build();
-        consumers.query(StreamLog.ACCOUNT, query, replies::add);
+        query(Query.newBuilder().setConsumerInfo(ConsumerQuery.newBuilder().setName(consumer)), replies::add);
         runUntilIdle();
         return replies.get(0).getConsumers(0);
+    }
+
+    void query(Query.Builder query, Consumer<QueryReply> onReply) {
+        takeEffects();
+        consumers.query(StreamLog.ACCOUNT, query.setStream(StreamLog.STREAM).build(), onReply);
     }
 
     public boolean runOtherThread() {

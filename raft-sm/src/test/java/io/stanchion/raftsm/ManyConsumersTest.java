@@ -100,7 +100,7 @@ final class ManyConsumersTest extends JetStreamConsumerFixture {
     }
 
     @Test
-    void shouldRestoreAnIdleConsumerBeforeARequestAChangeOfItsStreamOrItsDeletion() {
+    void shouldQueryUpdateAndDeleteAConsumerThatIsNotRestoredYet() {
         create(explicit().setFilterSubject("s.c"));
         failOver();
         assertThat(leader.info("C").getNumPending()).isZero();

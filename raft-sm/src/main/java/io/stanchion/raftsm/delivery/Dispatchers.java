@@ -237,6 +237,14 @@ public final class Dispatchers {
         }
     }
 
+    /** Like {@link #onMessages}, but it serves no consumer. */
+    public void moveChannelBounds(long channelId, long firstStored, long lastStored) {
+        ChannelRange channel = channels.get(channelId);
+        if (channel != null) {
+            channel.advance(firstStored, lastStored);
+        }
+    }
+
     public void onChannelDeleted(long channelId) {
         ChannelRange deleted = channels.get(channelId);
         if (deleted != null) {

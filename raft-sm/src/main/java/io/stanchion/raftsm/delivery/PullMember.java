@@ -85,11 +85,6 @@ public final class PullMember extends Member {
         return consumer.channel().first;
     }
 
-    /** Like {@link Dispatchers#onMessages}, for all consumers of the channel, but it serves none of them. */
-    public void moveChannelBounds(long firstStored, long lastStored) {
-        consumer.channel().advance(firstStored, lastStored);
-    }
-
     public PendingMessages pending() {
         return pending;
     }

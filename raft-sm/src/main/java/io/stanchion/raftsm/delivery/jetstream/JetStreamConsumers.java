@@ -3,6 +3,7 @@ package io.stanchion.raftsm.delivery.jetstream;
 import static java.util.Objects.requireNonNull;
 
 import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ConsumerInfo;
 import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
@@ -45,10 +46,10 @@ public final class JetStreamConsumers {
     private final JetStreamSink sink;
     private final Map<Long, JetStreamConsumer> byId = new HashMap<>();
 
-    /** The members of each stream by name. Both maps have the same values, and none is empty. */
-    private final Map<StreamName, NavigableMap<String, JetStreamConsumer>> byStream = new HashMap<>();
+    /** The IDs of each stream's members by name, deferred ones too. Both maps have the same values, and none is empty. */
+    private final Map<StreamName, NavigableMap<String, Long>> byStream = new HashMap<>();
 
-    private final Map<Long, NavigableMap<String, JetStreamConsumer>> byChannel = new HashMap<>();
+    private final Map<Long, NavigableMap<String, Long>> byChannel = new HashMap<>();
 
     /** With the keys of {@link #byChannel}. */
     private final Map<Long, StreamChangeFanOut> followers = new HashMap<>();
@@ -57,7 +58,7 @@ public final class JetStreamConsumers {
     private final DeferredConsumers deferred;
     private long deliveredUntilNanos;
 
-    record StreamName(String account, String name) {}
+    private record StreamName(String account, String name) {}
 
     /** @param logNanos the log's clock */
     public JetStreamConsumers(Dispatchers dispatchers, long term, LongSupplier logNanos, JetStreamSink sink) {
@@ -77,44 +78,60 @@ public final class JetStreamConsumers {
 
     /** @param isCreated whether the consumer is new, and not only new to this leader */
     public void onMember(ConsumerState consumer, JetStreamMemberState state, boolean isCreated) {
-        deferred.restoreMember(state.id());
-        JetStreamConsumer known = byId.get(state.id());
+        JetStreamConsumer known = find(state.id());
         if (known != null) {
             known.configure(state);
-        } else if (isCreated || !deferred.tryAdd(consumer, state)) {
+            return;
+        }
+        register(consumer.channelId(), state);
+        if (isCreated || !deferred.tryAdd(consumer, state)) {
             add(consumer, state, isCreated);
+        }
+    }
+
+    private void register(long channelId, JetStreamMemberState state) {
+        NavigableMap<String, Long> ofStream = byChannel.computeIfAbsent(channelId, id -> new TreeMap<>());
+        if (ofStream.isEmpty()) {
+            followers.put(channelId, new StreamChangeFanOut(sink, state.streamVersion()));
+            byStream.put(new StreamName(state.account(), state.stream()), ofStream);
+        }
+        ofStream.put(state.record().getName(), state.id());
+    }
+
+    private void unregister(long channelId, JetStreamMemberState state) {
+        NavigableMap<String, Long> ofStream = requireNonNull(byChannel.get(channelId));
+        ofStream.remove(state.record().getName());
+        if (ofStream.isEmpty()) {
+            byChannel.remove(channelId);
+            followers.remove(channelId);
+            byStream.remove(new StreamName(state.account(), state.stream()));
         }
     }
 
     private void add(ConsumerState consumer, JetStreamMemberState state, boolean isCreated) {
         PullMember member = new PullMember(dispatchers, consumer, state.id(), state.pending());
-        StreamChangeFanOut ofChannel = followers.computeIfAbsent(
-                consumer.channelId(), id -> new StreamChangeFanOut(sink, state.streamVersion()));
+        StreamChangeFanOut ofChannel = requireNonNull(followers.get(consumer.channelId()));
+        StreamChangeFanOut.Bounds bounds = ofChannel.bounds(); // a deferred consumer may know older ones
+        dispatchers.moveChannelBounds(consumer.channelId(), bounds.first(), bounds.last());
         JetStreamConsumer demand =
                 new JetStreamConsumer(member, state, isCreated, ofChannel, lists, term, logNanos, sink);
-        NavigableMap<String, JetStreamConsumer> ofStream =
-                byChannel.computeIfAbsent(consumer.channelId(), id -> new TreeMap<>());
-        ofStream.put(state.record().getName(), demand);
-        byStream.put(new StreamName(state.account(), state.stream()), ofStream);
         byId.put(state.id(), demand);
         demand.start(deliveredUntilNanos);
     }
 
     /** @param isMoved whether another member replaces it. Then its pulls end with a status after which clients pull again */
     public void onMemberLeft(long member, boolean isMoved) {
-        deferred.restoreMember(member);
+        DeferredConsumers.Deferred idle = deferred.remove(member);
+        if (idle != null) {
+            unregister(idle.consumer().channelId(), idle.member());
+            new ConsumerAdvisories(sink, idle.member()).publish(Advisory.Kind.CONSUMER_DELETED);
+            return;
+        }
         JetStreamConsumer gone = byId.remove(member);
         if (gone == null) {
             return;
         }
-        long channelId = gone.member().channelId();
-        NavigableMap<String, JetStreamConsumer> ofStream = requireNonNull(byChannel.get(channelId));
-        ofStream.remove(gone.state().record().getName());
-        if (ofStream.isEmpty()) {
-            byChannel.remove(channelId);
-            followers.remove(channelId);
-            byStream.remove(new StreamName(gone.state().account(), gone.state().stream()));
-        }
+        unregister(gone.member().channelId(), gone.state());
         if (isMoved) {
             gone.endRequests();
         }
@@ -123,14 +140,13 @@ public final class JetStreamConsumers {
 
     /** Subscribers of NATS Streaming learn of the change through an effect of their own. */
     public void onStreamChanged(StreamChange change) {
-        deferred.restoreChannel(change.channelId());
-        NavigableMap<String, JetStreamConsumer> ofStream = byChannel.get(change.channelId());
-        if (ofStream == null) {
+        StreamChangeFanOut ofChannel = followers.get(change.channelId());
+        if (ofChannel == null) {
             return;
         }
-        List<MatchCursor> concerned =
-                requireNonNull(followers.get(change.channelId())).onChange(change);
-        ofStream.firstEntry().getValue().member().moveChannelBounds(change.first(), change.last());
+        deferred.onStreamChanged(change.channelId());
+        List<MatchCursor> concerned = ofChannel.onChange(change);
+        dispatchers.moveChannelBounds(change.channelId(), change.first(), change.last());
         concerned.forEach(cursor -> cursor.member().dispatch());
     }
 
@@ -180,7 +196,7 @@ public final class JetStreamConsumers {
      * @param onReply called once: at the end of a pull, and otherwise at once. The reply to acks must wait until the next report is in the log
      */
     public void onRequest(String account, ConsumerRequest request, Consumer<ConsumerReply> onReply) {
-        JetStreamConsumer demand = of(account, request.getStream()).get(request.getConsumer());
+        JetStreamConsumer demand = find(of(account, request.getStream()).get(request.getConsumer()));
         boolean hasAcks = request.getAckedCount() > 0 || request.getAcksCount() > 0;
         if (demand == null || (hasAcks && !(demand.hasAcks() && demand.mayBeUsedBy(request.getRestrictedUser())))) {
             onReply.accept(NO_RESPONDERS);
@@ -209,9 +225,9 @@ public final class JetStreamConsumers {
 
     /** Answers a query for one consumer, or for a page of consumers. A stream that does not exist has no consumers. */
     public void query(String account, Query query, Consumer<QueryReply> onReply) {
-        NavigableMap<String, JetStreamConsumer> ofStream = of(account, query.getStream());
+        NavigableMap<String, Long> ofStream = of(account, query.getStream());
         if (query.hasConsumerInfo()) {
-            JetStreamConsumer demand = ofStream.get(query.getConsumerInfo().getName());
+            JetStreamConsumer demand = find(ofStream.get(query.getConsumerInfo().getName()));
             if (demand == null) {
                 onReply.accept(QueryReply.newBuilder()
                         .setError(JetStreamError.CONSUMER_NOT_FOUND.toProto())
@@ -225,17 +241,20 @@ public final class JetStreamConsumers {
         QueryReply.Builder reply = QueryReply.newBuilder().setTotal(ofStream.size());
         List<JetStreamConsumer> page = new ArrayList<>();
         long bytes = 0;
-        Iterator<JetStreamConsumer> rest = ofStream.values().stream()
+        Iterator<Map.Entry<String, Long>> rest = ofStream.entrySet().stream()
                 .skip(Integer.toUnsignedLong(list.getOffset()))
                 .iterator();
-        while (rest.hasNext() && page.size() < list.getLimit() && bytes < PAGE_BYTES_MAX) {
-            page.add(rest.next());
-            bytes += list.getNamesOnly()
-                    ? 0
-                    : page.get(page.size() - 1).state().config().getSerializedSize();
+        for (int i = 0; rest.hasNext() && i < list.getLimit() && bytes < PAGE_BYTES_MAX; i++) {
+            Map.Entry<String, Long> next = rest.next();
+            if (list.getNamesOnly()) {
+                reply.addNames(next.getKey());
+            } else {
+                JetStreamConsumer demand = requireNonNull(find(next.getValue()));
+                page.add(demand);
+                bytes += demand.state().config().getSerializedSize();
+            }
         }
-        if (list.getNamesOnly() || page.isEmpty()) {
-            page.forEach(demand -> reply.addNames(demand.state().record().getName()));
+        if (page.isEmpty()) {
             onReply.accept(reply.build());
         } else {
             collect(page, false, reply, onReply);
@@ -255,9 +274,16 @@ public final class JetStreamConsumers {
         }
     }
 
-    private NavigableMap<String, JetStreamConsumer> of(String account, String stream) {
-        StreamName name = new StreamName(account, stream);
-        deferred.restoreStream(name);
-        return byStream.getOrDefault(name, Collections.emptyNavigableMap());
+    private NavigableMap<String, Long> of(String account, String stream) {
+        return byStream.getOrDefault(new StreamName(account, stream), Collections.emptyNavigableMap());
+    }
+
+    /** Restores the member if it is deferred. */
+    private @Nullable JetStreamConsumer find(@Nullable Long member) {
+        if (member == null) {
+            return null;
+        }
+        deferred.restoreMember(member);
+        return byId.get(member);
     }
 }
