@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
  * A repeated delivery to the same durable, group or subscription has the redelivered flag, and new messages arrive in
  * ascending order. The flag needs a cause: no delivery is lost before the first fault or without a stall, and a message that was
  * acknowledged over a stable connection is settled. In a queue group with prefetch, arriving after a later message is a cause too.
+ * So is an ack wait that expires while the leader still queues the first delivery.
  */
 public final class RedeliveredFlag implements Checker {
     /** How long an acknowledgement may be in flight, through elections and paused nodes. */
@@ -106,6 +107,8 @@ public final class RedeliveredFlag implements Checker {
                             .sorted(Comparator.comparingLong(Event::nanos))
                             .filter(event -> seen.add(event.sequence()) && event.flagged() && !recalled.contains(event))
                             .filter(event -> !hasOvertakenFirstDelivery(event, subscriptions, input))
+                            .filter(event -> subscriptions.stream()
+                                    .noneMatch(member -> mayHaveExpiredUnsent(event, member, input)))
                             .filter(event -> !isFlaggedByStall(event, subscriptions.get(0), input))
                             .forEach(event -> findings.add(new Finding(
                                     name(),
@@ -139,6 +142,22 @@ public final class RedeliveredFlag implements Checker {
                 .anyMatch(first -> first.sequence() == flagged.sequence()
                         && !first.flagged()
                         && !first.party().equals(flagged.party()));
+    }
+
+    /**
+     * A redelivery replaces a first delivery that the leader has queued for a whole ack wait. The leader sends a member's queue in sequence
+     * order. So if a later message reached the member before the earliest possible deadline, this message was not waiting in that queue.
+     */
+    private static boolean mayHaveExpiredUnsent(Event flagged, Subscription member, CheckerInput input) {
+        long assignedNanosMin = Math.max(
+                input.publishes().invokedNanosOf(flagged), member.asked().nanos());
+        long deadlineNanos = assignedNanosMin + member.ackWaitNanos();
+        return flagged.nanos() >= deadlineNanos
+                && member.deliveries().stream()
+                        .filter(later -> later.sequence() > flagged.sequence())
+                        .findFirst()
+                        .filter(later -> later.nanos() >= deadlineNanos)
+                        .isPresent();
     }
 
     /** A new leader flags what its predecessor may have sent. And an ack wait may pass while a subscriber cannot read the first delivery. */

@@ -87,18 +87,53 @@ class ClientCheckersTest {
         assertThat(checkRedeliveryThatOvertakesAt(2.5)).hasSize(1);
     }
 
+    @Test
+    void shouldAllowAFlaggedFirstDeliveryOnlyIfItMayHaveBeenQueuedForTheAckWait() {
+        assertThat(checkFlaggedFirstDelivery(0, 3.5, "member#1", 3.6))
+                .as("replaced by the redelivery")
+                .isEmpty();
+        assertThat(checkFlaggedFirstDelivery(0, 3.5, "member#2", 3.4))
+                .as("moved from a lagging member")
+                .isEmpty();
+        assertThat(checkFlaggedFirstDelivery(0, 2.9, "member#1", 3.6))
+                .as("within the ack wait")
+                .hasSize(1);
+        assertThat(checkFlaggedFirstDelivery(2, 3.5, "member#1", 4.1))
+                .as("subscribed too recently")
+                .hasSize(1);
+        assertThat(checkFlaggedFirstDelivery(0, 3.5, "member#1", 2.2))
+                .as("lost, because the next message came in time")
+                .hasSize(1);
+    }
+
+    /** Message 1 is published at 1 s, has an ack wait of 2 s, and arrives only with the flag. */
+    private static List<Finding> checkFlaggedFirstDelivery(
+            double subscribedSeconds, double flaggedSeconds, String nextReceiver, double nextSeconds) {
+        CheckerInputFixture round = roundWithTwoMembers(subscribedSeconds);
+        round.events.add(CheckerInputFixture.delivery(flaggedSeconds, "member#1", 1, 1, true));
+        round.events.add(CheckerInputFixture.delivery(nextSeconds, nextReceiver, 2, 2, false));
+        round.events.add(CheckerInputFixture.delivery(5, nextReceiver, 3, 3, false));
+        return round.checkedBy(new RedeliveredFlag());
+    }
+
     /** The message is published at 1 s, and has an ack wait of 2 s. */
     private static List<Finding> checkRedeliveryThatOvertakesAt(double seconds) {
+        CheckerInputFixture round = roundWithTwoMembers(0);
+        round.events.add(CheckerInputFixture.delivery(seconds, "member#1", 1, 1, true));
+        round.events.add(CheckerInputFixture.delivery(4, "member#2", 1, 1, false));
+        return round.checkedBy(new RedeliveredFlag());
+    }
+
+    private static CheckerInputFixture roundWithTwoMembers(double subscribedSeconds) {
         CheckerInputFixture round = new CheckerInputFixture();
         SubscriberPlan plan = new SubscriberPlan(
                 "member", CheckerInputFixture.CHANNEL, "", "pool", SubscriberPlan.Start.ALL, 32, 2, 0);
         for (int i = 1; i <= 2; i++) {
-            round.events.add(CheckerInputFixture.event(0, Phase.INVOKE, Action.SUBSCRIBE, 2000L + i, "member#" + i)
+            round.events.add(CheckerInputFixture.event(
+                            subscribedSeconds, Phase.INVOKE, Action.SUBSCRIBE, 2000L + i, "member#" + i)
                     .withNote(plan.write()));
         }
-        round.events.add(CheckerInputFixture.delivery(seconds, "member#1", 1, 1, true));
-        round.events.add(CheckerInputFixture.delivery(4, "member#2", 1, 1, false));
-        return round.checkedBy(new RedeliveredFlag());
+        return round;
     }
 
     private static List<Finding> checkMemberThatGets(int window, long first, long second, boolean isSecondFlagged) {
