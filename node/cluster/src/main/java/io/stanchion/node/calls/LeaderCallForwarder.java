@@ -224,15 +224,17 @@ public final class LeaderCallForwarder implements LeaderRpcClient {
     private @Nullable Destination followLeader(List<Runnable> finished) {
         Destination present = locator.find();
         if (!Objects.equals(present, destination)) {
+            // Acks that this leader has received are not repeated, because a NAK would count twice.
+            boolean isSamePath = present != null && present.hasPathOf(destination);
             destination = present;
-            takeBack(finished);
+            takeBack(call -> !isSamePath || !call.isAck(), finished);
         }
         return present;
     }
 
-    private void takeBack(List<Runnable> finished) {
+    private void takeBack(Predicate<PendingCall> which, List<Runnable> finished) {
         List<PendingCall> again = new ArrayList<>(refused);
-        for (PendingCall call : sent.values()) {
+        for (PendingCall call : sent.values().stream().filter(which).toList()) {
             LeaderReply reply = call.replyAtLeaderChange();
             if (reply == null) {
                 again.add(call);
@@ -244,7 +246,7 @@ public final class LeaderCallForwarder implements LeaderRpcClient {
         again.addAll(unsent);
         held.clear();
         refused.clear();
-        sent.clear();
+        sent.values().removeIf(which);
         unsent.clear();
         unsent.addAll(again);
     }

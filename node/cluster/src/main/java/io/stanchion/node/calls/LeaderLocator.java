@@ -22,7 +22,15 @@ final class LeaderLocator {
      * @param connection null for this node
      * @param isPresumed Raft does not name this node as the leader of the term. It gets only acks
      */
-    record Destination(String nodeId, long term, @Nullable MeshConnection connection, boolean isPresumed) {}
+    record Destination(String nodeId, long term, @Nullable MeshConnection connection, boolean isPresumed) {
+        /** Whether the calls that were sent to the other destination have gone the same way, to the same leader. */
+        boolean hasPathOf(@Nullable Destination other) {
+            return other != null
+                    && nodeId.equals(other.nodeId)
+                    && term == other.term
+                    && Objects.equals(connection, other.connection);
+        }
+    }
 
     LeaderLocator(LeaderCallContext context) {
         this.context = context;

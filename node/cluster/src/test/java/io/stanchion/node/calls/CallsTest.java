@@ -597,6 +597,17 @@ class CallsTest {
     }
 
     @Test
+    void shouldNotRepeatAcksWhenRaftLosesAndConfirmsTheSameLeader() {
+        c.call(ACKS);
+        c.leader = "";
+        c.call(PULL);
+        c.leader = "a";
+        pass(100);
+
+        assertThat(a.received).containsExactly(ACKS.getConsumer(), PULL.getConsumer());
+    }
+
+    @Test
     void shouldAskTheNextLeaderAboutRecallsThatWereNotAnswered() {
         c.call(LeaderRequest.newBuilder()
                 .setRecalls(RecallBarrier.newBuilder().setStream("S"))
