@@ -42,7 +42,9 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
     private long keptBytes;
     private boolean isFlushing;
     private boolean isFlushPlanned;
-    private boolean isPolled;
+
+    /** Whether the next flush ignores {@link #KEPT_BYTES_MAX}. */
+    private boolean isDue;
 
     /** The path to the current leader. */
     public interface LeaderPath {
@@ -126,6 +128,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         lock.lock();
         try {
             open.computeIfAbsent(ackInbox, AckRanges::new).delivered(last);
+            isDue = true; // the consumer gets no messages until the leader has this report
         } finally {
             lock.unlock();
         }
@@ -200,10 +203,10 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         lock.lock();
         try {
             isFlushing = false;
-            if (!open.isEmpty() && (keptBytes < KEPT_BYTES_MAX || isPolled)) {
+            if (!open.isEmpty() && (keptBytes < KEPT_BYTES_MAX || isDue)) {
                 enqueueOpen(0);
             }
-            isPolled = false;
+            isDue = false;
         } finally {
             lock.unlock();
         }
@@ -266,7 +269,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         lock.lock();
         try {
             isAnyOpen = !open.isEmpty();
-            isPolled = isAnyOpen;
+            isDue = isAnyOpen;
             isFlushing = isAnyOpen; // a flush that was dropped with its thread counts no longer
         } finally {
             lock.unlock();

@@ -254,6 +254,20 @@ class UncommittedAcksTest {
     }
 
     @Test
+    void shouldAnswerARecallAtOnceWhileOtherAcksWaitForThePoll() {
+        for (int sequence = 1; sent.size() == sequence - 1; sequence++) {
+            book.ack(INBOX, sequence, "");
+            runTasks();
+        }
+        sent.clear();
+
+        book.reportDelivered("A S C", new PrefetchBuffers.Delivered(7, 1, true, true));
+        runTasks();
+
+        assertThat(sent).flatExtracting(StanAcks::getAcksList).anyMatch(ack -> ack.getPrefetch() == 7);
+    }
+
+    @Test
     void shouldNotWaitForATaskThatWasDroppedWithItsThread() {
         book.ack(INBOX, 1, "");
         tasks.clear();
