@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import io.stanchion.gateway.core.memory.MemoryCharge;
@@ -25,6 +26,7 @@ import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.proto.stream.StreamReply;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +46,9 @@ final class ApiCall {
 
     /** A command waits for its turn as long as it would wait for a leader. Its client has timed out by then. */
     private static final long QUEUED_NANOS_MAX = TimeUnit.SECONDS.toNanos(25);
+
+    /** A prefetch buffer has stopped by then, even if it has missed its recall. */
+    private static final long RECALL_TIMEOUT_MILLIS = 1_000;
 
     private final ApiContext context;
     private final JetStreamContext service;
@@ -263,11 +268,23 @@ final class ApiCall {
     }
 
     /** Runs the next step when no prefetch buffer can deliver what was deleted from the stream in the subject. */
-    void afterRecalls(Step<LeaderReply> next) {
+    void afterRecalls(Runnable next) {
         LeaderRequest barrier = service.newRequest(login)
                 .setRecalls(RecallBarrier.newBuilder().setStream(stream()))
                 .build();
-        service.leader().call(barrier, reply -> execute(next, reply));
+        AtomicBoolean isOver = new AtomicBoolean();
+        Runnable proceed = () -> {
+            if (!isOver.getAndSet(true)) {
+                execute(Runnable::run, next);
+            }
+        };
+        Timers.Timer timeout = service.timers().schedule(RECALL_TIMEOUT_MILLIS, proceed);
+        service.leader().call(barrier, reply -> {
+            if (reply.getFailure() == LeaderReply.Failure.NONE) {
+                timeout.cancel();
+                proceed.run();
+            }
+        });
     }
 
     /** Ends the call with one JSON object that has the components of all parts. */

@@ -141,7 +141,7 @@ final class ConsumerApi {
             if (applied.getConsumer().hasError()) {
                 throw new ApiException(applied.getConsumer().getError());
             }
-            call.afterRecalls(recalled -> call.respond(SuccessJson.TRUE));
+            call.afterRecalls(() -> call.respond(SuccessJson.TRUE));
         });
     }
 }

@@ -44,7 +44,7 @@ final class MessageApi {
         long sequence = JsonFieldTypeValidator.read(call.body()).unsigned("seq");
         call.append(
                 StreamCommand.newBuilder().setDeleteMessage(sequence),
-                reply -> call.afterRecalls(recalled -> call.respond(SuccessJson.TRUE)));
+                reply -> call.afterRecalls(() -> call.respond(SuccessJson.TRUE)));
     }
 
     static void purge(ApiCall call) throws ApiException {
@@ -64,7 +64,7 @@ final class MessageApi {
             if (reply.hasResume()) {
                 purge(call, purge.setResume(reply.getResume()), purged);
             } else {
-                call.afterRecalls(recalled -> call.respond(new Purged(true, purged)));
+                call.afterRecalls(() -> call.respond(new Purged(true, purged)));
             }
         });
     }

@@ -48,7 +48,7 @@ final class StreamApi {
                 StreamCommand.newBuilder().setDelete(DeleteStreamProto.getDefaultInstance()),
                 reply -> call.afterCatalogUpdate(updated -> {
                     advise(call, Advisory.Kind.STREAM_DELETED);
-                    call.afterRecalls(recalled -> call.respond(SuccessJson.TRUE));
+                    call.afterRecalls(() -> call.respond(SuccessJson.TRUE));
                 }));
     }
 

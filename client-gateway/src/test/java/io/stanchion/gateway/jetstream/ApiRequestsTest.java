@@ -296,6 +296,21 @@ class ApiRequestsTest {
     }
 
     @Test
+    void shouldConfirmADeletionAtTheRecallTimeoutIfTheBarrierIsRefusedOrLate() {
+        for (int i = 0; i < 2; i++) {
+            js.ask("$JS.API.STREAM.PURGE.U", "");
+            js.applied(StreamReply.newBuilder());
+        }
+        js.replied(LeaderReply.newBuilder().setFailure(LeaderReply.Failure.OVERLOADED));
+        assertThat(js.answers).isEmpty();
+
+        List.copyOf(js.timers).forEach(Runnable::run);
+        assertThat(js.answers).hasSize(2);
+        js.replied(LeaderReply.newBuilder());
+        assertThat(js.answers).hasSize(2).allMatch(answer -> answer.contains("'success':true"));
+    }
+
+    @Test
     void shouldConfirmADeletionOnlyAfterTheRecallOfPrefetchedMessages() {
         js.ask("$JS.API.STREAM.DELETE.S", "");
         js.applied(StreamReply.newBuilder());
