@@ -34,6 +34,14 @@ final class InboxResolver {
         return found instanceof Peer peer ? peer.path() : found;
     }
 
+    static @Nullable String nodeOf(SubscriberSet interests, @Nullable AuthorizedRecipient recipient, String self) {
+        Object found = firstPlain(List.of(interests), recipient);
+        if (found instanceof LocalInterest) {
+            return self;
+        }
+        return found instanceof Peer peer ? peer.nodeId() : null;
+    }
+
     /** The nodes and links with a plain subscriber that receives the messages for this recipient. */
     static long countNodes(SubscriberSet interests, @Nullable AuthorizedRecipient recipient) {
         Set<Peer> peers = new HashSet<>();

@@ -356,16 +356,12 @@ public final class Router implements MessageBus {
     }
 
     /**
-     * The ID of the node whose client subscribes to this literal subject; null if there is none.
+     * The ID of the node whose client subscribes to this literal subject, and receives the messages for this recipient; null if there is none.
      *
      * @param self the ID of this node
      */
-    public @Nullable String nodeOf(Subject subject, String self) {
-        SubscriberSet interests = trie().exactly(subject);
-        if (interests.plain().size() > 0) {
-            return self;
-        }
-        return interests.peers().length > 0 ? interests.peers()[0].nodeId() : null;
+    public @Nullable String nodeOf(Subject subject, @Nullable AuthorizedRecipient recipient, String self) {
+        return InboxResolver.nodeOf(trie().exactly(subject), recipient, self);
     }
 
     /**

@@ -351,7 +351,7 @@ class LinkForwardingTest {
         hub.join("inbox", null, 0).subscribe("inbox");
 
         assertThat(router.destination(INBOX, null)).isNotSameAs(first);
-        assertThat(router.nodeOf(INBOX, "a")).isNull();
+        assertThat(router.nodeOf(INBOX, null, "a")).isNull();
         assertThat(hub.link.hasAnnounced(INBOX)).isTrue();
         assertThat(leaf("").subscribe("*").link.hasAnnounced(INBOX)).isFalse();
     }

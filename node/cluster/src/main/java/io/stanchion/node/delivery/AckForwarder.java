@@ -145,7 +145,7 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
         if (router.isOnSeveralNodes(subject)) {
             return null; // one of the subscribers may be another user
         }
-        String gateway = router.nodeOf(subject, nodeId);
+        String gateway = router.nodeOf(subject, target.recipient(), nodeId);
         return gateway == null || gateway.equals(nodeId) || peers.connected().contains(gateway) ? gateway : null;
     }
 

@@ -2,6 +2,8 @@ package io.stanchion.node.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.node.calls.LeaderCallContext;
@@ -9,6 +11,8 @@ import io.stanchion.node.calls.LeaderCallEndpoint;
 import io.stanchion.node.calls.LeaderCallTransport;
 import io.stanchion.node.peer.MeshConnection;
 import io.stanchion.node.peer.MeshFrameSender;
+import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.jetstream.StanAcks;
@@ -64,6 +68,7 @@ class AckForwarderTest implements MeshFrameSender, LeaderCallTransport {
 
     @Test
     void shouldTellTheLeaderHowFarAClosedBufferHasDelivered() {
+        router.subscribe(Subject.of("inbox"), null, SubscriptionScope.CLUSTER, message -> true);
         MeshFrame.Builder frame = MeshFrame.newBuilder();
         PrefetchFrame.Builder buffer = frame.getPrefetchBuilder()
                 .setNumber(5)
@@ -86,6 +91,17 @@ class AckForwarderTest implements MeshFrameSender, LeaderCallTransport {
                         .setDeliveredUntil(7)
                         .setPrefetchEnded(true)
                         .build());
+    }
+
+    @Test
+    void shouldOpenNoBufferOnANodeWhereOnlyAnotherUserListens() {
+        router.subscribe(Subject.of("inbox"), null, SubscriptionScope.CLUSTER, message -> true);
+        AuthorizedRecipient ann = AuthorizedRecipient.ofJetStream(new Login("ann", true), true);
+
+        assertThat(forwarder.prefetchNode(new Prefetcher.Target(1, "", "inbox", ann, ACK_INBOX, 1)))
+                .isNull();
+        assertThat(forwarder.prefetchNode(new Prefetcher.Target(1, "", "inbox", null, ACK_INBOX, 1)))
+                .isEqualTo("a");
     }
 
     @Test

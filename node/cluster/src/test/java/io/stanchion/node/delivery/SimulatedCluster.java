@@ -419,7 +419,9 @@ final class SimulatedCluster implements DeliveryGateways {
     @Override
     public @Nullable String prefetchNode(Prefetcher.Target target) {
         Subject subject = Subject.of(target.inbox());
-        return leader.router.isOnSeveralNodes(subject) ? null : leader.router.nodeOf(subject, leader.id);
+        return leader.router.isOnSeveralNodes(subject)
+                ? null
+                : leader.router.nodeOf(subject, target.recipient(), leader.id);
     }
 
     @Override

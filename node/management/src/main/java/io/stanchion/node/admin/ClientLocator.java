@@ -24,7 +24,7 @@ public record ClientLocator(String nodeId, AccountBuses clients) {
         if (!(clients.to(clientId).bus() instanceof Router router)) {
             return UNKNOWN;
         }
-        String node = inbox.isEmpty() ? null : router.nodeOf(Subject.of(inbox), nodeId);
+        String node = inbox.isEmpty() ? null : router.nodeOf(Subject.of(inbox), null, nodeId);
         return node == null ? "" : node;
     }
 
