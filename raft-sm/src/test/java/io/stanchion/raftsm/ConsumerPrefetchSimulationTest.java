@@ -18,7 +18,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/** One subscriber with a window of one. Frames and acks are delayed, acks and reports get lost, messages are deleted, and leaders change. */
+/** One subscriber with a window of one. Frames and acks are delayed or stale, acks, reports and gateways get lost, messages are deleted, and leaders change. */
 final class ConsumerPrefetchSimulationTest {
     private static final long MILLIS = 1_000_000L;
     private static final int STEPS = 20_000;
@@ -35,6 +35,9 @@ final class ConsumerPrefetchSimulationTest {
 
     /** The messages whose deletion a client has seen confirmed. */
     private final Set<Long> deleted = new HashSet<>();
+
+    /** A stale ack settles its message if the message is delivered first. */
+    private final Set<Long> staleAcks = new HashSet<>();
 
     private SplittableRandom random;
     private StreamLog log;
@@ -90,7 +93,7 @@ final class ConsumerPrefetchSimulationTest {
 
     private void injectFault() {
         long near = highest + random.nextInt(1, 8);
-        switch (random.nextInt(9)) {
+        switch (random.nextInt(12)) {
             case 0 -> elect();
             case 1 -> atClient.clear();
             case 2, 7 -> loseAcks();
@@ -103,6 +106,8 @@ final class ConsumerPrefetchSimulationTest {
                         0,
                         near);
             case 6 -> configure();
+            case 8 -> loseGateway();
+            case 9, 10 -> sendStaleAck(near + random.nextInt(64));
             default -> log.nowNanos += random.nextInt(1_500) * MILLIS;
         }
     }
@@ -114,6 +119,42 @@ final class ConsumerPrefetchSimulationTest {
         acknowledge();
         atClient.clear();
         toLeader.clear();
+    }
+
+    /** The client keeps its message, and acknowledges it through another node. The gateway may have been the leader. */
+    private void loseGateway() {
+        runFrames(toNode.size());
+        for (int i = random.nextInt(12); i > 0; i--) {
+            acknowledge();
+        }
+        toLeader.clear();
+        uncommitted.clear();
+        leader.answersRecalls = false;
+        if (leader.buffer != null) {
+            leader.buffer.clear();
+        }
+        if (random.nextBoolean()) {
+            elect();
+        }
+    }
+
+    /** From a worker of a deleted consumer. Before its first buffer, a leader takes any ack for one of its predecessor's deliveries. */
+    private void sendStaleAck(long sequence) {
+        if (leader.buffer == null) {
+            return;
+        }
+        ConsumerRequest.Builder request =
+                ConsumerRequest.newBuilder().setPrefetch(1).setDeliveredUntil(sequence + 1);
+        if (random.nextBoolean()) {
+            staleAcks.add(sequence);
+            request.addAcked(sequence).addAcked(0);
+        } else {
+            request.addAcksBuilder()
+                    .setStreamSeq(sequence)
+                    .setKind(random.nextBoolean() ? ConsumerAck.Kind.NAK : ConsumerAck.Kind.PROGRESS);
+        }
+        leader.request("C", request, reply -> {});
+        runFrames(toNode.size());
     }
 
     /** The node drops the buffer and the frames of the old leader, and repeats its acks. */
@@ -173,15 +214,23 @@ final class ConsumerPrefetchSimulationTest {
         consumerSequence = sent.consumerSequence();
         highest = Math.max(highest, sent.sequence());
         atClient.add(sent.sequence());
+        if (staleAcks.remove(sent.sequence())) {
+            owed.remove(sent.sequence());
+        }
     }
 
     private void acknowledge() {
         Long sequence = atClient.poll();
         if (sequence != null) {
             owed.remove(sequence);
-            toLeader.add(
-                    ConsumerRequest.newBuilder().addAcked(sequence).addAcked(0).build());
-            releasedByNode += leader.buffer != null && leader.buffer.acknowledge(sequence) ? 1 : 0;
+            ConsumerRequest.Builder request =
+                    ConsumerRequest.newBuilder().addAcked(sequence).addAcked(0);
+            boolean isThroughAnotherNode = random.nextInt(STEPS_PER_FAULT) == 0;
+            if (!isThroughAnotherNode && leader.buffer != null && leader.buffer.acknowledge(sequence)) {
+                releasedByNode++;
+                request.setPrefetch(leader.bufferNumber).setDeliveredUntil(leader.buffer.lastDelivered());
+            }
+            toLeader.add(request.build());
         }
     }
 

@@ -17,6 +17,8 @@ final class ConsumerPrefetchTest extends JetStreamConsumerFixture {
     private final ConsumerConfig.Builder config =
             explicit().setDeliverSubject("d").setMaxAckPending(1).setAckWaitNanos(30_000 * MILLIS);
 
+    private long releasedByNode;
+
     @BeforeEach
     void readQuickly() {
         createStream(StreamConfig.Retention.LIMITS);
@@ -39,12 +41,20 @@ final class ConsumerPrefetchTest extends JetStreamConsumerFixture {
     private void ackAtNode(int from, int until) {
         for (int i = from; i <= until; i++) {
             assertThat(leader.buffer.acknowledge(i)).isTrue();
+            releasedByNode = i + 1;
             assertThat(after(0)).containsExactly(first(i + 1));
         }
     }
 
     private void ackAtLeader(long from, long until) {
-        leader.request("C", ConsumerRequest.newBuilder().addAcked(from).addAcked(until - from), reply -> {});
+        leader.request(
+                "C",
+                ConsumerRequest.newBuilder()
+                        .addAcked(from)
+                        .addAcked(until - from)
+                        .setPrefetch(leader.bufferNumber)
+                        .setDeliveredUntil(releasedByNode),
+                reply -> {});
     }
 
     @Test
@@ -106,6 +116,60 @@ final class ConsumerPrefetchTest extends JetStreamConsumerFixture {
 
         assertThat(after(999)).isEmpty();
         assertThat(after(1)).containsExactly("d 21 x2 #" + (21 + buffered) + " +179");
+    }
+
+    @Test
+    void shouldIgnoreAcksOfMessagesThatTheBufferHasNotDelivered() {
+        ack(30);
+        ack(ConsumerAck.Kind.PROGRESS, 31, 0);
+        ack(ConsumerAck.Kind.NAK, 32, 0);
+
+        assertThat(after(0)).isEmpty();
+        assertThat(counters(leader.info("C"))).isEqualTo("delivered 20/20 floor 19/19 unacknowledged 1 pending 180");
+    }
+
+    @Test
+    void shouldApplyAnAckThatOvertakesTheReportThroughAnotherNode() {
+        ackAtNode(20, 22);
+        ack(23);
+
+        assertThat(after(0)).containsExactly(first(24));
+    }
+
+    @Test
+    void shouldSettleTheMessagesBeforeAReportedDeliveryIfTheirAcksAreLost() {
+        ackAtNode(20, 30);
+        after(50);
+
+        assertThat(counters(leader.info("C"))).isEqualTo("delivered 31/31 floor 30/30 unacknowledged 1 pending 169");
+    }
+
+    @Test
+    void shouldRepeatOneMessageAtATimeIfTheNodeFailsWithItsAcks() {
+        ackAtNode(20, 24);
+        leader.answersRecalls = false;
+        ack(25);
+        assertThat(after(1_000)).isEmpty();
+        log.nowNanos += 30_000 * MILLIS;
+
+        assertRepeatedOneByOne(20, 25);
+    }
+
+    @Test
+    void shouldRepeatOneMessageAtATimeIfTheLeaderFailsWithTheAcks() {
+        commit();
+        ackAtNode(20, 24);
+        failOver();
+        ack(25);
+
+        assertRepeatedOneByOne(20, 24);
+    }
+
+    private void assertRepeatedOneByOne(int from, int until) {
+        for (int i = from; i <= until; i++) {
+            assertThat(after(0)).singleElement().asString().startsWith("d " + i + " x2 ");
+            ack(i);
+        }
     }
 
     @Test

@@ -68,6 +68,7 @@ public final class JetStreamLeader implements JetStreamSink {
     @Nullable
     PrefetchBuffer<Sent> buffer;
 
+    long bufferNumber;
     boolean answersRecalls = true;
 
     /** Takes messages and the frames of buffers to the node of the clients, in order. */
@@ -82,6 +83,7 @@ public final class JetStreamLeader implements JetStreamSink {
     private final Set<Long> scheduled = new LinkedHashSet<>();
     private final Map<Long, Long> timers = new TreeMap<>();
     private final Map<Long, BooleanSupplier> watches = new TreeMap<>();
+    private int openedBuffers;
     private List<Runnable> awaitingReport = new ArrayList<>();
 
     /**
@@ -411,8 +413,17 @@ public final class JetStreamLeader implements JetStreamSink {
             clients.accept(sent);
             return true;
         });
-        mesh.execute(() -> buffer = opened);
+        long number = log.term << Integer.SIZE | ++openedBuffers;
+        mesh.execute(() -> {
+            buffer = opened;
+            bufferNumber = number;
+        });
         return new BufferHandle() {
+            @Override
+            public long number() {
+                return number;
+            }
+
             @Override
             public boolean tryAdd(OutgoingMessage message) {
                 Sent sent = toSent(destination, message);

@@ -144,9 +144,15 @@ final class AckBatch {
         }
     }
 
-    /** See {@link PrefetchedDeliveries#releaseNext}. */
+    /** Delivers the prefetched message that has waited for this ack. Returns whether the batch may wait some milliseconds. */
     boolean releaseNext(long acknowledged) {
-        return isPermitted && context.prefetched().releaseNext(bufferKey, acknowledged);
+        PrefetchedDeliveries.Release release =
+                isPermitted ? context.prefetched().releaseNext(bufferKey, acknowledged) : null;
+        if (release == null) {
+            return false;
+        }
+        request.setPrefetch(release.bufferNumber()).setDeliveredUntil(release.sequence());
+        return !release.isLow();
     }
 
     void addPlain(long sequence) {

@@ -97,6 +97,8 @@ class ConsumerRequestsTest {
             assertThat(js.resources.hasDelayedAcks()).isFalse();
             assertThat(requests()).hasSize(1);
             assertThat(requests().get(0).getAckedList()).containsExactly(1L, 1L);
+            assertThat(requests().get(0).getPrefetch()).isEqualTo(7);
+            assertThat(requests().get(0).getDeliveredUntil()).isEqualTo(3);
 
             ack("C", 3, INBOX, "");
             loop.runPendingTasks();

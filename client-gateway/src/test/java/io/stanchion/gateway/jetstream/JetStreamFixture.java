@@ -15,6 +15,7 @@ import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.gateway.service.LeaderRpcClient;
+import io.stanchion.gateway.service.PrefetchedDeliveries;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.memory.MemoryPlan;
@@ -74,7 +75,9 @@ final class JetStreamFixture implements StreamLog, LeaderRpcClient {
                 router,
                 this,
                 this,
-                (bufferKey, acknowledged) -> prefetched.remove(bufferKey + " " + acknowledged),
+                (bufferKey, acknowledged) -> prefetched.remove(bufferKey + " " + acknowledged)
+                        ? new PrefetchedDeliveries.Release(7, acknowledged + 1, false)
+                        : null,
                 (delayMillis, task) -> {
                     timers.add(task);
                     return () -> timers.remove(task);

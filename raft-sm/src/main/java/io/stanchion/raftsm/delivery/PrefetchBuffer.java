@@ -53,13 +53,15 @@ public final class PrefetchBuffer<M> {
 
     /**
      * Delivers all buffered messages up to this sequence, as the leader requests. They are lost if the inbox has no
-     * listener.
+     * listener. A lost message does not count as delivered, but takes its place in the window, because the leader redelivers it.
      */
     public void deliverUntil(long sequence) {
         while (!messages.isEmpty() && messages.element().sequence <= sequence) {
             Prefetched<M> next = messages.remove();
-            boolean unused = subscriber.test(next.message);
-            onDelivered(next.sequence);
+            if (subscriber.test(next.message)) {
+                lastDelivered = next.sequence;
+            }
+            addPending(next.sequence);
         }
     }
 
@@ -73,12 +75,12 @@ public final class PrefetchBuffer<M> {
             return false; // the leader will find out where the subscriber is
         }
         messages.remove();
-        onDelivered(next.sequence);
+        lastDelivered = next.sequence;
+        addPending(next.sequence);
         return true;
     }
 
-    private void onDelivered(long sequence) {
-        lastDelivered = sequence;
+    private void addPending(long sequence) {
         pending.add(sequence);
         if (pending.size() > window) {
             pending.pollFirst(); // the leader respects the window, so it knows that this message is settled
@@ -98,6 +100,10 @@ public final class PrefetchBuffer<M> {
     public void clear() {
         messages.clear();
         last = lastDelivered;
+    }
+
+    public long lastAdded() {
+        return last;
     }
 
     /** The last delivered sequence. */

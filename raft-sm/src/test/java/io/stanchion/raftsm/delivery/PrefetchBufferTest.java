@@ -65,6 +65,7 @@ class PrefetchBufferTest {
         fill(1, 3);
         isThere = false;
         prefetch.deliverUntil(1);
+        assertThat(prefetch.lastDelivered()).isZero();
         isThere = true;
         prefetch.deliverUntil(2);
 

@@ -27,7 +27,7 @@ final class JetStreamPrefetch implements JetStreamSink.BufferHandle {
     private final @Nullable Object path;
 
     private Prefetcher.@Nullable Buffer buffer;
-    private boolean isUsed;
+    private long lastAdded;
 
     JetStreamPrefetch(
             SendLoop loop,
@@ -66,6 +66,11 @@ final class JetStreamPrefetch implements JetStreamSink.BufferHandle {
     }
 
     @Override
+    public long number() {
+        return buffer().number();
+    }
+
+    @Override
     public boolean tryAdd(OutgoingMessage message) {
         if (!buffer().mayAdd()) {
             return false;
@@ -73,7 +78,7 @@ final class JetStreamPrefetch implements JetStreamSink.BufferHandle {
         byte[] content = new byte[JetStreamPageFormat.LENGTHS_BYTES + message.size()];
         JetStreamEncoder.encode(message, content, 0);
         buffer().add(message.sequence(), UnsafeByteOperations.unsafeWrap(content));
-        isUsed = true;
+        lastAdded = message.sequence();
         return true;
     }
 
@@ -83,6 +88,7 @@ final class JetStreamPrefetch implements JetStreamSink.BufferHandle {
             return false;
         }
         buffer().send(0, sequence);
+        buffer().requireReceived(lastAdded); // a delivery after a gap would settle the missing messages
         onDelivered(sequence);
         return true;
     }
@@ -95,7 +101,7 @@ final class JetStreamPrefetch implements JetStreamSink.BufferHandle {
 
     @Override
     public void close() {
-        if (isUsed) {
+        if (lastAdded > 0) {
             recalls.add(this, to.account(), consumer.stream());
             buffer().close();
         }

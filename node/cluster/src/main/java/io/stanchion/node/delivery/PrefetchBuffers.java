@@ -130,8 +130,10 @@ final class PrefetchBuffers implements PrefetchedDeliveries {
         entry.heardNanos = nanoTime.getAsLong();
         entry.lock.lock();
         try {
-            for (PrefetchedMessage message : frame.getMessagesList()) {
-                entry.buffer.add(message.getSequence(), message.getContent());
+            if (frame.getPrevious() <= entry.buffer.lastAdded()) {
+                for (PrefetchedMessage message : frame.getMessagesList()) {
+                    entry.buffer.add(message.getSequence(), message.getContent());
+                }
             }
             entry.buffer.dropBelow(frame.getEnd() ? Long.MAX_VALUE : frame.getFirst());
             entry.buffer.deliverUntil(frame.getDeliverUntil());
@@ -173,9 +175,9 @@ final class PrefetchBuffers implements PrefetchedDeliveries {
     }
 
     @Override
-    public boolean releaseNext(String bufferKey, long acknowledged) {
+    public @Nullable Release releaseNext(String bufferKey, long acknowledged) {
         Delivered delivered = acknowledge(bufferKey, acknowledged);
-        return delivered != null && !delivered.isLow();
+        return delivered == null ? null : new Release(delivered.bufferNumber(), delivered.until(), delivered.isLow());
     }
 
     /** Drops the buffers that earlier leaders have filled. */

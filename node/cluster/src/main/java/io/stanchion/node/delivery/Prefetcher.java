@@ -147,6 +147,15 @@ final class Prefetcher {
             this.listener = listener;
         }
 
+        long number() {
+            return frame.getNumber();
+        }
+
+        /** The gateway ignores the messages of later frames unless it has received this message. */
+        void requireReceived(long sequence) {
+            frame.setPrevious(sequence);
+        }
+
         /** Whether the buffer may take another frame. */
         boolean mayGrow() {
             return hasRoom(user);

@@ -62,7 +62,7 @@ final class JetStreamMemoryCostTest {
             leader.router,
             null,
             (request, onReply) -> {},
-            (bufferKey, acknowledged) -> false,
+            (bufferKey, acknowledged) -> null,
             (delayMillis, task) -> () -> {},
             JetStreamSettings::getDefaultInstance,
             ClusterInfo::getDefaultInstance,

@@ -14,6 +14,7 @@ import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.service.PrefetchedDeliveries.Release;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.peer.PrefetchFrame;
@@ -85,8 +86,8 @@ class PrefetchBuffersTest {
         }
         prefetchBuffers.onFrame(frame.build());
 
-        assertThat(prefetchBuffers.releaseNext(ACKS, 1)).isTrue();
-        assertThat(prefetchBuffers.releaseNext(ACKS, 2)).as("a refill is due").isFalse();
+        assertThat(prefetchBuffers.releaseNext(ACKS, 1)).isEqualTo(new Release(7, 2, false));
+        assertThat(prefetchBuffers.releaseNext(ACKS, 2)).as("a refill is due").isEqualTo(new Release(7, 3, true));
         assertThat(received).containsExactly("ack@s", "ack@s", "ack@s");
     }
 
@@ -227,6 +228,17 @@ class PrefetchBuffersTest {
         public void forward(MessagePage page) {
             page.forEach(message -> forward(message, List.of(), IngressOrigin.LOCAL));
         }
+    }
+
+    @Test
+    void shouldTakeNoMessagesAfterALostFrame() {
+        subscribe(home);
+        prefetchBuffers.onFrame(frame(7, 1, 1).build());
+        prefetchBuffers.onFrame(frame(7, 1, 2).setPrevious(1).build());
+        prefetchBuffers.onFrame(frame(7, 2, 4).setPrevious(3).build());
+
+        assertThat(prefetchBuffers.acknowledge(ACKS, 2)).isNull();
+        assertThat(received).containsExactly("m1", "m2");
     }
 
     @Test

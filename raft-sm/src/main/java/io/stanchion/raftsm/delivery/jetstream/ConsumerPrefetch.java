@@ -5,8 +5,10 @@ import io.stanchion.raftsm.delivery.PrefetchBuffer;
 import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariants: the buffered messages are the next matches, and carry the next consumer sequences, which are reserved. So nothing else is
  * delivered while a buffer {@link #isActive is active}. A buffered message becomes pending when the leader learns of its delivery.
+ * Only a report of the buffer's node proves a delivery. An ack does not: it may be meant for a deleted consumer with the same name.
  */
 final class ConsumerPrefetch {
     /** A buffer opens after this many deliveries without a pause, and is recalled at the next pause. */
@@ -32,12 +35,21 @@ final class ConsumerPrefetch {
     /** When a pause begins, or the recall times out. */
     private long deadlineNanos;
 
+    /** The number of the latest buffer; 0 before the first one. */
+    private long latestNumber;
+
+    /** The last delivery that the node of that buffer has reported. */
+    private long reportedUntil;
+
     private static final class OpenBuffer {
         final JetStreamSink.BufferHandle handle;
         final PushBinding push;
 
         /** The stream sequences that are not known to be delivered, ascending. */
         final Deque<Long> held = new ArrayDeque<>();
+
+        /** The last message that the leader has released. Each later one is released by the ack of its predecessor. */
+        long released;
 
         boolean isRecalled;
 
@@ -90,7 +102,8 @@ final class ConsumerPrefetch {
             sender.readAhead(buffer.held, buffer.handle);
         }
         if (isReady && !buffer.held.isEmpty() && buffer.handle.tryRelease(buffer.held.element())) {
-            onDelivered(buffer, buffer.held.element(), nowNanos);
+            buffer.released = buffer.held.element();
+            onDelivered(buffer, buffer.released, nowNanos);
         } else {
             recall(nowNanos);
         }
@@ -105,7 +118,11 @@ final class ConsumerPrefetch {
         quickDeliveries = 0;
         if (parts.receivers() instanceof PushBinding push && sender.mayReadAhead()) {
             JetStreamSink.BufferHandle handle = sink.tryOpenBuffer(state, push.destination());
-            return handle == null ? null : new OpenBuffer(handle, push);
+            if (handle != null) {
+                latestNumber = handle.number();
+                reportedUntil = 0;
+                return new OpenBuffer(handle, push);
+            }
         }
         return null;
     }
@@ -122,16 +139,45 @@ final class ConsumerPrefetch {
                 && parts.redeliveries().waitNanos(0) > PAUSE_NANOS;
     }
 
-    /** Called before acks of any kind are applied, with their greatest sequence. An ack of a buffered message proves its delivery. */
-    void onAck(long sequence, long nowNanos) {
-        if (open != null && open.held.contains(sequence)) {
-            onDelivered(open, sequence, nowNanos);
-        } else if (sequence > member.position()) {
-            abandon(nowNanos); // an ack for an earlier leader may move the position
+    /**
+     * A node has delivered a message from its buffer. So the messages before it are acknowledged, even if those acks were lost. The message itself
+     * stays held, so that the next turn refills the buffer.
+     *
+     * @return whether this has settled messages
+     */
+    boolean onReport(long number, long deliveredUntil, long nowNanos) {
+        if (number != latestNumber || deliveredUntil <= reportedUntil) {
+            return false;
         }
+        reportedUntil = deliveredUntil;
+        OpenBuffer buffer = open;
+        // A buffer does not check who owns a durable of NATS Streaming.
+        if (buffer == null || deliveredUntil <= buffer.released || member.isShared()) {
+            return false;
+        }
+        onDelivered(buffer, deliveredUntil - 1, nowNanos);
+        parts.acks().apply(SequenceRanges.of(buffer.released, deliveredUntil - 1), List.of(), nowNanos);
+        return true;
     }
 
-    /** The node has answered a recall. */
+    /** Whether only the node of the open buffer knows if the messages up to this sequence were delivered. */
+    boolean isInDoubt(long sequence) {
+        return open != null && !open.held.isEmpty() && sequence > Math.max(reportedUntil, member.position());
+    }
+
+    /**
+     * Called before acks of any kind are applied, with their greatest sequence. Returns the sequence up to which they may prove deliveries.
+     * The first buffer opens only after all messages that an earlier leader may have delivered.
+     */
+    long onAck(long sequence, long nowNanos) {
+        long proven = latestNumber == 0 ? sequence : Math.min(sequence, reportedUntil);
+        if (open != null) {
+            onDelivered(open, proven, nowNanos);
+        }
+        return proven;
+    }
+
+    /** The node has answered a recall. Called after {@link #onReport}. */
     void onEnded(JetStreamSink.BufferHandle handle, long deliveredUntil, long nowNanos) {
         OpenBuffer buffer = open;
         if (buffer != null && buffer.handle.equals(handle)) {
@@ -157,9 +203,7 @@ final class ConsumerPrefetch {
         if (nowNanos >= deadlineNanos || parts.redeliveries().firstDue() != null || !areAllMatches(buffer.held)) {
             recall(nowNanos);
         }
-        // The answer may overtake the acks that have released its messages.
-        boolean isSettled = buffer.held.isEmpty() && member.pending().size() <= 1;
-        if (buffer.isRecalled && (isSettled || nowNanos >= deadlineNanos)) {
+        if (buffer.isRecalled && (buffer.held.isEmpty() || nowNanos >= deadlineNanos)) {
             abandon(nowNanos);
         }
     }
@@ -187,6 +231,7 @@ final class ConsumerPrefetch {
         OpenBuffer buffer = open;
         open = null;
         if (buffer != null) {
+            onDelivered(buffer, reportedUntil, nowNanos);
             buffer.held.forEach(sender::onMaybeDeliveredFromBuffer);
             member.markChanged();
         }

@@ -19,6 +19,7 @@ import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.StreamChange;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
@@ -35,6 +36,9 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     /** The gateways give up on a query after some seconds, and may send further ones. So the oldest is dropped. */
     private static final int AWAITING_MAX = 1_024;
+
+    /** Further requests do not wait for a recall, so their acks of buffered messages are ignored. */
+    private static final int DEFERRED_ACKS_MAX = 16;
 
     private final PullMember member;
     private final JetStreamSink sink;
@@ -55,6 +59,9 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     /** Queries that wait for the count of the cursor. */
     private Deque<Runnable> awaitingCount = new ArrayDeque<>(0);
+
+    /** Requests with acks that wait for the end of a recall. */
+    private final List<Runnable> deferredAcks = new ArrayList<>();
 
     /** The information before the first delivery; null until it is known, and under a later leader. */
     private @Nullable ConsumerInfo asCreated;
@@ -196,6 +203,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         cursor.close();
         receivers.close();
         awaitingCount.forEach(Runnable::run);
+        retryDeferredAcks();
         advisories.publish(Advisory.Kind.CONSUMER_DELETED);
         member.leave();
         sink.cancel(member.id());
@@ -211,12 +219,36 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         return sender.hasAcks();
     }
 
+    void onBufferReport(long number, long deliveredUntil) {
+        long now = logNanos.getAsLong();
+        if (prefetch.onReport(number, deliveredUntil, now)) {
+            acknowledgedNanos = now;
+            unacknowledgedSinceNanos = now;
+        }
+    }
+
+    /** An ack of a buffered message is stale, or has overtaken the report through another node. A recall tells which. */
+    boolean tryDeferAcks(long lastSequence, Runnable retry) {
+        if (!prefetch.isInDoubt(lastSequence) || deferredAcks.size() == DEFERRED_ACKS_MAX) {
+            return false;
+        }
+        deferredAcks.add(retry);
+        prefetch.recall(logNanos.getAsLong());
+        onChanged();
+        return true;
+    }
+
+    private void retryDeferredAcks() {
+        List<Runnable> retries = List.copyOf(deferredAcks);
+        deferredAcks.clear();
+        retries.forEach(Runnable::run);
+    }
+
     /** Returns the sequence up to which the acks have taken effect. */
     long acknowledge(SequenceRanges acked, List<ConsumerAck> others) {
         long now = logNanos.getAsLong();
         long last = Acknowledgements.lastOf(acked, others);
-        prefetch.onAck(last, now);
-        if (member.inferDelivered(last)) {
+        if (member.inferDelivered(prefetch.onAck(last, now))) {
             cursor.verifyPending();
             cursor.requireCount(); // at once, because the filter may change
         }
@@ -364,6 +396,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     }
 
     void onBufferEnded(JetStreamSink.BufferHandle buffer, long deliveredUntil) {
+        onBufferReport(buffer.number(), deliveredUntil);
         prefetch.onEnded(buffer, deliveredUntil, logNanos.getAsLong());
         onChanged();
     }
@@ -371,6 +404,9 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     void onTimer() {
         long now = touch();
         prefetch.check(now);
+        if (!prefetch.isActive()) {
+            retryDeferredAcks();
+        }
         redeliveries.expire(now);
         if (now >= receivers.nextTimer()) {
             receivers.onTimer(now);
@@ -401,6 +437,10 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         prefetch.check(now);
         if (!awaitingCount.isEmpty() && !prefetch.isActive()) {
             answerQueries();
+        }
+        if (!deferredAcks.isEmpty() && !prefetch.isActive()) {
+            sink.armTimer(member.id(), 0); // not at once: the caller may be the dispatcher
+            return;
         }
         boolean isPaced = pacer.waitUntilNanos() > now;
         if (receivers.mayBeReady() && !isPaced && !prefetch.isRecalled()) {

@@ -193,7 +193,7 @@ public final class JetStreamConsumers {
     /**
      * Handles what the clients of a gateway have sent.
      *
-     * @param onReply called once: at the end of a pull, and otherwise at once. The reply to acks must wait until the next report is in the log
+     * @param onReply called once: at the end of a pull, after a recall that acks wait for, or at once. The reply to acks must wait until the next report is in the log
      */
     public void onRequest(String account, ConsumerRequest request, Consumer<ConsumerReply> onReply) {
         JetStreamConsumer demand = find(of(account, request.getStream()).get(request.getConsumer()));
@@ -210,7 +210,13 @@ public final class JetStreamConsumers {
         }
         long until = 0;
         if (hasAcks && SequenceRanges.checkPairs(request.getAckedList()).isEmpty()) {
-            until = demand.acknowledge(SequenceRanges.fromPairs(request.getAckedList()), request.getAcksList());
+            SequenceRanges acked = SequenceRanges.fromPairs(request.getAckedList());
+            demand.onBufferReport(request.getPrefetch(), request.getDeliveredUntil());
+            long last = Acknowledgements.lastOf(acked, request.getAcksList());
+            if (demand.tryDeferAcks(last, () -> onRequest(account, request, onReply))) {
+                return;
+            }
+            until = demand.acknowledge(acked, request.getAcksList());
         }
         if (!request.getFlowControl().isEmpty()) {
             demand.onFlowControl(request.getFlowControl());

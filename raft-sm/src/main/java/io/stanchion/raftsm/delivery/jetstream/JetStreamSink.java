@@ -80,6 +80,9 @@ public interface JetStreamSink {
 
     /** The leader's end of a prefetch buffer. */
     interface BufferHandle {
+        /** Identifies the buffer among those of all terms. Never 0. */
+        long number();
+
         /** Adds a message to the next release. Returns false if there is no room. */
         boolean tryAdd(OutgoingMessage message);
 

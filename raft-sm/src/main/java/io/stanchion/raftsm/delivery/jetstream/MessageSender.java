@@ -120,9 +120,17 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     @Nullable
     Range nextDue() {
         Range first = parts.redeliveries.firstDue();
+        if (first != null && isOneAtATime()) {
+            first = first.first() == member.pending().first() ? first.part(first.first(), first.first()) : null;
+        }
         return first == null || member.rangeLimits().maySplit() || parts.redeliveries.nextDeadline() == Long.MAX_VALUE
                 ? first
                 : null;
+    }
+
+    /** Several messages are pending in spite of a window of one if acks were lost with a prefetch buffer. Each waits for the ones before it. */
+    private boolean isOneAtATime() {
+        return config.getMaxAckPending() == 1 && parts.receivers instanceof PushBinding && !member.isShared();
     }
 
     /** Whether a new message is known, and may be delivered. */
