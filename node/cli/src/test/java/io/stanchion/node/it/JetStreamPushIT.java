@@ -36,7 +36,7 @@ class JetStreamPushIT {
         js.store(Stream.generate(() -> "s.a").limit(115).toArray(String[]::new));
         js.createConsumer(PUSH, NO_REDELIVERY, "'max_ack_pending':1");
         JetStreamInbox inbox = js.subscribe("d.1");
-        for (int sequence = 1; sequence <= 120; sequence++) {
+        for (int sequence = 1; sequence < 120; sequence++) {
             JetStreamFrame delivery = inbox.next().isDelivery(sequence, 1);
             if (sequence == 60) {
                 js.send(delivery.reply(), null, "-NAK");
@@ -46,6 +46,7 @@ class JetStreamPushIT {
             }
             js.send(delivery.reply(), null, "+ACK");
         }
+        js.ack(inbox.next().isDelivery(120, 1), "+ACK"); // nats-server answers a query ahead of earlier acks
         js.assertAckFloor(121, 120);
     }
 
