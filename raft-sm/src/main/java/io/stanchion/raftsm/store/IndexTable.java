@@ -82,7 +82,8 @@ final class IndexTable implements IndexStore {
             }
         }
         for (long space : writes.droppedSpaces()) {
-            batch.deleteRange(
+            RangeDeletes.add(
+                    batch,
                     family,
                     IndexKey.startOf(space).bytes(),
                     IndexKey.startOf(space + 1).bytes());

@@ -70,7 +70,7 @@ final class Trimmer {
     }
 
     private void deleteRange(byte[] from, byte[] to, WriteBatch batch) throws RocksDBException {
-        batch.deleteRange(database.messages(), from, to);
-        batch.deleteRange(database.blobs(), from, to);
+        RangeDeletes.add(batch, database.messages(), from, to);
+        batch.deleteRange(database.blobs(), from, to); // blobs are only read forwards
     }
 }
