@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 final class Accounts {
     static final String BYSTANDER = "bystander";
 
-    private static final int ATTACKERS = 32;
+    private static final int ATTACKERS = 64;
 
     private Accounts() {}
 

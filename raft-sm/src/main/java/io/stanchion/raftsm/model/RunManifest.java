@@ -192,6 +192,15 @@ final class RunManifest extends IndexRow {
         return new RunMessages(first, subjects, subjectOf, offsets);
     }
 
+    /** The distinct subjects of the stored messages. Those of removed messages do not count, because only a cached row still has them. */
+    int subjectCount() {
+        int count = 0;
+        for (int subject = 0; subject < subjects.size(); subject++) {
+            count += counts[subject] > 0 ? 1 : 0;
+        }
+        return count;
+    }
+
     boolean hasRoomFor(ByteString subject) {
         boolean fitsAnother = subjects.size() < SUBJECTS_MAX && subjectBytes + subject.size() <= SUBJECT_BYTES_MAX;
         return length < MESSAGES_MAX && (fitsAnother || subjects.contains(subject));

@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.raftsm.delivery.state.MessageSet;
 import io.stanchion.raftsm.delivery.state.StreamChange;
 import io.stanchion.raftsm.delivery.state.StreamChange.Cause;
+import io.stanchion.raftsm.model.row.IndexStore.Order;
 import io.stanchion.raftsm.model.row.StreamRowCache;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -306,6 +307,9 @@ final class StreamContentEditor {
             }
             work.spend(WorkBudget.ROW);
             next = run.last() + 1;
+            if (next <= last) {
+                work.spendOnWalk(run, Order.ASCENDING);
+            }
             run = next > last ? null : content.runAfter(run.last());
         }
         return next;

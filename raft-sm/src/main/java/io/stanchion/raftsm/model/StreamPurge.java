@@ -7,6 +7,7 @@ import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.delivery.state.MessageSet;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.model.row.IndexStore.Order;
 import java.util.function.LongPredicate;
 
 /** One step of a purge. It does what the work of its entry allows, and the reply says where the next step continues. */
@@ -84,6 +85,7 @@ final class StreamPurge {
                 return;
             }
             editor.work().spend(WorkBudget.ROW + (long) WorkBudget.MESSAGE * run.length());
+            editor.work().spendOnWalk(run, Order.DESCENDING);
             MessageSet messages = run.messages();
             SequenceRanges ranges = messages.ranges(filter, first, last);
             last = run.first() - 1;

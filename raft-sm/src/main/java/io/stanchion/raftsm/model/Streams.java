@@ -201,7 +201,7 @@ public final class Streams {
 
     private WorkBudget shareOf(String account, Map<String, WorkBudget> shares) {
         return hasWorkShares()
-                ? shares.computeIfAbsent(account, first -> WorkBudget.ofShare(1))
+                ? shares.computeIfAbsent(account, first -> WorkBudget.ofShare(1, featureLevel.getAsInt()))
                 : shares.computeIfAbsent("", all -> WorkBudget.ofEntry());
     }
 
@@ -401,7 +401,7 @@ public final class Streams {
                 .limit(TICK_ACCOUNTS_MAX)
                 .toList();
         work = new TreeMap<>();
-        accounts.forEach(account -> work.put(account, WorkBudget.ofShare(accounts.size())));
+        accounts.forEach(account -> work.put(account, WorkBudget.ofShare(accounts.size(), featureLevel.getAsInt())));
         boolean isFinished = true;
         for (Stream stream : beyond) {
             isFinished &= work.containsKey(stream.account()) && stream.enforce(out);

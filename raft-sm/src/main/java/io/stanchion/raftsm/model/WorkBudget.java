@@ -2,6 +2,8 @@ package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.SubjectFilter;
+import io.stanchion.raftsm.model.row.IndexStore.Order;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 
@@ -29,21 +31,29 @@ public final class WorkBudget {
     /** Reading a subject from the index, or rewriting a run, costs as much as looking at a message for this many bytes. */
     private static final int STORED_BYTES_PER_MESSAGE = 64;
 
+    /** Decoding a subject of a run, and matching it with a filter. */
+    private static final int WALKED_SUBJECT = 16;
+
+    /** What a backward seek costs more than a row. */
+    private static final int BACKWARD_SEEK = 3 * ROW;
+
     private static final long ENTRY_ROWS = 2_000;
     private static final long STEP_ROWS = 128;
     private static final int STEP_COMPARISONS = 8;
 
     private final boolean isShare;
+    private final boolean countsWalks;
     private boolean hasRunOut;
     private long left;
     private BooleanSupplier isInterrupted = () -> false;
 
     private WorkBudget(long left) {
-        this(left, false);
+        this(left, false, false);
     }
 
-    private WorkBudget(long left, boolean isShare) {
+    private WorkBudget(long left, boolean isShare, boolean countsWalks) {
         this.isShare = isShare;
+        this.countsWalks = countsWalks;
         this.left = left;
     }
 
@@ -53,8 +63,8 @@ public final class WorkBudget {
     }
 
     /** For the commands of one account in a batch, or for a part of a tick. Apply decides by these costs, so changing them needs a new feature level. */
-    static WorkBudget ofShare(int parts) {
-        return new WorkBudget(ENTRY_ROWS * ROW / parts, true);
+    static WorkBudget ofShare(int parts, int featureLevel) {
+        return new WorkBudget(ENTRY_ROWS * ROW / parts, true, featureLevel >= FeatureLevel.WALK_COSTS);
     }
 
     /** For a reader that blocks apply. */
@@ -102,6 +112,13 @@ public final class WorkBudget {
 
     void spendOnStored(long bytes) {
         spend(isShare ? bytes / STORED_BYTES_PER_MESSAGE : 0);
+    }
+
+    /** For moving from a run to the next one in a search, besides its row and its messages. */
+    void spendOnWalk(RunManifest run, Order order) {
+        if (countsWalks) {
+            spend((long) WALKED_SUBJECT * run.subjectCount() + (order == Order.DESCENDING ? BACKWARD_SEEK : 0));
+        }
     }
 
     /** Whether a share was used up in this batch. What was granted since then pays for single rows, and not for a whole page or run. */

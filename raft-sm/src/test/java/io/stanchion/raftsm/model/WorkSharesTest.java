@@ -125,6 +125,22 @@ class WorkSharesTest {
     }
 
     @Test
+    void shouldCountTheSubjectsThatAPurgePassesInEitherDirection() throws IOException {
+        for (int batch = 0; batch < 10; batch++) {
+            publish(EVE, 1_000, i -> "s.k." + i, "");
+        }
+        CommandProto forwards = in(EVE, purge("s.a.*"));
+        CommandProto backwards = in(
+                EVE,
+                StreamCommands.purge(PurgeProto.newBuilder().setFilter("s.a.*").setKeep(1)));
+        assertThat(List.of(apply(forwards), apply(backwards))).noneMatch(StreamReply::hasResume);
+
+        state.raiseFeatureLevel(FeatureLevel.WALK_COSTS, "");
+
+        assertThat(List.of(apply(forwards), apply(backwards))).allMatch(StreamReply::hasResume);
+    }
+
+    @Test
     void shouldNotCountTheBytesOfRunsThatAreRemovedWhole() throws IOException {
         publish(EVE, 1, i -> "s.keep", "");
         for (int run = 0; run < 20; run++) {

@@ -35,6 +35,9 @@ public final class FeatureLevel {
     /** An entry may hold the batches of several gateways. */
     public static final int MERGED_ENTRIES = 6;
 
+    /** A search through the runs of a stream is charged for their subjects and for backward seeks. */
+    public static final int WALK_COSTS = 6;
+
     private FeatureLevel() {}
 
     /** The first version of the program that knows each level, from the first level on. */
