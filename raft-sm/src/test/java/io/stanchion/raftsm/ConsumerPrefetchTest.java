@@ -41,7 +41,7 @@ final class ConsumerPrefetchTest extends JetStreamConsumerFixture {
     private void ackAtNode(int from, int until) {
         for (int i = from; i <= until; i++) {
             assertThat(leader.buffer.acknowledge(i)).isTrue();
-            releasedByNode = i + 1;
+            releasedByNode = i + 1L;
             assertThat(after(0)).containsExactly(first(i + 1));
         }
     }
