@@ -137,7 +137,7 @@ final class ImportReplyRouter implements AutoCloseable {
             if (hops == null) {
                 return false;
             }
-            sender = ImportedService.Requester.of(sender, hops, "");
+            sender = ImportedService.Requester.of(sender, hops, "").asReply();
         }
         Subject reply = answer.reply();
         Subject back = reply == null ? null : replyInImporter(reply);

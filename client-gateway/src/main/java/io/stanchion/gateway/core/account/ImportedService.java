@@ -38,12 +38,18 @@ final class ImportedService implements Subscriber, AutoCloseable {
      *
      * @param path the path by which the request arrived
      */
-    record Requester(PublishingClient client, ImportPath path, String importer) implements CrossAccountSender {
+    record Requester(PublishingClient client, ImportPath path, String importer, boolean isReply)
+            implements CrossAccountSender {
         /** In a chain of imports, the first account remains the importer. */
         static Requester of(PublishingClient sender, ImportPath path, String importer) {
             return sender instanceof Requester before
-                    ? new Requester(before.client, path, before.importer.isEmpty() ? importer : before.importer)
-                    : new Requester(sender, path, importer);
+                    ? new Requester(
+                            before.client, path, before.importer.isEmpty() ? importer : before.importer, before.isReply)
+                    : new Requester(sender, path, importer, false);
+        }
+
+        Requester asReply() {
+            return new Requester(client, path, importer, true);
         }
 
         @Override

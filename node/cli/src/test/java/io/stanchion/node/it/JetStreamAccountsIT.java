@@ -35,15 +35,17 @@ class JetStreamAccountsIT {
               SHOP {
                 jetstream { max_streams: 1 }
                 users: [{ user: shop, password: pw }]
+                imports: [{ service: { account: LAB, subject: echo } }]
                 exports: [{ service: "$JS.API.>", response_type: stream }, { service: "$JS.ACK.>" }, { service: "s.>" }, { stream: "pushed" }]
               }
-              LAB { jetstream: enabled, users: [{ user: lab, password: pw }] }
+              LAB { jetstream: enabled, users: [{ user: lab, password: pw }], exports: [{ service: echo }] }
               GUEST {
                 users: [{ user: guest, password: pw }]
                 imports: [
                   { service: { account: SHOP, subject: "$JS.API.>" }, to: "shop.api.>" }
                   { service: { account: SHOP, subject: "$JS.ACK.>" } }
                   { service: { account: SHOP, subject: "s.>" } }
+                  { service: { account: LAB, subject: echo } }
                   { stream: { account: SHOP, subject: "pushed" } }
                 ]
               }
@@ -142,6 +144,28 @@ class JetStreamAccountsIT {
                         .deliverSubject("pushed")
                         .build());
         assertThat(pushed.nextMessage(Timeouts.TIMEOUT).getSubject()).isEqualTo("s.a");
+    }
+
+    @Test
+    void shouldNotTakeTheReplyOfAnImportedServiceForAnApiRequest() throws Exception {
+        start(ACCOUNTS);
+        Connection shop = logIn("shop");
+        JetStreamManagement streams = shop.jetStreamManagement(PATIENT);
+        streams.addStream(stream("S"));
+        streams.jetStream().publish("s.a", new byte[1]);
+        Connection lab = logIn("lab");
+        Subscription requests = lab.subscribe("echo");
+        lab.flush(Timeouts.TIMEOUT);
+
+        shop.publish("echo", "$JS.API.STREAM.PURGE.S", new byte[0]);
+        logIn("guest").publish("echo", "shop.api.STREAM.DELETE.S", new byte[0]);
+        for (int i = 0; i < 2; i++) {
+            lab.publish(requests.nextMessage(Timeouts.TIMEOUT).getReplyTo(), new byte[0]);
+        }
+        lab.flush(Timeouts.TIMEOUT);
+
+        streams.updateStream(stream("S")); // passes the log after any earlier request
+        assertThat(streams.getStreamInfo("S").getStreamState().getMsgCount()).isEqualTo(1);
     }
 
     @Test
