@@ -18,7 +18,7 @@ public record AuthorizedRecipient(Kind kind, Login login, String channel, String
         STREAMING,
         /** JetStream, on a subject to which the recipient may publish. The message counts as a plain message of that user. */
         JETSTREAM,
-        /** JetStream, on a subject to which the recipient may not publish. The message reaches no other user. */
+        /** JetStream or another responder, on a subject to which the recipient may not publish. The message reaches no other user. */
         JETSTREAM_EXCLUSIVE
     }
 

@@ -4,10 +4,4 @@ package io.stanchion.gateway.core;
 public interface CrossAccountSender extends PublishingClient {
     /** The account that has sent the request, and waits for the queues that the request fills. Empty for a reply. */
     String importer();
-
-    /**
-     * Whether the message is the reply of an imported service, also if it has passed further imports since. Its subject was chosen by the
-     * requester, and no permission was checked for it.
-     */
-    boolean isReply();
 }

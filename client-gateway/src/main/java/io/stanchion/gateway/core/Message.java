@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *     duplicate.
  * @param term the term of the leader that delivers the message to a streaming subscriber; null for every other message
  * @param sender the client that has published the message; null if a service of the cluster published it
- * @param recipient the user for whom the streaming service or JetStream sends the message; null for every other message
+ * @param recipient the user for whom the streaming service or JetStream sends the message, or who alone may receive a reply; otherwise null
  */
 public record Message(
         Subject subject,

@@ -1,7 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.CrossAccountSender;
 import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
@@ -95,9 +94,6 @@ final class ApiDispatcher {
     private boolean onRequest(Message request, String path) {
         if (request.sender() instanceof LinkAsSender link && link.mayBeReplaced()) {
             return false;
-        }
-        if (request.sender() instanceof CrossAccountSender foreign && foreign.isReply()) {
-            return false; // or any user could delete a stream by naming that request as a reply subject
         }
         if (path.startsWith(PULL)) {
             pulls.onRequest(request, path.substring(PULL.length()));

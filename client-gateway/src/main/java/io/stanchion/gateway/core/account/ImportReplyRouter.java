@@ -26,21 +26,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class ImportReplyRouter implements AutoCloseable {
     static final int OPEN_MAX = 100_000;
+    static final String PREFIX = "_R_.";
 
-    private static final int PATH_BYTES = 24;
+    private static final int PATH_BYTES = 32;
+    private static final int RECIPIENT_BYTES = 96;
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int SECRETS_BYTES = 1024;
 
     private final Router here;
     private final Import.Responses rules;
     private final LongSupplier nanoTime;
-    private final String prefix = "_R_." + Nuid.next() + ".";
+    private final String prefix = PREFIX + Nuid.next() + ".";
     private final SubscriptionHandle interest;
     private final Object lock = new Object();
 
     /** Ordered by expiry. Guarded by the lock, like the next two fields. */
-    private final MemoryBoundedMap<Path> open =
-            new MemoryBoundedMap<>(OPEN_MAX, path -> PATH_BYTES + path.reply.heapBytes());
+    private final MemoryBoundedMap<Path> open = new MemoryBoundedMap<>(OPEN_MAX, Path::heapBytes);
 
     private long number;
 
@@ -50,7 +51,15 @@ final class ImportReplyRouter implements AutoCloseable {
     /** For replies that have a reply subject themselves; null for the reverse direction. */
     private final @Nullable ImportReplyRouter opposite;
 
-    private record Path(Subject reply, long untilNanos) {}
+    /** @param recipient see {@link ReplyAuthorizer#exclusiveRecipient} */
+    private record Path(Subject reply, @Nullable AuthorizedRecipient recipient, long untilNanos) {
+        int heapBytes() {
+            int recipientBytes = recipient == null
+                    ? 0
+                    : RECIPIENT_BYTES + 2 * recipient.login().user().length();
+            return PATH_BYTES + reply.heapBytes() + recipientBytes;
+        }
+    }
 
     ImportReplyRouter(
             Router there,
@@ -83,10 +92,11 @@ final class ImportReplyRouter implements AutoCloseable {
     }
 
     /** Returns the reply subject for the service's account. If too many replies are pending, the oldest paths are evicted. */
-    Subject open(Subject reply) {
+    Subject open(Subject reply, @Nullable PublishingClient requester) {
+        AuthorizedRecipient recipient = ReplyAuthorizer.exclusiveRecipient(here, requester, reply);
         synchronized (lock) {
             Subject crossing = Subject.of(prefix + nextToken());
-            open.put(crossing, newPath(reply));
+            open.put(crossing, newPath(reply, recipient));
             return crossing;
         }
     }
@@ -104,8 +114,8 @@ final class ImportReplyRouter implements AutoCloseable {
         return Long.toString(++number, Character.MAX_RADIX) + "-" + Long.toString(secret, Character.MAX_RADIX);
     }
 
-    private Path newPath(Subject reply) {
-        return new Path(reply, nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(rules.millisMax()));
+    private Path newPath(Subject reply, @Nullable AuthorizedRecipient recipient) {
+        return new Path(reply, recipient, nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(rules.millisMax()));
     }
 
     void removeExpired() {
@@ -124,7 +134,7 @@ final class ImportReplyRouter implements AutoCloseable {
 
     private boolean bringBack(Message answer) {
         if (answer.isPrivate()) {
-            return false; // a streaming client has named this subject as its inbox
+            return false; // a client has named this subject as its inbox
         }
         boolean isLast = rules.isSingle() || answer.content().readableBytes() == 0;
         Path path = take(answer.subject(), isLast);
@@ -137,30 +147,31 @@ final class ImportReplyRouter implements AutoCloseable {
             if (hops == null) {
                 return false;
             }
-            sender = ImportedService.Requester.of(sender, hops, "").asReply();
+            sender = ImportedService.Requester.of(sender, hops, "");
         }
         Subject reply = answer.reply();
-        Subject back = reply == null ? null : replyInImporter(reply);
-        AuthorizedRecipient recipient =
-                answer.recipient() == null ? null : AuthorizedRecipient.ofJetStream(Login.FOREIGN, false);
+        Subject back = reply == null ? null : replyInImporter(reply, answer.sender());
+        AuthorizedRecipient recipient = path.recipient != null || answer.recipient() == null
+                ? path.recipient
+                : AuthorizedRecipient.ofJetStream(Login.FOREIGN, false);
         Message returned =
                 new Message(path.reply, back, answer.headerBytes(), answer.content(), answer.term(), sender, recipient);
         return Backpressure.tryExport(() -> here.publishOrQueue(returned));
     }
 
     /** Clients read the sequences from the ack subject of a pulled message, so it stays. As with nats-server, acks need an import of their own. */
-    private @Nullable Subject replyInImporter(Subject reply) {
+    private @Nullable Subject replyInImporter(Subject reply, @Nullable PublishingClient responder) {
         if (JetStreamDelivery.isAckSubject(reply)) {
             return reply;
         }
-        return opposite == null ? null : opposite.open(reply);
+        return opposite == null ? null : opposite.open(reply, responder);
     }
 
     private @Nullable Path take(Subject crossing, boolean isLast) {
         synchronized (lock) {
             Path path = open.remove(crossing);
             if (path != null && !isLast) {
-                open.put(crossing, newPath(path.reply));
+                open.put(crossing, newPath(path.reply, path.recipient));
             }
             return path;
         }

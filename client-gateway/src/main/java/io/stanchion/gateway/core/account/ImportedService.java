@@ -38,18 +38,12 @@ final class ImportedService implements Subscriber, AutoCloseable {
      *
      * @param path the path by which the request arrived
      */
-    record Requester(PublishingClient client, ImportPath path, String importer, boolean isReply)
-            implements CrossAccountSender {
+    record Requester(PublishingClient client, ImportPath path, String importer) implements CrossAccountSender {
         /** In a chain of imports, the first account remains the importer. */
         static Requester of(PublishingClient sender, ImportPath path, String importer) {
             return sender instanceof Requester before
-                    ? new Requester(
-                            before.client, path, before.importer.isEmpty() ? importer : before.importer, before.isReply)
-                    : new Requester(sender, path, importer, false);
-        }
-
-        Requester asReply() {
-            return new Requester(client, path, importer, true);
+                    ? new Requester(before.client, path, before.importer.isEmpty() ? importer : before.importer)
+                    : new Requester(sender, path, importer);
         }
 
         @Override
@@ -127,7 +121,7 @@ final class ImportedService implements Subscriber, AutoCloseable {
         }
         Requester requester = Requester.of(sender, path, importerName);
         Subject reply = request.reply();
-        Subject crossing = reply == null ? null : replies.open(reply);
+        Subject crossing = reply == null ? null : replies.open(reply, sender);
         Message passedOn = passedOn(request, crossing, requester);
         boolean isTaken;
         try {

@@ -68,11 +68,11 @@ final class LocalInterest implements SubscriptionHandle {
     }
 
     /**
-     * A service receives only messages of clients, never messages of the cluster itself. Otherwise a client could name the subject of a
-     * second request as the reply inbox of a first one, and the reply would then do what the client itself may not.
+     * A service receives only messages of clients, never those of the cluster itself or private replies. Otherwise a client could name the
+     * subject of a second request as the reply inbox of a first one, and the reply would then do what the client itself may not.
      */
     boolean deliver(Message message) {
-        return (scope == SubscriptionScope.CLUSTER || message.sender() != null)
+        return (scope == SubscriptionScope.CLUSTER || (message.sender() != null && !message.isPrivate()))
                 && subscriber().deliver(message);
     }
 

@@ -37,10 +37,10 @@ class ImportReplyRouterTest {
     void shouldEvictTheOldestPathsWhenTooManyRepliesArePending() {
         Subject reply = Subject.of("inbox");
         here.subscribe(reply, null, SubscriptionScope.CLUSTER, message -> true);
-        Subject first = paths.open(reply);
-        Subject second = paths.open(reply);
+        Subject first = paths.open(reply, null);
+        Subject second = paths.open(reply, null);
         for (int i = 1; i < ImportReplyRouter.OPEN_MAX; i++) {
-            paths.open(reply);
+            paths.open(reply, null);
         }
 
         assertThat(answer(first)).isFalse();
@@ -56,7 +56,7 @@ class ImportReplyRouterTest {
                     new ImportReplyRouter(there, here, Import.Responses.DEFAULT, this::newCharge, () -> nanos);
             List<Subject> crossings = new ArrayList<>();
             for (int j = 0; j < MEMORY_BYTES / 2 / REPLY_BYTES; j++) {
-                crossings.add(ofImport.open(reply));
+                crossings.add(ofImport.open(reply, null));
             }
 
             assertThat(answer(crossings.get(0))).isFalse();
@@ -69,10 +69,10 @@ class ImportReplyRouterTest {
     @Test
     void shouldReleaseTheMemoryOfExpiredPathsAndOfAClosedImport() {
         Subject reply = Subject.of("x".repeat(REPLY_BYTES));
-        paths.open(reply);
-        paths.open(reply);
+        paths.open(reply, null);
+        paths.open(reply, null);
         nanos += TimeUnit.MILLISECONDS.toNanos(Import.Responses.DEFAULT.millisMax());
-        paths.open(reply);
+        paths.open(reply, null);
 
         paths.removeExpired();
         assertThat(memory.takenBytes()).isBetween((long) REPLY_BYTES, 2L * REPLY_BYTES);
@@ -83,8 +83,8 @@ class ImportReplyRouterTest {
     @Test
     void shouldMakeSubjectsOfOneTokenThatNobodyCanGuess() {
         Subject reply = Subject.of("inbox");
-        String first = paths.open(reply).toString();
-        String second = paths.open(reply).toString();
+        String first = paths.open(reply, null).toString();
+        String second = paths.open(reply, null).toString();
 
         assertThat(first.split("\\.", -1)).hasSize(3);
         assertThat(first.substring(first.indexOf('-'))).isNotEqualTo(second.substring(second.indexOf('-')));
@@ -97,7 +97,7 @@ class ImportReplyRouterTest {
         here.subscribe(reply, null, SubscriptionScope.CLUSTER, message -> true);
         try (ImportReplyRouter unlimited =
                 new ImportReplyRouter(there, here, endless, this::newCharge, () -> Long.MAX_VALUE / 2)) {
-            Subject first = unlimited.open(reply);
+            Subject first = unlimited.open(reply, null);
             unlimited.removeExpired();
 
             assertThat(answer(first)).isTrue();

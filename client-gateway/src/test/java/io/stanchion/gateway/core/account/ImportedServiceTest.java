@@ -10,6 +10,7 @@ import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.StubSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
+import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Import.Kind;
 import io.stanchion.gateway.core.account.Import.Responses;
@@ -21,13 +22,16 @@ import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.core.router.SendWindows;
 import io.stanchion.memory.MemoryPlan;
+import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
 import io.stanchion.testkit.Timeouts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a service sees of the clients of another account. */
@@ -39,6 +43,12 @@ class ImportedServiceTest {
     private static final Subject SUBJECT = Subject.of("a.b");
     private static final List<String> OVERLAPPING = List.of(">", "a.*", "*.b", "*.*");
     private static final PublishingClient FREE = new StubSender("ann", Permissions.ALL, 0);
+    private static final SubjectRules PUBLISHABLE = new SubjectRules(
+            Stream.of("a.b", "mine", "$JS.>").map(SubjectRules.Entry::parse).toList(), List.of());
+    private static final PublishingClient RESTRICTED =
+            new StubSender("bob", new Permissions(PUBLISHABLE, SubjectRules.ALL, 0, 0), 0);
+    private static final AuthorizedRecipient ONLY_RESTRICTED =
+            AuthorizedRecipient.ofJetStream(RESTRICTED.login(), true);
 
     /** The streaming service asks the sender for its permissions. An exported subject must not open all channels. */
     @Test
@@ -180,6 +190,54 @@ class ImportedServiceTest {
         assertThat(answered).hasSize(1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"mine, true", "orders, false", "$KV.B.key, false", "_INBOX.1, false", "$JS.API.STREAM.CREATE.S, false"})
+    void shouldPassAReplyToServicesAndOtherUsersOnlyIfTheRequesterCouldPublishIt(String subject, boolean isPlain) {
+        importAll("SHOP", "BETWEEN", List.of("a.b"));
+        importAll("BETWEEN", "NEWS", List.of("a.b"));
+        List<Message> asked = listen("NEWS");
+        Subject reply = Subject.of(subject);
+        List<SubscriptionScope> reached = new ArrayList<>();
+        for (SubscriptionScope scope : SubscriptionScope.values()) {
+            shop.subscribe(reply, null, scope, message -> reached.add(scope));
+        }
+        List<Message> answered = new ArrayList<>();
+        shop.subscribe(reply, null, SubscriptionScope.CLUSTER, answered::add);
+
+        shop.publish(request(SUBJECT, reply, RESTRICTED));
+        news.publish(request(asked.get(0).reply(), null));
+
+        assertThat(reached).hasSize(isPlain ? SubscriptionScope.values().length : 1);
+        assertThat(answered.get(0).recipient()).isEqualTo(isPlain ? null : ONLY_RESTRICTED);
+    }
+
+    @Test
+    void shouldApplyThePermissionsOfTheResponderToTheReplyToItsReply() {
+        importAll("SHOP", "NEWS", List.of("a.b"));
+        List<Message> inNews = listen("NEWS");
+        news.subscribe(Subject.of("orders"), null, SubscriptionScope.CLUSTER, inNews::add);
+        shop.subscribe(
+                Subject.of("in"),
+                null,
+                SubscriptionScope.CLUSTER,
+                answer -> shop.publish(request(answer.reply(), null)));
+
+        shop.publish(request(SUBJECT, Subject.of("in")));
+        news.publish(request(inNews.get(0).reply(), Subject.of("orders"), RESTRICTED));
+
+        assertThat(inNews.get(1).recipient()).isEqualTo(ONLY_RESTRICTED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"_INBOX.1, true", "$JS.ACK.S.C, true", "orders, false"})
+    void shouldAnswerAHubOnADeniedSubjectOnlyInAnInbox(String reply, boolean isReceived) {
+        PublishingClient hub = new StubSender("", RESTRICTED.permissions(), 0, Login.ANONYMOUS);
+
+        AuthorizedRecipient recipient = ReplyAuthorizer.exclusiveRecipient(shop, hub, Subject.of(reply));
+
+        assertThat(recipient.includes(hub.login())).isEqualTo(isReceived);
+    }
+
     private void importAll(String importer, String exporter, List<String> patterns) {
         List<Import> imports = patterns.stream()
                 .map(pattern ->
@@ -195,7 +253,11 @@ class ImportedServiceTest {
     }
 
     private static Message request(Subject subject, Subject reply) {
-        return new Message(subject, reply, 0, Unpooled.EMPTY_BUFFER, null, FREE);
+        return request(subject, reply, FREE);
+    }
+
+    private static Message request(Subject subject, Subject reply, PublishingClient sender) {
+        return new Message(subject, reply, 0, Unpooled.EMPTY_BUFFER, null, sender);
     }
 
     private static MemoryCharge newCharge() {

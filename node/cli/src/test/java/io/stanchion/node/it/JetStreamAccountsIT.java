@@ -25,6 +25,8 @@ import org.assertj.core.api.ThrowableAssert;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which accounts have JetStream, with which limits, and how one account uses that of another. */
 @Execution(CONCURRENT)
@@ -34,13 +36,16 @@ class JetStreamAccountsIT {
             accounts {
               SHOP {
                 jetstream { max_streams: 1 }
-                users: [{ user: shop, password: pw }]
+                users: [{ user: shop, password: pw }, { user: clerk, password: pw, permissions { publish: echo } }]
                 imports: [{ service: { account: LAB, subject: echo } }]
                 exports: [{ service: "$JS.API.>", response_type: stream }, { service: "$JS.ACK.>" }, { service: "s.>" }, { stream: "pushed" }]
               }
               LAB { jetstream: enabled, users: [{ user: lab, password: pw }], exports: [{ service: echo }] }
               GUEST {
-                users: [{ user: guest, password: pw }]
+                users: [
+                  { user: guest, password: pw }
+                  { user: visitor, password: pw, permissions { publish { deny: ["_INBOX.>", "shop.api.STREAM.DELETE.*"] } } }
+                ]
                 imports: [
                   { service: { account: SHOP, subject: "$JS.API.>" }, to: "shop.api.>" }
                   { service: { account: SHOP, subject: "$JS.ACK.>" } }
@@ -118,11 +123,12 @@ class JetStreamAccountsIT {
         shop.addStream(stream("T"));
     }
 
-    @Test
-    void shouldPublishPullPushAndAcknowledgeThroughImports() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"guest", "visitor"})
+    void shouldPublishPullPushAndAcknowledgeThroughImports(String user) throws Exception {
         start(ACCOUNTS);
         logIn("shop").jetStreamManagement(PATIENT).addStream(stream("S"));
-        Connection guest = logIn("guest");
+        Connection guest = logIn(user);
         JetStreamManagement imported = guest.jetStreamManagement(
                 JetStreamOptions.builder(PATIENT).prefix("shop.api").build());
         imported.jetStream().publish("s.a", new byte[1]);
@@ -147,7 +153,7 @@ class JetStreamAccountsIT {
     }
 
     @Test
-    void shouldNotTakeTheReplyOfAnImportedServiceForAnApiRequest() throws Exception {
+    void shouldNotLetTheReplyOfAnImportedServiceDoWhatTheRequesterMayNot() throws Exception {
         start(ACCOUNTS);
         Connection shop = logIn("shop");
         JetStreamManagement streams = shop.jetStreamManagement(PATIENT);
@@ -157,15 +163,21 @@ class JetStreamAccountsIT {
         Subscription requests = lab.subscribe("echo");
         lab.flush(Timeouts.TIMEOUT);
 
-        shop.publish("echo", "$JS.API.STREAM.PURGE.S", new byte[0]);
-        logIn("guest").publish("echo", "shop.api.STREAM.DELETE.S", new byte[0]);
-        for (int i = 0; i < 2; i++) {
+        Connection clerk = logIn("clerk");
+        Subscription inbox = clerk.subscribe(clerk.createInbox());
+        for (String reply : List.of("$JS.API.STREAM.PURGE.S", "s.forged", inbox.getSubject())) {
+            clerk.publish("echo", reply, new byte[0]);
+        }
+        logIn("visitor").publish("echo", "shop.api.STREAM.DELETE.S", new byte[0]);
+        for (int i = 0; i < 4; i++) {
             lab.publish(requests.nextMessage(Timeouts.TIMEOUT).getReplyTo(), new byte[0]);
         }
         lab.flush(Timeouts.TIMEOUT);
 
+        assertThat(inbox.nextMessage(Timeouts.TIMEOUT)).isNotNull();
+        assertThat(streams.jetStream().publish("s.a", new byte[1]).getSeqno()).isEqualTo(2);
         streams.updateStream(stream("S")); // passes the log after any earlier request
-        assertThat(streams.getStreamInfo("S").getStreamState().getMsgCount()).isEqualTo(1);
+        assertThat(streams.getStreamInfo("S").getStreamState().getMsgCount()).isEqualTo(2);
     }
 
     @Test

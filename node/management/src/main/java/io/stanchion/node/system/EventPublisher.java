@@ -5,8 +5,10 @@ import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.proto.AuthorizedRecipient;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Publishes events in the system account. An event without subscribers is never written. Thread-safe. */
 final class EventPublisher {
@@ -24,13 +26,13 @@ final class EventPublisher {
     void publish(String subject, Supplier<String> event) {
         Subject literal = Subject.of(subject);
         if (system.hasInterest(literal)) {
-            publish(system, literal, event.get());
+            publish(system, literal, null, event.get());
         }
     }
 
-    static void publish(Router account, Subject subject, String json) {
+    static void publish(Router account, Subject subject, @Nullable AuthorizedRecipient recipient, String json) {
         ByteBuf payload = Unpooled.wrappedBuffer(json.getBytes(StandardCharsets.UTF_8));
-        account.publish(new Message(subject, null, 0, payload));
+        account.publish(new Message(subject, null, 0, payload, null, null, recipient));
         payload.release();
     }
 }

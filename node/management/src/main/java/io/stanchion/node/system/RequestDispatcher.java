@@ -32,6 +32,8 @@ final class RequestDispatcher implements AutoCloseable {
     private static final int WAITING_MAX = 256;
 
     private static final int BODY_BYTES_MAX = 64 << 10;
+    private static final List<Subject> SERVER_PREFIXES =
+            List.of(Subject.of("$JS."), Subject.of("$KV."), Subject.of("$O."));
 
     private final ServerEnvelopeWriter envelope;
     private final FairExecutor threads;
@@ -65,7 +67,10 @@ final class RequestDispatcher implements AutoCloseable {
     private boolean accept(Account account, SystemService service, Message message) {
         Subject inbox = message.reply();
         PublishingClient sender = message.sender();
-        if (inbox == null || sender == null || !open.getAsBoolean()) {
+        if (inbox == null || sender == null || message.isPrivate() || !open.getAsBoolean()) {
+            return false;
+        }
+        if (sender.login().isRestricted() && isServerSubject(account, inbox)) {
             return false;
         }
         byte[] body = body(message);
@@ -78,6 +83,12 @@ final class RequestDispatcher implements AutoCloseable {
             log.debug("no answer to {}: too many requests of account {} wait", subject, account.name());
         }
         return true;
+    }
+
+    /** A server behind a link would take an answer on this subject for a request of the link. Only the client's own node knows its permissions. */
+    private static boolean isServerSubject(Account account, Subject inbox) {
+        return SERVER_PREFIXES.stream().anyMatch(inbox::startsWith)
+                || account.router().streaming().isRequest(inbox);
     }
 
     private static byte[] body(Message message) {
@@ -105,7 +116,7 @@ final class RequestDispatcher implements AutoCloseable {
 
     private static void reply(Router account, Subject inbox, @Nullable String answer) {
         if (answer != null) {
-            EventPublisher.publish(account, inbox, answer);
+            EventPublisher.publish(account, inbox, null, answer);
         }
     }
 

@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.account.ReplyAuthorizer;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +39,11 @@ final class UserInfoService {
         if (inbox == null || sender == null) {
             return false;
         }
-        EventPublisher.publish(account.router(), inbox, envelope.data(json -> write(json, account, sender)));
+        EventPublisher.publish(
+                account.router(),
+                inbox,
+                ReplyAuthorizer.exclusiveRecipient(account.router(), sender, inbox),
+                envelope.data(json -> write(json, account, sender)));
         return true;
     }
 

@@ -14,8 +14,10 @@ import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
@@ -26,6 +28,8 @@ import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.monitor.MonitorEndpoints;
 import io.stanchion.node.monitor.NodeInfo;
 import io.stanchion.node.monitor.PopulatedNode;
+import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -38,6 +42,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AfterEach;
@@ -311,6 +316,43 @@ class SystemServicesTest {
                         Subject.of(here("RELOAD")), inbox, 0, Unpooled.EMPTY_BUFFER));
 
         assertThat(isTaken).isFalse();
+    }
+
+    @Test
+    void shouldIgnoreAPrivateReplyAndARestrictedRequestWhoseAnswerWouldBeARequest() {
+        assertThat(takesPing("_INBOX.x", null)).isTrue();
+        assertThat(takesPing("_INBOX.x", AuthorizedRecipient.ofJetStream(new Login("app", true), true)))
+                .isFalse();
+        assertThat(takesPing("$JS.hub.API.STREAM.PURGE.S", null)).isFalse();
+    }
+
+    private boolean takesPing(String reply, AuthorizedRecipient recipient) {
+        return accounts.system()
+                .router()
+                .publish(new io.stanchion.gateway.core.Message(
+                        Subject.of("$SYS.REQ.SERVER.PING"),
+                        Subject.of(reply),
+                        0,
+                        Unpooled.EMPTY_BUFFER,
+                        null,
+                        PublishingClient.remote("app", true),
+                        recipient));
+    }
+
+    @Test
+    void shouldKeepUserInfoFromOtherUsersIfTheClientMayNotPublishToItsReplySubject() throws Exception {
+        CompletableFuture<Boolean> isPrivate = new CompletableFuture<>();
+        open(accounts.global()
+                .router()
+                .subscribe(
+                        Subject.of("salaries"),
+                        null,
+                        SubscriptionScope.CLUSTER,
+                        answer -> isPrivate.complete(answer.isPrivate())));
+
+        connect(RESTRICTED).publish("$SYS.REQ.USER.INFO", "salaries", new byte[0]);
+
+        assertThat(isPrivate).succeedsWithin(TIMEOUT).isEqualTo(true);
     }
 
     @Test
