@@ -114,6 +114,74 @@ final class DeferredConsumersTest extends JetStreamConsumerFixture {
         assertThat(leader.scans).isOne();
     }
 
+    @Test
+    void shouldRestoreConsumersWithPendingMessagesInSteps() {
+        create(explicit());
+        addPushConsumers(StreamLog.STREAM, 0, 40);
+        reportAndFailOver();
+        assertThat(leader.reaches).isZero();
+
+        leader.runOtherThread();
+
+        assertThat(leader.reaches).isEqualTo(32);
+        assertThat(after(0)).hasSize(40 * 5).allMatch(message -> message.contains(" x2 "));
+    }
+
+    @Test
+    void shouldEndAStepAfterAConsumerWithManyPendingRanges() {
+        create(explicit().setDeliverSubject("c").setMaxAckPending(-1).setAckWaitNanos(60_000 * MILLIS));
+        for (int i = 0; i < 1_100; i++) {
+            publish("s.a");
+            after(20); // another deadline, and so another range
+        }
+        addPushConsumers(StreamLog.STREAM, 0, 3);
+        reportAndFailOver();
+
+        leader.runOtherThread();
+
+        assertThat(leader.reaches).isOne();
+    }
+
+    @Test
+    void shouldNotRedeliverWhatWasAcknowledgedOrDeletedWhileItWasDeferred() {
+        createStream(StreamConfig.Retention.WORKQUEUE);
+        put(explicit().setDeliverSubject("c"));
+        publish("s.a", "s.a", "s.a");
+        reportAndFailOver();
+        leader.apply(StreamLog.command(StreamCommand.newBuilder().setDeleteMessage(2)));
+        leader.takeEffects();
+        assertThat(leader.reaches).isZero();
+
+        ack(3);
+
+        assertThat(after(0)).singleElement().asString().startsWith("c 1 x2");
+        assertThat(leader.info("C").getNumAckPending()).isOne();
+        commit();
+        assertThat(log.content().contains(1)).isTrue();
+        assertThat(log.content().contains(3)).isFalse();
+    }
+
+    @Test
+    void shouldPublishTheAdvisoryOfAnAckWaitThatEndedWhileItWasDeferred() {
+        create(explicit().setMaxDeliver(1).setAckWaitNanos(10_000 * MILLIS));
+        pull("i", batch(1));
+        after(9_000);
+        reportAndFailOver();
+        log.nowNanos += 2_000 * MILLIS;
+        assertThat(leader.fireTimers()).isFalse();
+
+        after(0);
+
+        assertThat(leader.advisories).hasSize(1);
+        assertThat(leader.info("C").getActivity().getExhausted()).isOne();
+    }
+
+    private void reportAndFailOver() {
+        after(0);
+        commit();
+        failOver();
+    }
+
     /** Only C has a subscriber, so only C scans when it is restored. No consumer has a reservation. */
     private void createAmongConsumersOfAnIdleStream() {
         createStream(StreamConfig.Retention.LIMITS);

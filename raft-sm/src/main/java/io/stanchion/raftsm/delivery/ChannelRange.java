@@ -22,11 +22,11 @@ final class ChannelRange {
     /** Single messages that are not stored any more. */
     SequenceRanges deleted;
 
-    ChannelRange(ConsumerState state) {
+    ChannelRange(ConsumerState state, SequenceRanges deleted) {
         id = state.channelId();
         name = state.channel();
         sourceId = state.sourceId();
-        deleted = state.deleted();
+        this.deleted = deleted;
     }
 
     boolean isView() {

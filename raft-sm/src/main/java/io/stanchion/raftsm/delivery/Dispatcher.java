@@ -44,6 +44,9 @@ final class Dispatcher {
     /** As of the last subscription that has joined or resumed. */
     ConsumerState state;
 
+    /** Whether the redeliveries and timers from the beginning of the term still wait for a turn. */
+    boolean needsTakeOver;
+
     /** If several members are equally suited, the first gets the next message and moves to the end. */
     private final List<Member> members = new ArrayList<>(1);
 

@@ -2,7 +2,9 @@ package io.stanchion.raftsm.delivery;
 
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.proto.command.ReportProgressProto;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.budget.MemoryBudget;
+import io.stanchion.raftsm.budget.PendingCharge;
 import io.stanchion.raftsm.delivery.state.ConsumerSnapshot;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.DeliveryLimit;
@@ -38,6 +40,9 @@ public final class Dispatchers {
     private final DeliveryLimit limit;
     private final Map<Long, ChannelRange> channels = new HashMap<>();
 
+    /** The gaps of the channels that have deleted single messages in this term. The state of a deferred consumer lacks the new gaps. */
+    private final Map<Long, SequenceRanges> deletedByChannel = new HashMap<>();
+
     /** By ID, so that a list of them can be read in steps. */
     private final NavigableMap<Long, Dispatcher> consumers = new TreeMap<>();
 
@@ -55,6 +60,7 @@ public final class Dispatchers {
     private final Map<Long, List<SequenceRanges>> settledEarly = new HashMap<>();
 
     private boolean isActive;
+    private long deliveredUntilNanos;
 
     /** The consumers that only JetStream uses. They are not in the lists for monitoring. */
     private int withoutSubscriptions;
@@ -85,11 +91,15 @@ public final class Dispatchers {
         budget.limit(maxMemoryBytes);
     }
 
+    public PendingCharge newPendingCharge(BudgetOwner owner) {
+        return budget.newPendingCharge(owner);
+    }
+
     // The beginning of a term
 
     /**
      * Starts delivery for this term: first messages that may have been lost with an earlier leader and overdue
-     * messages, then new messages. Acks received before this call are applied first.
+     * messages, then new messages. Each consumer starts in a turn of its account. Acks received before this call are applied first.
      *
      * @param deliveredUntilNanos when an earlier leader was last known to be active, on the log clock
      * @param all every consumer in the log, offline durables too
@@ -99,15 +109,11 @@ public final class Dispatchers {
         earlyAcks.forEach(ack -> settle(ack.ackInbox, ack.done));
         earlyAcks.clear();
         isActive = true;
-        for (Dispatcher consumer : List.copyOf(consumers.values())) {
-            if (consumer.dropTrimmed()) {
-                dirtyConsumers.add(consumer); // the log still has them as pending
-            }
-            for (PushMember member : PushMember.allOf(consumer)) {
-                takeOver(consumer, member, deliveredUntilNanos);
-            }
+        this.deliveredUntilNanos = deliveredUntilNanos;
+        for (Dispatcher consumer : consumers.values()) {
+            consumer.needsTakeOver = true;
+            turns.serve(consumer);
         }
-        consumers.values().forEach(this::deliverNew);
     }
 
     /** Adds a consumer from the replicated state: each consumer when a term begins, and imported consumers later. */
@@ -126,7 +132,19 @@ public final class Dispatchers {
         }
     }
 
-    private void takeOver(Dispatcher consumer, PushMember member, long deliveredUntilNanos) {
+    /** Redelivers what an earlier leader has left, once. This precedes all other deliveries of the consumer, and changes of its members. */
+    private void takeOver(Dispatcher consumer) {
+        if (!consumer.needsTakeOver) {
+            return;
+        }
+        consumer.needsTakeOver = false;
+        if (consumer.dropTrimmed()) {
+            dirtyConsumers.add(consumer); // the log still has them as pending
+        }
+        PushMember.allOf(consumer).forEach(member -> takeOver(consumer, member));
+    }
+
+    private void takeOver(Dispatcher consumer, PushMember member) {
         if (member.isStarted() && !member.pending.isEmpty()) {
             AckTimeoutRedelivery.redeliverAfterFailover(member, deliveredUntilNanos);
             AckTimeoutRedelivery.redeliverOrDefer(member, logNanos.getAsLong(), sink);
@@ -185,8 +203,10 @@ public final class Dispatchers {
      * @param withItsSession whether all subscriptions of its client session end
      */
     public void onMemberLeft(long subscription, boolean withItsSession) {
-        PushMember leaver = members.remove(subscription);
+        PushMember leaver = members.get(subscription);
         if (leaver != null) {
+            takeOver(leaver.consumer);
+            members.remove(subscription);
             ackInboxes.onMemberLeft(leaver);
             leaver.abandonPrefetch();
             removeMember(leaver, withItsSession);
@@ -245,7 +265,17 @@ public final class Dispatchers {
         }
     }
 
+    void onMessagesDeleted(long channelId, SequenceRanges deleted) {
+        deletedByChannel.put(channelId, deleted);
+        ChannelRange channel = channels.get(channelId);
+        if (channel != null) {
+            channel.deleted = deleted;
+            turns.serve(channel);
+        }
+    }
+
     public void onChannelDeleted(long channelId) {
+        deletedByChannel.remove(channelId);
         ChannelRange deleted = channels.get(channelId);
         if (deleted != null) {
             List.copyOf(deleted.consumers.values()).forEach(this::end);
@@ -264,14 +294,17 @@ public final class Dispatchers {
     }
 
     Dispatcher consumer(ConsumerState state) {
-        ChannelRange channel = channels.computeIfAbsent(state.channelId(), id -> new ChannelRange(state));
+        ChannelRange channel = channels.computeIfAbsent(
+                state.channelId(), id -> new ChannelRange(state, deletedByChannel.getOrDefault(id, state.deleted())));
         channel.advance(state.firstStored(), state.lastStored());
-        return consumers.computeIfAbsent(state.id(), id -> {
+        Dispatcher consumer = consumers.computeIfAbsent(state.id(), id -> {
             Dispatcher created =
-                    new Dispatcher(term, logNanos, sink, limit, channel, state, budget.newPendingCharge(state.owner()));
+                    new Dispatcher(term, logNanos, sink, limit, channel, state, newPendingCharge(state.owner()));
             channel.consumers.put(id, created);
             return created;
         });
+        takeOver(consumer);
+        return consumer;
     }
 
     private void remove(Dispatcher consumer) {
@@ -298,6 +331,7 @@ public final class Dispatchers {
     public void onSubscribeAnswered(String ackInbox) {
         PushMember member = isActive ? ackInboxes.member(ackInbox) : null;
         if (member != null && member.state.isOnline() && !member.isStarted()) {
+            takeOver(member.consumer);
             member.isAnswered = true;
             start(member);
             member.armTimer();
@@ -340,6 +374,7 @@ public final class Dispatchers {
         boolean hasChanged = consumer.settle(member, counting);
         dirtyConsumers.add(consumer);
         if (isActive) {
+            takeOver(consumer);
             if (hasChanged) {
                 PushMember.allOf(consumer).forEach(PushMember::deliverUnsent);
             }
@@ -397,6 +432,7 @@ public final class Dispatchers {
     }
 
     void assignNew(Dispatcher consumer) {
+        takeOver(consumer);
         boolean isMoved = consumer.deliverNew();
         if (consumer.isBlockedOnReservation()) {
             consumer.markBlockedOnReservation();

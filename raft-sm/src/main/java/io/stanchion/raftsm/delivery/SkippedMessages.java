@@ -2,7 +2,6 @@ package io.stanchion.raftsm.delivery;
 
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import java.util.Map;
 
 /** Tells the {@link Dispatchers} about sequences that subscribers never get, and so never acknowledge. Owned by the leader's thread, as they are. */
 public final class SkippedMessages {
@@ -14,12 +13,7 @@ public final class SkippedMessages {
 
     /** @param deleted all single messages that this channel has deleted */
     public void onDeleted(long channelId, SequenceRanges deleted) {
-        Map.Entry<Long, Dispatcher> any = dispatchers.consumersOf(channelId).firstEntry();
-        if (any != null) {
-            ChannelRange channel = any.getValue().channel();
-            channel.deleted = deleted;
-            dispatchers.turns().serve(channel);
-        }
+        dispatchers.onMessagesDeleted(channelId, deleted);
     }
 
     /**

@@ -287,6 +287,9 @@ final class BridgeSimulation {
     }
 
     private void send(Received ack) {
+        if (ack.isPulled()) { // a deferred durable delivers when it is restored, which is before the leader has the ack
+            leader.request(ack.durable.name, ConsumerRequest.newBuilder(), reply -> {});
+        }
         ack.durable.acknowledged.add(ack.sequence);
         if (ack.isPulled()) {
             leader.request(
@@ -394,7 +397,9 @@ final class BridgeSimulation {
         group.acknowledged.clear();
         subscribers = new SimulatedSubscribers(log, deliveriesMax, this::receive);
         uncommitted.stream().filter(ack -> !ack.isPulled()).forEach(this::send);
+        subscribers.delaysTurns = random.nextBoolean();
         leader = new JetStreamLeader(log, this::receive, subscribers.dispatchers);
+        subscribers.delaysTurns = false;
         uncommitted.stream().filter(Received::isPulled).forEach(this::send);
     }
 

@@ -343,6 +343,10 @@ final class JetStreamSimulation {
             report = null;
             log.term++;
             leader = new JetStreamLeader(log, this::receive);
+            if (random.nextBoolean()) { // the stream changes while all consumers are deferred
+                publish();
+                deleteMessages();
+            }
             List.copyOf(uncommitted).forEach(this::send);
             withClient(client -> client.unacknowledged.clear()); // it has died with the leader
         }

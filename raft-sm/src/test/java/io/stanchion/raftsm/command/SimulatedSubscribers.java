@@ -25,6 +25,9 @@ import java.util.function.Consumer;
 final class SimulatedSubscribers implements DeliverySink {
     final Dispatchers dispatchers;
 
+    /** Whether new turns wait for {@link #runOtherThread}. */
+    boolean delaysTurns;
+
     private final StreamLog log;
     private final Consumer<Delivery> clients;
     private final Map<Long, Long> timers = new TreeMap<>();
@@ -51,6 +54,15 @@ final class SimulatedSubscribers implements DeliverySink {
                 .toList();
         due.forEach(timers::remove);
         due.forEach(dispatchers::expire);
+    }
+
+    @Override
+    public void inTurn(String account, Runnable task) {
+        if (delaysTurns) {
+            otherThreads.add(task);
+        } else {
+            task.run();
+        }
     }
 
     @Override

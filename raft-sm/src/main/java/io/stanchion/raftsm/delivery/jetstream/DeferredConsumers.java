@@ -2,6 +2,8 @@ package io.stanchion.raftsm.delivery.jetstream;
 
 import io.stanchion.proto.jetstream.JetStreamProgress;
 import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.budget.PendingCharge;
+import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import java.util.Comparator;
@@ -13,19 +15,23 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The idle consumers that a new leader has not restored yet. Restoring 100 000 takes seconds, and active consumers must not wait for that. So they
+ * The consumers that a new leader has not restored yet. Restoring 100 000 takes seconds, and active consumers must not wait for that. So they
  * are restored in the background, or one by one when a client names them. Owned by the leader's thread.
  *
- * <p>Invariant: a consumer does not change while it is deferred. Its stream may.
+ * <p>Invariant: a consumer does not change while it is deferred. Its stream may, so its first scan checks which pending messages are still stored.
  */
 final class DeferredConsumers {
     private static final int STEP_CONSUMERS_MAX = 32;
+
+    /** A step ends with the consumer that reaches this number of pending ranges. */
+    private static final int STEP_RANGES = 1_024;
 
     /** A reservation suggests a waiting client, and the newest messages are the most likely to be undelivered. */
     private static final Comparator<Rank> URGENT_FIRST = Comparator.comparing(Rank::hasReservation)
             .thenComparingLong(Rank::lastStoredNanos)
             .reversed();
 
+    private final Dispatchers dispatchers;
     private final JetStreamSink sink;
     private final BiConsumer<ConsumerState, JetStreamMemberState> onRestore;
     private final Map<Long, Deferred> byId = new HashMap<>();
@@ -34,21 +40,27 @@ final class DeferredConsumers {
     private final Map<Long, Queue<Rank>> byUnchangedChannel = new HashMap<>();
     private final Map<BudgetOwner, Queue<Rank>> byOwner = new HashMap<>();
 
-    record Deferred(ConsumerState consumer, JetStreamMemberState member) {}
+    /** @param charge keeps other consumers from taking the memory of its pending messages */
+    record Deferred(ConsumerState consumer, JetStreamMemberState member, PendingCharge charge) {}
 
     private record Rank(long member, BudgetOwner owner, boolean hasReservation, long lastStoredNanos) {}
 
-    DeferredConsumers(JetStreamSink sink, BiConsumer<ConsumerState, JetStreamMemberState> onRestore) {
+    DeferredConsumers(
+            Dispatchers dispatchers, JetStreamSink sink, BiConsumer<ConsumerState, JetStreamMemberState> onRestore) {
+        this.dispatchers = dispatchers;
         this.sink = sink;
         this.onRestore = onRestore;
     }
 
-    /** Returns false if the consumer may owe redeliveries, or if it reads a channel of NATS Streaming, whose changes take other paths. */
+    /** Returns false if the member holds pending messages of a NATS Streaming durable. A report of that durable would drop them from the log. */
     boolean tryAdd(ConsumerState consumer, JetStreamMemberState member) {
-        if (!member.pending().isEmpty() || !member.channel().isEmpty()) {
+        boolean isShared = member.id() != consumer.id();
+        if (isShared && !member.pending().isEmpty()) {
             return false;
         }
-        byId.put(member.id(), new Deferred(consumer, member));
+        PendingCharge charge = dispatchers.newPendingCharge(consumer.owner());
+        charge.addRanges(member.pending().size());
+        byId.put(member.id(), new Deferred(consumer, member, charge));
         JetStreamProgress progress = member.record().getProgress();
         boolean hasReservation = progress.getReservedConsumerSeq() > progress.getConsumerSeq();
         Rank rank = new Rank(member.id(), consumer.owner(), hasReservation, member.lastStoredNanos());
@@ -74,8 +86,9 @@ final class DeferredConsumers {
     /** A restored consumer may start a scan. Each step waits for those of the step before, so that no backlog delays an active consumer. */
     private void scheduleStep(Queue<Rank> queue) {
         sink.afterScans(queue.element().owner, () -> {
-            for (int i = 0; i < STEP_CONSUMERS_MAX && !queue.isEmpty(); i++) {
-                restoreMember(queue.remove().member);
+            int ranges = 0;
+            for (int i = 0; i < STEP_CONSUMERS_MAX && ranges < STEP_RANGES && !queue.isEmpty(); i++) {
+                ranges += restoreMember(queue.remove().member);
             }
             if (byId.isEmpty()) {
                 byOwner.clear();
@@ -86,16 +99,23 @@ final class DeferredConsumers {
         });
     }
 
-    void restoreMember(long member) {
+    /** Returns the number of pending ranges that this call has restored. */
+    int restoreMember(long member) {
         Deferred deferred = remove(member);
-        if (deferred != null) {
-            onRestore.accept(deferred.consumer, deferred.member);
+        if (deferred == null) {
+            return 0;
         }
+        onRestore.accept(deferred.consumer, deferred.member);
+        return deferred.member.pending().size();
     }
 
     /** Returns null if the member is not deferred. */
     @Nullable
     Deferred remove(long member) {
-        return byId.remove(member);
+        Deferred deferred = byId.remove(member);
+        if (deferred != null) {
+            deferred.charge.close();
+        }
+        return deferred;
     }
 }

@@ -40,6 +40,9 @@ public final class JetStreamConsumers {
     /** A page of a list ends after this many bytes of configurations. */
     private static final int PAGE_BYTES_MAX = 512 * 1024;
 
+    /** A page also ends when it has restored this many pending ranges of deferred consumers. */
+    private static final int PAGE_RANGES_MAX = 32_768;
+
     private final Dispatchers dispatchers;
     private final long term;
     private final LongSupplier logNanos;
@@ -66,7 +69,7 @@ public final class JetStreamConsumers {
         this.term = term;
         this.logNanos = logNanos;
         this.sink = sink;
-        deferred = new DeferredConsumers(sink, (consumer, state) -> add(consumer, state, false));
+        deferred = new DeferredConsumers(dispatchers, sink, (consumer, state) -> add(consumer, state, false));
     }
 
     // Effects of applied entries
@@ -121,10 +124,10 @@ public final class JetStreamConsumers {
 
     /** @param isMoved whether another member replaces it. Then its pulls end with a status after which clients pull again */
     public void onMemberLeft(long member, boolean isMoved) {
-        DeferredConsumers.Deferred idle = deferred.remove(member);
-        if (idle != null) {
-            unregister(idle.consumer().channelId(), idle.member());
-            new ConsumerAdvisories(sink, idle.member()).publish(Advisory.Kind.CONSUMER_DELETED);
+        DeferredConsumers.Deferred waiting = deferred.remove(member);
+        if (waiting != null) {
+            unregister(waiting.consumer().channelId(), waiting.member());
+            new ConsumerAdvisories(sink, waiting.member()).publish(Advisory.Kind.CONSUMER_DELETED);
             return;
         }
         JetStreamConsumer gone = byId.remove(member);
@@ -247,15 +250,19 @@ public final class JetStreamConsumers {
         QueryReply.Builder reply = QueryReply.newBuilder().setTotal(ofStream.size());
         List<JetStreamConsumer> page = new ArrayList<>();
         long bytes = 0;
+        int ranges = 0;
         Iterator<Map.Entry<String, Long>> rest = ofStream.entrySet().stream()
                 .skip(Integer.toUnsignedLong(list.getOffset()))
                 .iterator();
-        for (int i = 0; rest.hasNext() && i < list.getLimit() && bytes < PAGE_BYTES_MAX; i++) {
+        for (int i = 0;
+                rest.hasNext() && i < list.getLimit() && bytes < PAGE_BYTES_MAX && ranges < PAGE_RANGES_MAX;
+                i++) {
             Map.Entry<String, Long> next = rest.next();
             if (list.getNamesOnly()) {
                 reply.addNames(next.getKey());
             } else {
-                JetStreamConsumer demand = requireNonNull(find(next.getValue()));
+                ranges += deferred.restoreMember(next.getValue());
+                JetStreamConsumer demand = requireNonNull(byId.get(next.getValue()));
                 page.add(demand);
                 bytes += demand.state().config().getSerializedSize();
             }
