@@ -26,8 +26,8 @@ final class DeferredConsumers {
     /** A step ends with the consumer that reaches this number of pending ranges. */
     private static final int STEP_RANGES = 1_024;
 
-    /** A reservation suggests a waiting client, and the newest messages are the most likely to be undelivered. */
-    private static final Comparator<Rank> URGENT_FIRST = Comparator.comparing(Rank::hasReservation)
+    /** Pending messages or a reservation suggest a waiting client, and the newest messages are the most likely to be undelivered. */
+    private static final Comparator<Rank> URGENT_FIRST = Comparator.comparing(Rank::isInUse)
             .thenComparingLong(Rank::lastStoredNanos)
             .reversed();
 
@@ -43,7 +43,7 @@ final class DeferredConsumers {
     /** @param charge keeps other consumers from taking the memory of its pending messages */
     record Deferred(ConsumerState consumer, JetStreamMemberState member, PendingCharge charge) {}
 
-    private record Rank(long member, BudgetOwner owner, boolean hasReservation, long lastStoredNanos) {}
+    private record Rank(long member, BudgetOwner owner, boolean isInUse, long lastStoredNanos) {}
 
     DeferredConsumers(
             Dispatchers dispatchers, JetStreamSink sink, BiConsumer<ConsumerState, JetStreamMemberState> onRestore) {
@@ -52,7 +52,7 @@ final class DeferredConsumers {
         this.onRestore = onRestore;
     }
 
-    /** Returns false if the member holds pending messages of a NATS Streaming durable. A report of that durable would drop them from the log. */
+    /** Returns false if the member holds pending messages of a NATS Streaming durable. The durable's subscribers may acknowledge or take them. */
     boolean tryAdd(ConsumerState consumer, JetStreamMemberState member) {
         boolean isShared = member.id() != consumer.id();
         if (isShared && !member.pending().isEmpty()) {
@@ -62,8 +62,8 @@ final class DeferredConsumers {
         charge.addRanges(member.pending().size());
         byId.put(member.id(), new Deferred(consumer, member, charge));
         JetStreamProgress progress = member.record().getProgress();
-        boolean hasReservation = progress.getReservedConsumerSeq() > progress.getConsumerSeq();
-        Rank rank = new Rank(member.id(), consumer.owner(), hasReservation, member.lastStoredNanos());
+        boolean isInUse = !member.pending().isEmpty() || progress.getReservedConsumerSeq() > progress.getConsumerSeq();
+        Rank rank = new Rank(member.id(), consumer.owner(), isInUse, member.lastStoredNanos());
         byUnchangedChannel
                 .computeIfAbsent(consumer.channelId(), first -> new PriorityQueue<>(URGENT_FIRST))
                 .add(rank);
