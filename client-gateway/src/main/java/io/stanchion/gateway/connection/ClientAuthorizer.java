@@ -124,6 +124,10 @@ public final class ClientAuthorizer {
                 || isPermitted(router().streaming().isAck(subject) ? ACK_INBOX : subject);
     }
 
+    boolean tryTakeResponsePermit(Subject subject) {
+        return responsePermits.tryTake(subject);
+    }
+
     private boolean isPermitted(Subject subject) {
         Boolean isPermitted = mayPublish.get(subject);
         if (isPermitted == null) {

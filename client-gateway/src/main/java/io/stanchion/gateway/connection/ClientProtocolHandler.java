@@ -358,6 +358,11 @@ final class ClientProtocolHandler implements NatsSink {
         }
 
         @Override
+        public boolean tryTakeResponsePermit(Subject subject) {
+            return authorizer.tryTakeResponsePermit(subject);
+        }
+
+        @Override
         public void reserve(Subject inbox) {
             subscriptions.reserve(inbox);
         }

@@ -27,6 +27,11 @@ public interface PublishingClient {
         }
 
         @Override
+        public boolean tryTakeResponsePermit(Subject subject) {
+            return false;
+        }
+
+        @Override
         public void reserve(Subject inbox) {}
 
         @Override
@@ -61,6 +66,11 @@ public interface PublishingClient {
 
     /** The current permissions of the client; {@link Permissions#NONE} for a client of another node or account. */
     Permissions permissions();
+
+    /** Uses up one response that {@code allow_responses} permits on this subject, if there is one. Must be called like {@link #reserve}. */
+    default boolean tryTakeResponsePermit(Subject subject) {
+        return false;
+    }
 
     /**
      * Reserves the client's subscriptions to this inbox for the streaming service, so that other clients cannot forge its messages. To be called

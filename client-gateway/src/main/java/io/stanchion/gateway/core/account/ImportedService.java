@@ -67,6 +67,11 @@ final class ImportedService implements Subscriber, AutoCloseable {
         }
 
         @Override
+        public boolean tryTakeResponsePermit(Subject subject) {
+            return false;
+        }
+
+        @Override
         public void reserve(Subject inbox) {}
 
         @Override

@@ -24,14 +24,14 @@ public final class ReplyAuthorizer {
      */
     public static @Nullable AuthorizedRecipient exclusiveRecipient(
             Router account, @Nullable PublishingClient requester, Subject reply) {
-        if (requester == null || isUnrestricted(requester)) {
+        if (requester == null || requester.permissions().areAll()) {
             return null;
         }
         Login login = requester.login();
         if (login.equals(Login.FOREIGN) && reply.startsWith(IMPORT_REPLIES)) {
             return null; // the previous import of a chain has checked the original reply subject
         }
-        boolean isPermitted = requester.permissions().publish().permits(reply);
+        boolean isPermitted = mayPublish(requester, reply);
         if (isPermitted && !needsFurtherPermissions(account, reply)) {
             return null;
         }
@@ -42,10 +42,10 @@ public final class ReplyAuthorizer {
     }
 
     /** The {@link Permissions} of a client of another node are unknown here. */
-    private static boolean isUnrestricted(PublishingClient requester) {
+    private static boolean mayPublish(PublishingClient requester, Subject reply) {
         return requester instanceof PublishingClient.Remote
                 ? !requester.login().isRestricted()
-                : requester.permissions().areAll();
+                : requester.permissions().publish().permits(reply) || requester.tryTakeResponsePermit(reply);
     }
 
     /** JetStream and the streaming service check more than the subject of a request, and a reply carries no permissions. */

@@ -238,6 +238,15 @@ class ImportedServiceTest {
         assertThat(recipient.includes(hub.login())).isEqualTo(isReceived);
     }
 
+    @ParameterizedTest
+    @CsvSource({"_INBOX.1, true", "$JS.API.STREAM.DELETE.S, false"})
+    void shouldNotTakeTheReplyToAHubOnAnotherNodeForAnApiRequest(String reply, boolean isPlain) {
+        AuthorizedRecipient recipient =
+                ReplyAuthorizer.exclusiveRecipient(shop, PublishingClient.remote(""), Subject.of(reply));
+
+        assertThat(recipient).isEqualTo(isPlain ? null : AuthorizedRecipient.ofJetStream(Login.ANONYMOUS, true));
+    }
+
     private void importAll(String importer, String exporter, List<String> patterns) {
         List<Import> imports = patterns.stream()
                 .map(pattern ->

@@ -36,7 +36,7 @@ class JetStreamAccountsIT {
             accounts {
               SHOP {
                 jetstream { max_streams: 1 }
-                users: [{ user: shop, password: pw }, { user: clerk, password: pw, permissions { publish: echo } }]
+                users: [{ user: shop, password: pw }, { user: clerk, password: pw, permissions { publish: echo, allow_responses: true } }]
                 imports: [{ service: { account: LAB, subject: echo } }]
                 exports: [{ service: "$JS.API.>", response_type: stream }, { service: "$JS.ACK.>" }, { service: "s.>" }, { stream: "pushed" }]
               }
@@ -150,6 +150,22 @@ class JetStreamAccountsIT {
                         .deliverSubject("pushed")
                         .build());
         assertThat(pushed.nextMessage(Timeouts.TIMEOUT).getSubject()).isEqualTo("s.a");
+    }
+
+    @Test
+    void shouldLetAServiceForwardARequestWithTheReplySubjectOfItsCaller() throws Exception {
+        start(ACCOUNTS);
+        Connection lab = logIn("lab");
+        lab.createDispatcher(request -> lab.publish(request.getReplyTo(), request.getData()))
+                .subscribe("echo");
+        lab.flush(Timeouts.TIMEOUT);
+        Connection clerk = logIn("clerk");
+        clerk.createDispatcher(request -> clerk.publish("echo", request.getReplyTo(), request.getData()))
+                .subscribe("desk");
+        clerk.flush(Timeouts.TIMEOUT);
+
+        assertThat(logIn("shop").request("desk", new byte[3], Timeouts.TIMEOUT).getData())
+                .hasSize(3);
     }
 
     @Test
