@@ -4,6 +4,7 @@ import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairQueue;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.OutputBacklog;
+import io.stanchion.gateway.core.router.AnnouncedPath;
 import io.stanchion.gateway.core.router.NextHop;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,9 +40,9 @@ final class QueryPacer implements OutputBacklog {
 
     /** @param query runs now, or later on any thread. It must call its argument once, after it has sent its response */
     void submit(@Nullable ReplyAddress to, Consumer<Runnable> query) {
-        if (to != null && context.router().destination(to.subject(), to.recipient()) instanceof NextHop.Path path) {
+        if (to != null && context.router().destination(to.subject(), to.recipient()) instanceof AnnouncedPath path) {
             synchronized (this) {
-                queue.add(context.account(), path, new Waiting(path, query));
+                queue.add(context.account(), path.connection(), new Waiting(path, query));
             }
             Backpressure.onAdded(this, OVERHEAD_BYTES);
             startReady();

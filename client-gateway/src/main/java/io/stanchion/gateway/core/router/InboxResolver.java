@@ -31,7 +31,7 @@ final class InboxResolver {
         if (found instanceof LinkInterest linked) {
             return linked.destination();
         }
-        return found instanceof Peer peer ? peer.path() : found;
+        return found instanceof RemoteInterest remote ? remote.destination() : found;
     }
 
     static @Nullable String nodeOf(SubscriberSet interests, @Nullable AuthorizedRecipient recipient, String self) {
@@ -39,7 +39,7 @@ final class InboxResolver {
         if (found instanceof LocalInterest) {
             return self;
         }
-        return found instanceof Peer peer ? peer.nodeId() : null;
+        return found instanceof RemoteInterest remote ? remote.peer().nodeId() : null;
     }
 
     /** The nodes and links with a plain subscriber that receives the messages for this recipient. */
@@ -56,21 +56,21 @@ final class InboxResolver {
         return links + peers.size() + (interests.plain().firstFor(recipient) == null ? 0 : 1);
     }
 
-    /** A {@link LocalInterest}, or else a {@link Peer}, or else a {@link LinkInterest}. */
+    /** A {@link LocalInterest}, or else a {@link RemoteInterest}, or else a {@link LinkInterest}. */
     private static @Nullable Object firstPlain(List<SubscriberSet> patterns, @Nullable AuthorizedRecipient recipient) {
-        Peer peer = null;
+        RemoteInterest first = null;
         for (SubscriberSet interests : patterns) {
             LocalInterest local = interests.plain().firstFor(recipient);
             if (local != null) {
                 return local;
             }
             for (RemoteInterest remote : interests.remote()) {
-                if (peer == null && remote.queueGroup() == null && remote.receivesFor(recipient)) {
-                    peer = remote.peer();
+                if (first == null && remote.queueGroup() == null && remote.receivesFor(recipient)) {
+                    first = remote;
                 }
             }
         }
-        return peer == null ? firstLinked(patterns, LinkInterests::plain, recipient) : peer;
+        return first == null ? firstLinked(patterns, LinkInterests::plain, recipient) : first;
     }
 
     /** The name of a queue group, which stays the same object while the group has members; or else a {@link LinkInterest}. */

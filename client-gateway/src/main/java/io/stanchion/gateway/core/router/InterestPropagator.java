@@ -10,9 +10,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the interest that this node announces to the other nodes, and notifies the listeners. For plain subscriptions, listeners are
- * notified when a user makes its first subscription to a pattern and ends its last; for queue groups, at every change. Guarded by the lock
- * of the {@link InterestTable}.
+ * Counts the interest that this node announces to the other nodes, and notifies the listeners. They are notified of every change of a queue group,
+ * and of a literal subject, which may be the inbox of a client that has reconnected. Otherwise they are notified when a user makes its first
+ * subscription to a pattern and ends its last. Guarded by the lock of the {@link InterestTable}.
  */
 final class InterestPropagator {
     private final Map<Key, Integer> counts = new LinkedHashMap<>();
@@ -57,7 +57,7 @@ final class InterestPropagator {
         Key key = new Key(interest.pattern(), interest.queueGroup(), interest.login(), IngressOrigin.LOCAL);
         int count = counts.getOrDefault(key, 0) + by;
         put(key, count);
-        if (key.queueGroup != null || count == 0 || (count == 1 && by == 1)) {
+        if (key.queueGroup != null || key.pattern.isLiteral() || count == 0 || (count == 1 && by == 1)) {
             listeners.forEach(listener -> key.announce(listener, count));
         }
     }

@@ -19,32 +19,13 @@ public final class LinkInterest {
     private final long sinceNanos;
 
     /** Guarded by this. */
-    private @Nullable Destination destination;
+    private @Nullable AnnouncedPath destination;
 
     /** The order in which queue groups are served: a rank gets a message only if no member of an earlier rank takes it. */
     public enum Rank {
         OWN_CLUSTER,
         LEAF_LINK,
         OTHER_CLUSTER
-    }
-
-    /** One announcement as it is reached over one connection. */
-    public static final class Destination implements NextHop.Path {
-        private final NextHop.Path path;
-
-        private Destination(NextHop.Path path) {
-            this.path = path;
-        }
-
-        @Override
-        public boolean isWritable() {
-            return path.isWritable();
-        }
-
-        @Override
-        public boolean hasRoomForResponses() {
-            return path.hasRoomForResponses();
-        }
     }
 
     /**
@@ -109,15 +90,8 @@ public final class LinkInterest {
     }
 
     /** The same object until the connection to the next hop is replaced; null while there is none. */
-    @SuppressWarnings("ReferenceEquality")
-    public synchronized @Nullable Destination destination() {
-        NextHop.Path path = next.path();
-        if (path == null) {
-            return null;
-        }
-        if (destination == null || destination.path != path) {
-            destination = new Destination(path);
-        }
+    public synchronized @Nullable AnnouncedPath destination() {
+        destination = AnnouncedPath.to(next, destination);
         return destination;
     }
 

@@ -29,6 +29,7 @@ final class MessageFanOut {
     private Message forSubscribers;
     private boolean reachesServices;
     private boolean reachesLinks = true;
+    private long interestNanos = Router.ALL_INTEREST;
     private boolean isTaken;
 
     /** The next hops that must serve queue groups, as a linked list. */
@@ -93,6 +94,11 @@ final class MessageFanOut {
         reachesMesh = false;
     }
 
+    /** Skips the plain subscribers that were not {@link LocalInterest#isKnownAt known} to the sender. */
+    void excludeNewerThan(long nanos) {
+        interestNanos = nanos;
+    }
+
     /** Gives the subscribers of this node another form of the message than the next hops. */
     void showSubscribers(Message changed) {
         forSubscribers = changed;
@@ -106,7 +112,7 @@ final class MessageFanOut {
     boolean run(@Nullable List<Subject> queueGroups) {
         for (LocalInterest[] chunk : interests.plain().chunks()) {
             for (LocalInterest local : chunk) {
-                isTaken |= offer(local);
+                isTaken |= local.isKnownAt(interestNanos) && offer(local);
             }
         }
         if (queueGroups == null) {
@@ -279,10 +285,12 @@ final class MessageFanOut {
     }
 
     /** Delivers a page of this node or of a peer to the plain subscribers. */
-    static void deliver(MessagePage page, IngressOrigin origin, SubscriberSet interests) {
+    static void deliver(MessagePage page, IngressOrigin origin, SubscriberSet interests, long interestNanos) {
         for (LocalInterest[] chunk : interests.plain().chunks()) {
             for (LocalInterest local : chunk) {
-                local.deliver(page);
+                if (local.isKnownAt(interestNanos)) {
+                    local.deliver(page);
+                }
             }
         }
         if (ForwardingTable.allows(origin, IngressOrigin.MESH)) {

@@ -6,13 +6,55 @@ import io.stanchion.proto.Login;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The subscriptions of one user to one pattern on another node.
- *
- * @param queueGroup null for plain subscriptions
- * @param count 0 if the last subscription has ended
- */
-record RemoteInterest(Peer peer, @Nullable Subject queueGroup, Login login, int count) {
+/** The latest announcement of the subscriptions of one user to one pattern on another node. Thread-safe. */
+final class RemoteInterest {
+    private final Peer peer;
+    private final @Nullable Subject queueGroup;
+    private final Login login;
+    private final int count;
+
+    /** Written while holding this. */
+    private volatile @Nullable AnnouncedPath destination;
+
+    /**
+     * @param queueGroup null for plain subscriptions
+     * @param count 0 if the last subscription has ended
+     */
+    RemoteInterest(Peer peer, @Nullable Subject queueGroup, Login login, int count) {
+        this.peer = peer;
+        this.queueGroup = queueGroup;
+        this.login = login;
+        this.count = count;
+    }
+
+    Peer peer() {
+        return peer;
+    }
+
+    @Nullable
+    Subject queueGroup() {
+        return queueGroup;
+    }
+
+    Login login() {
+        return login;
+    }
+
+    int count() {
+        return count;
+    }
+
+    /** The same object until the connection to the peer is replaced; null while there is none. */
+    synchronized @Nullable AnnouncedPath destination() {
+        destination = AnnouncedPath.to(peer, destination);
+        return destination;
+    }
+
+    /** To be called before this announcement is in use. If a subscription has only ended, the remaining ones have missed nothing. */
+    synchronized void succeed(RemoteInterest former) {
+        destination = count < former.count ? former.destination : null;
+    }
+
     boolean isAt(Peer otherPeer, @Nullable Subject otherGroup) {
         return Objects.equals(queueGroup, otherGroup) && peer.equals(otherPeer);
     }

@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * unacknowledged.
  */
 public final class Router implements MessageBus {
+    /** In place of the time of an announcement: the message is for all subscribers, however new. */
+    public static final long ALL_INTEREST = 0;
+
     /** The clients of the account are announced like members of a queue group. No client can publish there, or join the group. */
     static final Subject CLIENTS = Subject.of("_GR_.clients");
 
@@ -146,14 +149,19 @@ public final class Router implements MessageBus {
         if (found.hasGroups()) { // each message goes to one member
             page.forEach(message -> publish(message, found));
         } else {
-            MessageFanOut.deliver(page, IngressOrigin.LOCAL, found);
+            MessageFanOut.deliver(page, IngressOrigin.LOCAL, found, ALL_INTEREST);
         }
     }
 
-    /** Delivers messages that a peer has routed here to the plain subscribers of this node and of its leaf nodes. */
-    public void deliverFromPeer(MessagePage page) {
+    /**
+     * Delivers messages that a peer has routed here to the plain subscribers of this node and of its leaf nodes.
+     *
+     * @param interestNanos the {@link #nanoTime} of this router's latest announcement that the leader knew, or {@link #ALL_INTEREST}. A newer
+     *     subscription to exactly this subject gets nothing: its client may have received the messages through another node meanwhile
+     */
+    public void deliverFromPeer(MessagePage page, long interestNanos) {
         if (isInTime(page.term())) {
-            MessageFanOut.deliver(page, IngressOrigin.MESH, match(page.subject()));
+            MessageFanOut.deliver(page, IngressOrigin.MESH, match(page.subject()), interestNanos);
         }
     }
 
@@ -166,7 +174,7 @@ public final class Router implements MessageBus {
         if (interests == null || !interests.takesPlainPages() || RoutedReplyPrefix.isIn(subject)) {
             return false;
         }
-        MessageFanOut.deliver(page.get(), IngressOrigin.MESH, interests);
+        MessageFanOut.deliver(page.get(), IngressOrigin.MESH, interests, ALL_INTEREST);
         return true;
     }
 
@@ -212,6 +220,17 @@ public final class Router implements MessageBus {
     public void deliverFromPeer(Message message, List<Subject> queueGroups, IngressOrigin origin) {
         if (isInTime(message.term())) {
             receive(message, match(message.subject()), queueGroups, origin, LinkServingMode.OFF);
+        }
+    }
+
+    /** The same for a message that may be a leader's, see {@link #deliverFromPeer(MessagePage, long)}. */
+    public void deliverFromPeer(Message message, List<Subject> queueGroups, IngressOrigin origin, long interestNanos) {
+        if (interestNanos == ALL_INTEREST || RoutedReplyPrefix.isIn(message.subject())) {
+            deliverFromPeer(message, queueGroups, origin);
+        } else if (isInTime(message.term())) {
+            MessageFanOut delivery = new MessageFanOut(message, origin, match(message.subject()));
+            delivery.excludeNewerThan(interestNanos);
+            delivery.run(queueGroups);
         }
     }
 
@@ -332,7 +351,7 @@ public final class Router implements MessageBus {
      * The destination to which a message with this literal subject would be sent now: a subscription of this node, otherwise the connection
      * to a peer. Compare two results by identity: if they differ, the subscriber has moved or its node was reconnected, and messages in
      * flight may be lost. A subscription to exactly this subject takes precedence over subscriptions with wildcards. So a monitoring tool
-     * that subscribes to {@code >} is not mistaken for the subscriber. Behind a link, each announcement is a destination of its own.
+     * that subscribes to {@code >} is not mistaken for the subscriber. Each announcement of a peer or link is a destination of its own.
      *
      * @return null if there is no subscriber
      */
@@ -482,7 +501,8 @@ public final class Router implements MessageBus {
         return replies;
     }
 
-    long nanoTime() {
+    /** The monotonic clock that dates the subscriptions of this node. */
+    public long nanoTime() {
         return nanoTime.getAsLong();
     }
 

@@ -232,6 +232,9 @@ final class SubscriberSet {
         if (changed.count() == (known == null ? 0 : known.count())) {
             return this;
         }
+        if (known != null) {
+            changed.succeed(known);
+        }
         RemoteInterest[] others = known == null ? remote : CopyOnWriteArrays.without(remote, known);
         RemoteInterest[] all = changed.count() == 0 ? others : CopyOnWriteArrays.with(others, changed);
         int count = 0;

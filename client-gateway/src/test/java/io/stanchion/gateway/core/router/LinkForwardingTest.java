@@ -331,7 +331,7 @@ class LinkForwardingTest {
         MessagePage page = new MessagePage(INBOX, new byte[3], new int[] {1, 2, 3}, Term.of(1), null);
 
         router.publish(page);
-        router.deliverFromPeer(page);
+        router.deliverFromPeer(page, Router.ALL_INTEREST);
 
         assertThat(hub.sent).hasSize(3);
         assertThat(leaf.sent).hasSize(6);

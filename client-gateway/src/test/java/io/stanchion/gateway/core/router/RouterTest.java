@@ -196,13 +196,13 @@ class RouterTest {
     }
 
     @Test
-    void shouldAnnouncePlainInterestOnceAndGroupsAtEachChange() {
+    void shouldAnnouncePlainWildcardsOnceAndGroupsAtEachChange() {
         SubscriptionHandle early = subscribe("early", null, message -> true);
         List<String> announced = announcements();
-        SubscriptionHandle first = subscribe("a", null, message -> true);
-        SubscriptionHandle second = subscribe("a", null, message -> true);
-        SubscriptionHandle member = subscribe("a", "q", message -> true);
-        SubscriptionHandle otherMember = subscribe("a", "q", message -> true);
+        SubscriptionHandle first = subscribe("a.*", null, message -> true);
+        SubscriptionHandle second = subscribe("a.*", null, message -> true);
+        SubscriptionHandle member = subscribe("a.*", "q", message -> true);
+        SubscriptionHandle otherMember = subscribe("a.*", "q", message -> true);
         first.close();
         first.close();
         second.close();
@@ -212,7 +212,14 @@ class RouterTest {
 
         assertThat(announced)
                 .containsExactly(
-                        "early null 1", "a null 1", "a q 1", "a q 2", "a null 0", "a q 1", "a q 0", "early null 0");
+                        "early null 1",
+                        "a.* null 1",
+                        "a.* q 1",
+                        "a.* q 2",
+                        "a.* null 0",
+                        "a.* q 1",
+                        "a.* q 0",
+                        "early null 0");
     }
 
     @Test
@@ -314,8 +321,8 @@ class RouterTest {
         assertThat(received).containsExactly("a", "", "bcd");
         assertThat(peer.pages).hasSize(1);
 
-        router.deliverFromPeer(page(7));
-        router.deliverFromPeer(page(6));
+        router.deliverFromPeer(page(7), Router.ALL_INTEREST);
+        router.deliverFromPeer(page(6), Router.ALL_INTEREST);
         assertThat(received).containsExactly("a", "", "bcd", "a", "", "bcd");
         assertThat(peer.pages).as("what a peer has sent stays here").hasSize(1);
     }

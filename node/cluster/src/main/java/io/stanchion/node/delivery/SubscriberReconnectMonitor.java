@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * ack deadline, half a minute later. So the leader redelivers them at once. Messages that were sent well before the break keep their
  * deadline. Owned by the thread {@code leader-term}.
  *
- * <p>The monitor polls. It misses a subscriber that leaves and returns to the same remote node between two polls; that subscriber waits for
- * the deadline. A broken connection between two nodes is always noticed.
+ * <p>The monitor polls. Each subscription and each connection between two nodes is a destination of its own, so it also notices a subscriber
+ * that has left and returned between two polls.
  */
 final class SubscriberReconnectMonitor {
     private static final long POLL_NANOS = 100_000_000L;

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,10 +42,10 @@ final class AnnouncedInterest {
         return present.values();
     }
 
-    /** Learns the interest in one account. */
-    InterestListener in(String account) {
+    /** Learns the interest in one account, and dates it with the clock of its router. */
+    InterestListener in(String account, LongSupplier nanoTime) {
         return (pattern, queueGroup, login, origin, count) ->
-                onInterest(account, pattern, queueGroup, login, origin, count);
+                onInterest(account, pattern, queueGroup, login, origin, count, nanoTime.getAsLong());
     }
 
     private void onInterest(
@@ -53,12 +54,14 @@ final class AnnouncedInterest {
             @Nullable Subject queueGroup,
             Login login,
             IngressOrigin origin,
-            int count) {
+            int count,
+            long nanos) {
         Interest.Builder interest = Interest.newBuilder()
                 .setPattern(bytes(pattern))
                 .setUser(login.user())
                 .setRestricted(login.isRestricted())
-                .setCount(count);
+                .setCount(count)
+                .setAnnouncedNanos(nanos);
         if (queueGroup != null) {
             interest.setQueueGroup(bytes(queueGroup));
         }

@@ -273,12 +273,14 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
             ends[i] = end;
         }
         mesh.routerOf(routed.getAccount())
-                .deliverFromPeer(new MessagePage(
-                        OutboundMeshStream.subject(routed.getSubject()),
-                        routed.getContent().toByteArray(),
-                        ends,
-                        new Term(routed.getGroup(), routed.getTerm()),
-                        recipientOf(routed)));
+                .deliverFromPeer(
+                        new MessagePage(
+                                OutboundMeshStream.subject(routed.getSubject()),
+                                routed.getContent().toByteArray(),
+                                ends,
+                                new Term(routed.getGroup(), routed.getTerm()),
+                                recipientOf(routed)),
+                        routed.getInterestNanos());
     }
 
     private static @Nullable AuthorizedRecipient recipientOf(RoutedMessage routed) {
@@ -304,7 +306,8 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
                 routed.getByClient() ? PublishingClient.remote(routed.getUser(), routed.getRestricted()) : null,
                 recipientOf(routed));
         IngressOrigin origin = routed.hasOrigin() ? OriginCodec.relayed(routed.getOrigin()) : IngressOrigin.MESH;
-        mesh.routerOf(routed.getAccount()).deliverFromPeer(message, queueGroupsOf(routed), origin);
+        mesh.routerOf(routed.getAccount())
+                .deliverFromPeer(message, queueGroupsOf(routed), origin, routed.getInterestNanos());
     }
 
     @Override

@@ -14,8 +14,10 @@ import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.gateway.core.router.Peer;
+import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.service.RateLimitedLogger;
+import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.peer.Hello;
 import io.stanchion.proto.peer.Interest;
 import io.stanchion.proto.peer.InterestFrame;
@@ -27,7 +29,9 @@ import io.stanchion.proto.peer.Receipt;
 import io.stanchion.proto.peer.RoutedMessage;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -75,6 +79,9 @@ final class OutboundMeshStream implements AutoCloseable {
     private volatile @Nullable Instant since;
     private final MeshTrafficCounter sent = new MeshTrafficCounter();
     private final MeshTrafficCounter received = new MeshTrafficCounter();
+
+    /** By account: the time of the latest announcement of the peer, on its clock. */
+    private final Map<String, Long> interestNanos = new ConcurrentHashMap<>();
 
     // Owned by the loop
     private final OutgoingLargeMessages large = new OutgoingLargeMessages();
@@ -178,19 +185,38 @@ final class OutboundMeshStream implements AutoCloseable {
         return nodeId;
     }
 
+    /** The peer has announced interest. The first announcements of a stream come in any order. */
+    void onInterest(String account, long announcedNanos) {
+        interestNanos.merge(account, announcedNanos, (known, heard) -> heard - known > 0 ? heard : known);
+    }
+
+    /** The next announcements may come from another process, with another clock. */
+    void forgetInterest() {
+        interestNanos.clear();
+    }
+
+    /** Tells the peer for which of its subscriptions a delivery of NATS Streaming is meant. JetStream would not repeat what the peer drops. */
+    private RoutedMessage stamp(String account, RoutedMessage.Builder routed) {
+        if (routed.getTerm() != 0
+                && (!routed.hasRecipient()
+                        || AuthorizedRecipient.from(routed.getRecipient()).isOfStreaming())) {
+            routed.setInterestNanos(interestNanos.getOrDefault(account, Router.ALL_INTEREST));
+        }
+        return routed.build();
+    }
+
     /** See {@link Peer#forward}. */
     void forward(String account, Message message, List<Subject> queueGroups, IngressOrigin origin) {
         MeshQueue open = queue;
         if (open != null && ChunkedBuffer.isChunked(message.content())) {
-            RoutedMessage header = RoutedMessageEncoder.header(account, message, queueGroups, origin)
-                    .build();
+            RoutedMessage header = stamp(account, RoutedMessageEncoder.header(account, message, queueGroups, origin));
             ByteBuf content = ChunkedBuffer.retainForTransfer(message.content());
             sent.addLarge(content.readableBytes());
             run(() -> offer(open, header, content));
         } else if (open != null) {
             BatchableMessage small = BatchableMessage.tryCopy(account, message, queueGroups, origin);
             boolean isQueued = small == null
-                    ? open.offer(RoutedMessageEncoder.of(account, message, queueGroups, origin))
+                    ? open.offer(stamp(account, RoutedMessageEncoder.of(account, message, queueGroups, origin)))
                     : open.offer(small);
             onOffered(account, isQueued);
         }
@@ -200,7 +226,7 @@ final class OutboundMeshStream implements AutoCloseable {
     void forward(String account, MessagePage page) {
         MeshQueue open = queue;
         if (open != null) {
-            onOffered(account, open.offer(RoutedMessageEncoder.of(account, page)));
+            onOffered(account, open.offer(stamp(account, RoutedMessageEncoder.of(account, page))));
         }
     }
 

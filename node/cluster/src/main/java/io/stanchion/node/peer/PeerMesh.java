@@ -113,7 +113,8 @@ public final class PeerMesh implements AutoCloseable {
         this.settings = settings;
         this.largeMessages = new LargeMessageMemory(accounts.memoryPlan(), MemoryPool.LARGE_FROM_PEERS);
         facts.onOwnChange(this::announceFacts);
-        listening.add(accounts.listen(account -> listening.add(account.router().listen(interest.in(account.name())))));
+        listening.add(accounts.listen(account ->
+                listening.add(account.router().listen(interest.in(account.name(), account.router()::nanoTime)))));
     }
 
     /**
@@ -155,6 +156,7 @@ public final class PeerMesh implements AutoCloseable {
     private void forgetInterest(OutboundMeshStream link) {
         facts.setPeer(link.nodeId(), Map.of());
         accounts.all().forEach(account -> account.router().onPeerGone(new AccountScopedPeer(link, account.name())));
+        link.forgetInterest();
     }
 
     /** Whether every peer is connected in both directions and has sent all its interest, so that the router knows every subscriber. */
@@ -296,6 +298,8 @@ public final class PeerMesh implements AutoCloseable {
     }
 
     private static void onInterest(OutboundMeshStream link, Account account, Interest changed) {
+        // First, because the leader delivers to a new subscriber as soon as the router knows it.
+        link.onInterest(account.name(), changed.getAnnouncedNanos());
         account.router()
                 .onPeerInterest(
                         new AccountScopedPeer(link, account.name()),

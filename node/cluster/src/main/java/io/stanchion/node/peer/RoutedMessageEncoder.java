@@ -30,7 +30,7 @@ final class RoutedMessageEncoder {
         return inFrame.isEmpty() ? Account.GLOBAL : inFrame;
     }
 
-    static RoutedMessage of(String account, MessagePage page) {
+    static RoutedMessage.Builder of(String account, MessagePage page) {
         RoutedMessage.Builder routed = RoutedMessage.newBuilder()
                 .setSubject(AnnouncedInterest.bytes(page.subject()))
                 .setContent(UnsafeByteOperations.unsafeWrap(page.array(), 0, page.length()))
@@ -46,13 +46,11 @@ final class RoutedMessageEncoder {
         if (recipient != null) {
             routed.setRecipient(recipient.toProto());
         }
-        return routed.build();
+        return routed;
     }
 
-    static RoutedMessage of(String account, Message message, List<Subject> queueGroups, IngressOrigin origin) {
-        return header(account, message, queueGroups, origin)
-                .setContent(bytes(message.content()))
-                .build();
+    static RoutedMessage.Builder of(String account, Message message, List<Subject> queueGroups, IngressOrigin origin) {
+        return header(account, message, queueGroups, origin).setContent(bytes(message.content()));
     }
 
     /** All but the content. */

@@ -106,6 +106,21 @@ class SubscriberReconnectMonitorTest {
     }
 
     @Test
+    void shouldNoticeASubscriberThatReturnedToTheSameNodeBetweenTwoLooks() {
+        CountingPeer b = new CountingPeer("b");
+        leader.router.onPeerInterest(b, Subject.of("inbox"), null, Login.ANONYMOUS, 1);
+        leader.perform(subscribed(1, "inbox", 4));
+
+        leader.router.onPeerInterest(b, Subject.of("inbox"), null, Login.ANONYMOUS, 2);
+        leader.pass(LOOK);
+        assertThat(b.messages).isEqualTo(8);
+
+        leader.router.onPeerInterest(b, Subject.of("inbox"), null, Login.ANONYMOUS, 1);
+        leader.pass(LOOK);
+        assertThat(b.messages).as("after the end of the old connection").isEqualTo(8);
+    }
+
+    @Test
     void shouldKeepTheDeadlineOfWhatTheSubscriberWasGivenWellBeforeItWentAway() {
         SubscriptionHandle before = listen("inbox");
         leader.perform(subscribed(1, "inbox", 2));

@@ -124,8 +124,9 @@ class MeshQueueTest {
         PublishingClient sender = PublishingClient.remote("ann", true);
         queue.offer(small("SHOP", sender, Subject.of("g")));
 
-        RoutedMessage single =
-                RoutedMessageEncoder.of("SHOP", request(sender), List.of(Subject.of("g")), IngressOrigin.LOCAL);
+        RoutedMessage single = RoutedMessageEncoder.of(
+                        "SHOP", request(sender), List.of(Subject.of("g")), IngressOrigin.LOCAL)
+                .build();
         assertThat(queue.nextFrame().getRouted().getMessagesList()).containsExactly(single);
     }
 

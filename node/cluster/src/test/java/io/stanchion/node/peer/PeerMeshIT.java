@@ -14,6 +14,8 @@ import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.link.NodeMetadata.Topic;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import io.stanchion.proto.peer.AcksRequest;
 import io.stanchion.proto.peer.MeshFrame;
 import java.io.IOException;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -119,6 +122,36 @@ class PeerMeshIT {
         assertThat(global.texts()).containsExactly("one", "", "two");
         assertThat(shop.texts()).containsExactly("one", "", "two");
         assertThat(a.mesh.statuses(there).sent().messages()).isGreaterThanOrEqualTo(before + 6);
+    }
+
+    @Test
+    void shouldKeepADelayedDeliveryFromANewerSubscriptionAndReportThatAsAMove() {
+        Received old = b.subscribe("inbox");
+        CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+        b.router.subscribe(Subject.of("freeze"), null, SubscriptionScope.CLUSTER, message -> resumed.join());
+        cluster.settle();
+        Object before = a.destination("inbox");
+
+        a.publish("freeze", "");
+        a.router.publish(pageOf("page"));
+        a.router.publish(pageOf("single").message(0));
+        Message pushed = pageOf("pushed").message(0);
+        AuthorizedRecipient consumer = AuthorizedRecipient.ofJetStream(Login.ANONYMOUS, false);
+        a.router.publish(new Message(pushed.subject(), null, 0, pushed.content(), pushed.term(), null, consumer));
+        a.publish("inbox", "plain");
+        Received returned = b.subscribe("inbox");
+        resumed.complete(true);
+        awaitThat(() -> !before.equals(a.destination("inbox")));
+        a.router.publish(pageOf("later"));
+        cluster.settle();
+
+        assertThat(old.texts()).containsExactly("page", "single", "pushed", "plain", "later");
+        assertThat(returned.texts()).containsExactly("pushed", "plain", "later");
+    }
+
+    private static MessagePage pageOf(String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        return new MessagePage(Subject.of("inbox"), bytes, new int[] {bytes.length}, Term.of(1), null);
     }
 
     @Test

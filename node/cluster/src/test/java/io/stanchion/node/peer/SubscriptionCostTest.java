@@ -55,7 +55,7 @@ class SubscriptionCostTest {
         int count = (int) (CHARGE_BYTES / each);
         EmbeddedChannel client = connect();
 
-        try (AutoCloseable ignored = here.global().router().listen(announced.in(Account.GLOBAL))) {
+        try (AutoCloseable ignored = here.global().router().listen(announced.in(Account.GLOBAL, System::nanoTime))) {
             long empty = UsedHeap.bytes();
             for (int i = 0; i < count; i++) {
                 send(client, "SUB " + name(i) + tail + " " + group + " " + name(i) + sidTail);
