@@ -42,12 +42,32 @@ final class ConsumerPrefetchSimulationTest {
     private SplittableRandom random;
     private StreamLog log;
     private JetStreamLeader leader;
+    private long ackWaitFactor = 1;
     private long highest;
     private long consumerSequence;
     private int releasedByNode;
 
     @SeededTest
     void shouldDeliverEachMatchInOrderAndOneAtATime(long seed) {
+        simulate(seed, this::injectFault);
+    }
+
+    /** An ack deadline hides a stall, because it repeats the message. */
+    @SeededTest
+    void shouldNeverWaitForAnAckDeadlineIfNothingIsLost(long seed) {
+        ackWaitFactor = 1_000_000;
+        simulate(seed, () -> {
+            switch (random.nextInt(5)) {
+                case 0 -> elect();
+                case 1 -> reject();
+                case 2 -> configure();
+                case 3 -> log.nowNanos += random.nextInt(100) * MILLIS;
+                default -> log.nowNanos += random.nextInt(1_500) * MILLIS;
+            }
+        });
+    }
+
+    private void simulate(long seed, Runnable fault) {
         random = new SplittableRandom(seed);
         log = new StreamLog(random.split());
         elect();
@@ -57,7 +77,7 @@ final class ConsumerPrefetchSimulationTest {
             if (owed.size() < BACKLOG) {
                 publish();
             } else if (random.nextInt(STEPS_PER_FAULT) == 0) {
-                injectFault();
+                fault.run();
             }
             step();
         }
@@ -176,7 +196,7 @@ final class ConsumerPrefetchSimulationTest {
                         .setDeliverSubject("d")
                         .setFilterSubject("s.a")
                         .setMaxAckPending(1)
-                        .setAckWaitNanos(random.nextInt(500, 2_000) * MILLIS)));
+                        .setAckWaitNanos(random.nextInt(500, 2_000) * MILLIS * ackWaitFactor)));
     }
 
     private void publish() {

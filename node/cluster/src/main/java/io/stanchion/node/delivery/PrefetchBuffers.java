@@ -123,11 +123,11 @@ final class PrefetchBuffers implements PrefetchedDeliveries {
         if (latestTerm.accumulateAndGet(frame.getTerm(), Math::max) > frame.getTerm()) {
             return null; // a delayed frame from a former leader
         }
-        Entry entry = all.compute(frame.getAckInbox(), (inbox, known) -> keeper(frame, known));
+        long now = nanoTime.getAsLong();
+        Entry entry = all.compute(frame.getAckInbox(), (inbox, known) -> touch(frame, known, now));
         if (entry == null || entry.number != frame.getNumber()) {
             return null;
         }
-        entry.heardNanos = nanoTime.getAsLong();
         entry.lock.lock();
         try {
             if (frame.getPrevious() <= entry.buffer.lastAdded()) {
@@ -147,12 +147,15 @@ final class PrefetchBuffers implements PrefetchedDeliveries {
         }
     }
 
-    private @Nullable Entry keeper(PrefetchFrame frame, @Nullable Entry known) {
-        boolean isNew = known == null || known.number < frame.getNumber();
-        if (!isNew || frame.getMessagesCount() == 0) {
-            return known; // a frame without messages closes a buffer that does not exist here
+    /** Runs inside the map's update, so that {@link #expireIdle} never drops a buffer that is taking a frame. */
+    private @Nullable Entry touch(PrefetchFrame frame, @Nullable Entry known, long nowNanos) {
+        // A frame without messages may close a buffer that does not exist here.
+        boolean isNew = (known == null || known.number < frame.getNumber()) && frame.getMessagesCount() > 0;
+        Entry entry = isNew ? new Entry(frame, clients.apply(frame.getAccount())) : known;
+        if (entry != null && entry.number == frame.getNumber()) {
+            entry.heardNanos = nowNanos;
         }
-        return new Entry(frame, clients.apply(frame.getAccount()));
+        return entry;
     }
 
     /** Handles a subscriber's ack. Returns null if the ack has released no further message. */
@@ -189,7 +192,9 @@ final class PrefetchBuffers implements PrefetchedDeliveries {
     /** Clears, and later drops, buffers that the leader no longer uses. To be called periodically. */
     void expireIdle() {
         long now = nanoTime.getAsLong();
-        all.values().removeIf(entry -> now - entry.heardNanos > RETENTION_NANOS);
+        for (String key : all.keySet()) {
+            all.computeIfPresent(key, (same, entry) -> now - entry.heardNanos > RETENTION_NANOS ? null : entry);
+        }
         for (Entry entry : all.values()) {
             entry.lock.lock();
             try {

@@ -32,7 +32,17 @@ class PrefetchBuffersTest {
     private final Router billing = new Router();
     private final List<String> received = new ArrayList<>();
     private final PrefetchBuffers prefetchBuffers =
-            new PrefetchBuffers(account -> account.isEmpty() ? home : billing, () -> now);
+            new PrefetchBuffers(account -> account.isEmpty() ? home : billing, this::readClock);
+
+    /** Stands for another thread that runs at the next reading of the clock. */
+    private Runnable interruption = () -> {};
+
+    private long readClock() {
+        Runnable once = interruption;
+        interruption = () -> {};
+        once.run();
+        return now;
+    }
 
     private SubscriptionHandle subscribe(Router router) {
         return router.subscribe(
@@ -89,6 +99,18 @@ class PrefetchBuffersTest {
         assertThat(prefetchBuffers.releaseNext(ACKS, 1)).isEqualTo(new Release(7, 2, false));
         assertThat(prefetchBuffers.releaseNext(ACKS, 2)).as("a refill is due").isEqualTo(new Release(7, 3, true));
         assertThat(received).containsExactly("ack@s", "ack@s", "ack@s");
+    }
+
+    @Test
+    void shouldNotExpireABufferWhileItsFirstFrameIsHandled() {
+        subscribe(home);
+        now = 2 * PrefetchBuffers.RETENTION_NANOS;
+        interruption = prefetchBuffers::expireIdle;
+
+        prefetchBuffers.onFrame(frame(7, 1, 1, 2).build());
+        prefetchBuffers.onFrame(frame(7, 2).build());
+
+        assertThat(received).containsExactly("m1", "m2");
     }
 
     @Test
