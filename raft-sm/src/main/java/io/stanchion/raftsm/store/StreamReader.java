@@ -46,6 +46,10 @@ public final class StreamReader {
 
     private final MachineState state;
     private final ReentrantLock changing;
+
+    /** Readers queue here before they take {@link #changing}. With seven busy readers, apply would otherwise wait for seven steps in each batch. */
+    private final ReentrantLock turnstile;
+
     private final IndexTable table;
     private final RunStore messages;
     private final BooleanSupplier isInterrupted;
@@ -55,17 +59,19 @@ public final class StreamReader {
 
     /** @param changing held while the state changes, and until the messages of an entry can be read */
     StreamReader(MachineState state, ReentrantLock changing, IndexTable table, RunStore messages) {
-        this(state, changing, table, messages, () -> false);
+        this(state, changing, new ReentrantLock(true), table, messages, () -> false);
     }
 
     private StreamReader(
             MachineState state,
             ReentrantLock changing,
+            ReentrantLock turnstile,
             IndexTable table,
             RunStore messages,
             BooleanSupplier isInterrupted) {
         this.state = state;
         this.changing = changing;
+        this.turnstile = turnstile;
         this.table = table;
         this.messages = messages;
         this.isInterrupted = isInterrupted;
@@ -73,7 +79,7 @@ public final class StreamReader {
 
     /** A reader whose lists, details and searches for a message are {@link WorkBudget#until interrupted} by this condition. */
     public StreamReader until(BooleanSupplier condition) {
-        return new StreamReader(state, changing, table, messages, condition);
+        return new StreamReader(state, changing, turnstile, table, messages, condition);
     }
 
     /** The streams of all accounts. */
@@ -405,6 +411,18 @@ public final class StreamReader {
     }
 
     private <T> T locked(Supplier<T> query) {
+        if (changing.isHeldByCurrentThread()) {
+            return excludingApply(query); // the reader in the turnstile may wait for this thread
+        }
+        turnstile.lock();
+        try {
+            return excludingApply(query);
+        } finally {
+            turnstile.unlock();
+        }
+    }
+
+    private <T> T excludingApply(Supplier<T> query) {
         changing.lock();
         try {
             T result = query.get();

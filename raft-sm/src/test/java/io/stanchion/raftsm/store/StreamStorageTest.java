@@ -2,6 +2,7 @@ package io.stanchion.raftsm.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.LargeMessageUpload;
@@ -21,8 +22,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -92,6 +95,37 @@ class StreamStorageTest extends BucketFixture {
             } finally {
                 replica.store().changing().unlock();
             }
+        }
+    }
+
+    @Test
+    void shouldLetApplyPassAllWaitingReadersButOne() throws IOException {
+        try (StoredReplica replica = openBucket(StoreSettings.defaults())) {
+            long id = replica.id();
+            Lock changing = replica.store().changing();
+            List<String> order = new CopyOnWriteArrayList<>();
+            Runnable read = () -> replica.reader().read(id, content -> order.add("read"));
+            Runnable apply = () -> holding(changing, () -> replica.reader().read(id, content -> order.add("apply")));
+            List<Thread> threads = List.of(new Thread(read), new Thread(read), new Thread(read), new Thread(apply));
+
+            holding(
+                    changing,
+                    () -> threads.forEach(thread -> {
+                        thread.start();
+                        await().until(() -> thread.getState() == Thread.State.WAITING);
+                    }));
+
+            await().until(() -> threads.stream().noneMatch(Thread::isAlive));
+            assertThat(order).containsExactly("read", "apply", "read", "read");
+        }
+    }
+
+    private static void holding(Lock lock, Runnable task) {
+        lock.lock();
+        try {
+            task.run();
+        } finally {
+            lock.unlock();
         }
     }
 
