@@ -60,7 +60,9 @@ final class DuplicateServerDetector {
     private boolean isRival(LinkServingState link, Attachment attachment, Map<Attachment, DuplicateServerProbe> ended) {
         Account account = attachment.accountLink.account();
         Subject connects = account.router().streaming().exclusiveSubject();
-        if (connects == null || !attachment.accountLink.hasAnnounced(connects)) {
+        if (connects == null
+                || !account.router().offersStreamingToLinks()
+                || !attachment.accountLink.hasAnnounced(connects)) {
             return false;
         }
         if (!probes.computeIfAbsent(attachment, key -> new DuplicateServerProbe(link, account, connects))

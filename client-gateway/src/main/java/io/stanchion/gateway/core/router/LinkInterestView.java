@@ -20,6 +20,7 @@ final class LinkInterestView {
     private final LinkInterestListener listener;
     private final InterestFilter filter;
     private final boolean hasServices;
+    private final boolean hasStreaming;
 
     /** @param isBySpoke whether each spoke cluster has a sum of its own */
     LinkInterestView(
@@ -27,12 +28,14 @@ final class LinkInterestView {
             boolean isBySpoke,
             LinkInterestListener listener,
             InterestFilter filter,
-            LinkServingMode mode) {
+            LinkServingMode mode,
+            boolean hasStreaming) {
         this.link = link;
         this.isBySpoke = isBySpoke;
         this.listener = listener;
         this.filter = filter;
         this.hasServices = mode != LinkServingMode.OFF;
+        this.hasStreaming = hasStreaming;
     }
 
     InterestFilter filter() {
@@ -40,7 +43,7 @@ final class LinkInterestView {
     }
 
     LinkInterestView with(InterestFilter changedFilter, LinkServingMode mode) {
-        return new LinkInterestView(link, isBySpoke, listener, changedFilter, mode);
+        return new LinkInterestView(link, isBySpoke, listener, changedFilter, mode, hasStreaming);
     }
 
     void onChanged(Subject pattern, @Nullable Subject group, Members before, Members after) {
@@ -101,7 +104,9 @@ final class LinkInterestView {
     }
 
     private long reachable(LocalInterestList subscriptions) {
-        return subscriptions.count(scope ->
-                scope == SubscriptionScope.CLUSTER || (hasServices && ForwardingTable.allows(link.kind(), scope)));
+        return subscriptions.count(scope -> scope == SubscriptionScope.CLUSTER
+                || (hasServices
+                        && (hasStreaming || scope != SubscriptionScope.SERVICE)
+                        && ForwardingTable.allows(link.kind(), scope)));
     }
 }

@@ -28,6 +28,7 @@ final class MessageFanOut {
     private boolean reachesMesh;
     private Message forSubscribers;
     private boolean reachesServices;
+    private boolean reachesStreaming = true;
     private boolean reachesLinks = true;
     private long interestNanos = Router.ALL_INTEREST;
     private boolean isTaken;
@@ -81,6 +82,11 @@ final class MessageFanOut {
     /** Lets the services of this node see the message, too. */
     void includeServices() {
         reachesServices = true;
+    }
+
+    /** Keeps the message from the streaming service, even if the other services see it. */
+    void excludeStreaming() {
+        reachesStreaming = false;
     }
 
     /** Keeps the message in this cluster. */
@@ -218,6 +224,7 @@ final class MessageFanOut {
     private boolean offer(LocalInterest local) {
         SubscriptionScope scope = local.scope();
         return (scope == SubscriptionScope.CLUSTER || (reachesServices && ForwardingTable.allows(origin.hop(), scope)))
+                && (reachesStreaming || scope != SubscriptionScope.SERVICE)
                 && local.deliver(forSubscribers);
     }
 

@@ -64,6 +64,7 @@ public final class Router implements MessageBus {
 
     private volatile StreamingAccessRules streaming = StreamingAccessRules.NONE;
     private volatile boolean sharesRequests;
+    private volatile boolean offersStreamingToLinks = true;
 
     public Router() {
         this(
@@ -262,7 +263,12 @@ public final class Router implements MessageBus {
         if (services == LinkServingMode.SERVED) {
             delivery.includeServices();
         }
-        if (interests.hasService() && message.sender() != null && !sharesRequests) {
+        if (interests.hasService() && !offersStreamingToLinks && !origin.isClient()) {
+            delivery.excludeStreaming(); // the request may be for a streaming server behind another link
+            if (needsChannelCheck(message)) {
+                delivery.keepOnNode();
+            }
+        } else if (interests.hasService() && message.sender() != null && !sharesRequests) {
             delivery.excludeLinks(); // another streaming server with the same cluster ID would store the message, too
         } else if (sharesRequests && needsChannelCheck(message)) {
             delivery.keepOnNode(); // another partition would apply the rights of the link
@@ -282,6 +288,15 @@ public final class Router implements MessageBus {
     /** From now on, requests to the streaming service of this node also go to links. Partitions need this: each must see every request. */
     public void shareRequestsWithLinks() {
         sharesRequests = true;
+    }
+
+    /** Links neither learn of the streaming service nor reach it. To be called before the first link opens. */
+    public void hideStreamingFromLinks() {
+        offersStreamingToLinks = false;
+    }
+
+    public boolean offersStreamingToLinks() {
+        return offersStreamingToLinks;
     }
 
     /**

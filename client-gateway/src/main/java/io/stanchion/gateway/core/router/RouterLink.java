@@ -155,7 +155,7 @@ public final class RouterLink implements AutoCloseable {
         if (view != null) {
             throw new IllegalStateException("the link is announcing already");
         }
-        show(new LinkInterestView(origin, isBySpoke, listener, filter, serviceMode));
+        show(new LinkInterestView(origin, isBySpoke, listener, filter, serviceMode, router.offersStreamingToLinks()));
     }
 
     /** Announces the difference before it returns. Has no effect before {@link #announce}. */

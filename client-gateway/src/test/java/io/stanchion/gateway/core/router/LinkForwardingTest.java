@@ -82,6 +82,23 @@ class LinkForwardingTest {
     }
 
     @Test
+    void shouldPassRequestsBetweenLinksIfStreamingIsHiddenFromThem() {
+        router.hideStreamingFromLinks();
+        subscribe("streaming", null, SubscriptionScope.SERVICE);
+        subscribe("jetstream", null, SubscriptionScope.NODE);
+        RecordingLink client = leaf("a").announcing();
+        assertThat(client.announced).containsOnlyKeys("jetstream");
+        RecordingLink server = leaf("b").subscribe("streaming");
+
+        client.publish("streaming");
+        client.publish("jetstream");
+        publish("streaming", 1);
+
+        assertThat(received).containsExactly("jetstream", "streaming");
+        assertThat(server.sent).containsExactly("streaming from a");
+    }
+
+    @Test
     void shouldSendOneCopyWithAllQueueGroupsHoweverManyPatternsMatch() {
         RecordingLink leaf =
                 leaf("").subscribe("a.*").join("a.b", "q", 1).subscribe("a.>").join("*.b", "r", 2);

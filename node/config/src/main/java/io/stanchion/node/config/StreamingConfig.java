@@ -10,6 +10,7 @@ import java.util.List;
  *
  * @param directory the data directory of this node
  * @param directoryLocation where the directory was configured, for error messages
+ * @param servesLinks whether the clients behind links reach the streaming service
  * @param queueGroupPrefetch whether this node, as leader, prefetches messages for members of queue groups
  * @param ackWaitMillis whether a negative ack wait is accepted, and read as milliseconds
  * @param partitioning whether only the {@link Limits#listedChannels} are served
@@ -20,6 +21,7 @@ public record StreamingConfig(
         Path directory,
         String directoryLocation,
         String discoverPrefix,
+        boolean servesLinks,
         boolean waitsForImport,
         boolean replaceDurable,
         boolean queueGroupPrefetch,

@@ -130,4 +130,20 @@ class JetStreamConfigTest {
         assertThat(file.load("jetstream { allow_step_down: true }").jetStream().allowsStepDown())
                 .isTrue();
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            port: 4222                                     | -D        | true
+            port: 4222                                     | -js       | false
+            jetstream { store_dir: d }                     | -auth=x   | false
+            jetstream {}                                   | -dir=d    | false
+            jetstream {}                                   | -cid=shop | true
+            jetstream { expose: a }                        | -D        | true
+            jetstream {}, streaming {}                     | -D        | true
+            jetstream {}, streaming { serve_links: false } | -D        | false
+            """)
+    void shouldOfferStreamingToLinksUnlessOnlyJetStreamIsConfigured(String text, String flag, boolean isOffered)
+            throws Exception {
+        assertThat(file.load(text, flag).streaming().servesLinks()).isEqualTo(isOffered);
+    }
 }

@@ -43,6 +43,9 @@ final class StanNode {
         this.jetStream = jetStream;
         this.counters = counters;
         this.moreAccounts = node.config().accounts().moreStreaming();
+        if (!node.config().streaming().servesLinks()) {
+            var unused = node.accounts().listen(account -> account.router().hideStreamingFromLinks());
+        }
         PartitionClaim claim = transport.claim();
         if (transport.bus() instanceof ExternalNatsConnection nats) {
             this.local = null;

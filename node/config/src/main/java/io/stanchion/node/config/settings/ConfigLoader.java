@@ -176,6 +176,7 @@ public final class ConfigLoader {
             throws InvalidConfigException {
         EncryptionSettings encryption = new EncryptionSettings(values, environment);
         if (!errors.isIncomplete()) {
+            values.check(() -> JetStreamBlock.hideUnaskedStreaming(values, program));
             values.check(() -> encryption.resolve(errors));
             values.check(() -> LoginSettings.adoptFlags(values, errors));
             values.check(() -> RouteSettings.adoptFlags(values, errors));

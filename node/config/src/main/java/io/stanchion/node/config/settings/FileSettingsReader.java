@@ -112,6 +112,8 @@ final class FileSettingsReader {
         if (entry.value() instanceof Block block) {
             if (inner == Section.CLUSTER) {
                 values.put(ClusterSettings.CLUSTERED, true, entry.location());
+            } else if (inner == Section.STREAMING) {
+                values.put(SettingDefinitions.SERVE_LINKS, true, entry.location());
             } else if (inner == Section.JETSTREAM) {
                 values.put(JetStreamBlock.ENABLED, true, entry.location());
             }

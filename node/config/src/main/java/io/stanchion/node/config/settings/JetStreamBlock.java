@@ -2,6 +2,7 @@ package io.stanchion.node.config.settings;
 
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.node.config.JetStreamConfig;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.ReloadScope;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
@@ -96,6 +97,27 @@ final class JetStreamBlock {
 
     static boolean isOn(SettingValues values) {
         return values.get(ENABLED);
+    }
+
+    /**
+     * Two linked servers with the files of nats-servers would both offer streaming as {@code test-cluster}, and take each other for rivals. Call
+     * this before any setting of streaming is derived from another setting.
+     */
+    static void hideUnaskedStreaming(SettingValues values, ProgramName program) {
+        List<Setting<?>> alsoForJetStream = List.of(
+                SettingDefinitions.DIR,
+                SettingDefinitions.WAIT_FOR_IMPORT,
+                ExternalNatsSettings.USERNAME,
+                ExternalNatsSettings.PASSWORD,
+                ExternalNatsSettings.TOKEN);
+        if (isOn(values)
+                && program != ProgramName.NATS_STREAMING_SERVER
+                && values.get(EXPOSE).isEmpty()
+                && SettingDefinitions.ALL.stream()
+                        .filter(setting -> setting.section().path().startsWith(Section.STREAMING.path()))
+                        .noneMatch(setting -> values.isSet(setting) && !alsoForJetStream.contains(setting))) {
+            values.put(SettingDefinitions.SERVE_LINKS, false, values.locationOf(ENABLED));
+        }
     }
 
     /** Streams and channels share one log, so they share one directory. Call this before the defaults of the store are set. */

@@ -180,6 +180,7 @@ final class NodeConfigBuilder {
                 directory,
                 directoryLocation(),
                 values.get(SettingDefinitions.DISCOVER_PREFIX),
+                values.get(SettingDefinitions.SERVE_LINKS),
                 values.get(SettingDefinitions.WAIT_FOR_IMPORT),
                 values.get(SettingDefinitions.REPLACE_DURABLE),
                 values.get(SettingDefinitions.QUEUE_GROUP_PREFETCH),

@@ -88,6 +88,7 @@ final class ServerModeValidator {
 
     void check() {
         values.check(this::checkStore);
+        values.check(this::checkServedLinks);
         values.check(() -> SqlSettings.check(values, errors));
         values.check(() -> checkRoutes(NATS_CLUSTER, "cluster: ", "routes"));
         values.check(() -> checkRoutes(ROUTES, ""));
@@ -105,6 +106,15 @@ final class ServerModeValidator {
 
     private boolean isFile() {
         return values.get(SettingDefinitions.STORE).equals(FILE);
+    }
+
+    private void checkServedLinks() {
+        if (values.get(PartitionSettings.PARTITIONING) && !values.get(SettingDefinitions.SERVE_LINKS)) {
+            errors.add(
+                    values.locationOf(SettingDefinitions.SERVE_LINKS),
+                    SettingDefinitions.SERVE_LINKS.path(),
+                    "a partition must serve the clients of the other partitions; remove it");
+        }
     }
 
     private void checkStore() {

@@ -239,6 +239,8 @@ public final class SettingDefinitions {
             false,
             "a durable subscribed again replaces the old one",
             "replace_durable");
+    static final Setting<Boolean> SERVE_LINKS =
+            streaming("serve_links", ValueTypes.BOOL, true, "serve the streaming clients behind links");
     static final Setting<Boolean> QUEUE_GROUP_PREFETCH = streaming(
             ReloadScope.LEADER,
             "queue_group_prefetch",
