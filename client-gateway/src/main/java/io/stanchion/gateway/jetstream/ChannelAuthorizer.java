@@ -17,6 +17,9 @@ import java.util.function.Predicate;
  * @param router of the account
  */
 record ChannelAuthorizer(Router router, JetStreamChannelView exposed) {
+    private static final Subject EVERYTHING = Subject.of(">");
+    private static final Subject INBOXES = Subject.of("_INBOX.>");
+
     boolean mayPublish(Permissions user, String stream) {
         return isAllowed(user, stream, channel -> router.streaming().mayPublish(user, channel));
     }
@@ -37,6 +40,29 @@ record ChannelAuthorizer(Router router, JetStreamChannelView exposed) {
     boolean mayConfigure(Permissions user, StreamConfig config) {
         return user.areAll()
                 || config.getSubjectsList().stream().allMatch(subject -> mayTake(user, config.getName(), subject));
+    }
+
+    /**
+     * Whether a valid stream could read or write a channel, or publish to the inboxes of streaming clients. Any origin counts if the account
+     * exposes channels, because the origin can get views later.
+     */
+    boolean canAffectStreaming(StreamConfig config) {
+        if (config.hasRepublish()) {
+            Subject target = StreamSubjectTransform.of(
+                            config.getRepublish().getSrc(),
+                            config.getRepublish().getDest())
+                    .target();
+            if (target.intersect(INBOXES) != null || includesExposed(target)) {
+                return true;
+            }
+        }
+        return exposed.mayBeChannel(config.getName())
+                || ((config.hasMirror() || config.getSourcesCount() > 0) && includesExposed(EVERYTHING))
+                || config.getSubjectsList().stream().map(Subject::of).anyMatch(this::includesExposed);
+    }
+
+    private boolean includesExposed(Subject pattern) {
+        return !exposed.exposedWithin(pattern).isEmpty();
     }
 
     private boolean mayTake(Permissions user, String stream, String subject) {

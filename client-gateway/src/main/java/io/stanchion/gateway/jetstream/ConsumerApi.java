@@ -3,6 +3,7 @@ package io.stanchion.gateway.jetstream;
 import static io.stanchion.gateway.jetstream.ApiException.refuseIf;
 
 import io.stanchion.gateway.core.Nuid;
+import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.AuthorizedRecipient;
@@ -44,7 +45,7 @@ final class ConsumerApi {
                 JetStreamError.CHANNEL_NOT_PERMITTED);
         AuthorizedRecipient recipient = config.getDeliverSubject().isEmpty()
                 ? AuthorizedRecipient.ofJetStream(call.login(), false)
-                : SubjectAuthorizer.recipient(call.login(), call.permissions(), Subject.of(config.getDeliverSubject()));
+                : recipientOfPush(call, Subject.of(config.getDeliverSubject()));
         put(
                 call,
                 PutConsumerProto.newBuilder()
@@ -143,5 +144,19 @@ final class ConsumerApi {
             }
             call.afterRecalls(() -> call.respond(SuccessJson.TRUE));
         });
+    }
+
+    /**
+     * As in nats-server, one user can create a push consumer for others. The deny lists of a link always apply, and so do the permissions for
+     * the channels and inboxes of NATS Streaming.
+     */
+    private static AuthorizedRecipient recipientOfPush(ApiCall call, Subject deliverSubject) {
+        JetStreamContext service = call.context().service();
+        boolean isChecked = service.hasStrictPermissions().getAsBoolean()
+                || !call.login().isRestricted()
+                || SubjectAuthorizer.isInternal(deliverSubject)
+                || service.exposed().mayBeChannel(call.stream());
+        return SubjectAuthorizer.recipient(
+                call.login(), isChecked ? call.permissions() : Permissions.ALL, deliverSubject);
     }
 }

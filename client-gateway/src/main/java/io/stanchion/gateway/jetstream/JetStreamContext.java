@@ -13,11 +13,13 @@ import io.stanchion.proto.Login;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.LeaderRequest;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
  * The dependencies of the JetStream service of one account. The suppliers are called on any thread, and must not block.
  *
+ * @param hasStrictPermissions whether streams and consumers may read and publish only what their creator may
  * @param cluster the Raft group as this node knows it, with all members
  */
 public record JetStreamContext(
@@ -28,6 +30,7 @@ public record JetStreamContext(
         PrefetchedDeliveries prefetched,
         Timers timers,
         Supplier<JetStreamSettings> settings,
+        BooleanSupplier hasStrictPermissions,
         Supplier<ClusterInfo> cluster,
         JetStreamChannelView exposed,
         JetStreamResources resources) {

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.gateway.core.Permissions;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ClusterInfo;
@@ -53,15 +54,24 @@ final class StreamApi {
     }
 
     private static void checkChannels(ApiCall call, StreamConfig config) throws ApiException {
+        ChannelAuthorizer channels = call.context().service().channelAccess();
+        if (!call.permissions().areAll() && channels.canAffectStreaming(config)) {
+            rules(call, call.permissions()).checkPermissions(config);
+        }
         ApiException.refuseIf(
-                !call.context().service().channelAccess().mayConfigure(call.channelPermissions(), config),
-                JetStreamError.SUBJECTS_OF_CHANNELS);
+                !channels.mayConfigure(call.channelPermissions(), config), JetStreamError.SUBJECTS_OF_CHANNELS);
     }
 
+    /** In nats-server, the permission for the subject of the request is enough. */
     private static StreamConfigValidator rules(ApiCall call) {
+        boolean isStrict = call.context().service().hasStrictPermissions().getAsBoolean();
+        return rules(call, isStrict ? call.permissions() : Permissions.ALL);
+    }
+
+    private static StreamConfigValidator rules(ApiCall call, Permissions user) {
         JetStreamContext service = call.context().service();
         return new StreamConfigValidator(
-                service.settings().get(), service.cluster().get(), call.permissions());
+                service.settings().get(), service.cluster().get(), user);
     }
 
     private static void advise(ApiCall call, Advisory.Kind kind) {

@@ -58,6 +58,12 @@ final class StreamConfigValidator {
         return valid.getSealed() ? sealed(valid) : valid;
     }
 
+    /** For a configuration that was validated without the permissions of the user. */
+    void checkPermissions(StreamConfig valid) throws ApiException {
+        completeSubjects(valid.toBuilder());
+        StreamSourceValidator.check(valid, user);
+    }
+
     private static StreamConfig sealed(StreamConfig config) {
         return config.toBuilder()
                 .setMaxAgeNanos(0)

@@ -63,6 +63,7 @@ final class JetStreamFixture implements StreamLog, LeaderRpcClient {
     /** The acks that release a prefetched message, as buffer key and sequence. */
     final List<String> prefetched = new ArrayList<>();
 
+    boolean hasStrictPermissions = true;
     ClusterInfo cluster = ClusterInfo.newBuilder().setLeader("n1").build();
 
     private final Queue<Consumer<ReplyProto>> awaitingLog = new ArrayDeque<>();
@@ -86,6 +87,7 @@ final class JetStreamFixture implements StreamLog, LeaderRpcClient {
                         .setEnabled(true)
                         .setDomain("hub")
                         .build(),
+                () -> hasStrictPermissions,
                 () -> cluster,
                 JetStreamChannelView.NONE,
                 resources));

@@ -76,4 +76,21 @@ class StreamSourceValidatorTest {
         assertThat(js.answers).isEmpty();
         assertThat(js.commands).hasSize(1);
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            'subjects':['orders.>']                                 | 1
+            'mirror':{'name':'SECRET'}                              | 1
+            'republish':{'src':'S','dest':'elsewhere'}              | 1
+            'republish':{'src':'S','dest':'_INBOX.other'}           | 0
+            'subjects':['a.*.b'],'republish':{'src':'a.*.b','dest':'$1.x'} | 0
+            'subjects':['_STAN.pub.>']                              | 0
+            """)
+    void shouldProtectOnlyStreamingWithoutStrictPermissions(String fields, int commands) {
+        js.hasStrictPermissions = false;
+
+        create(JetStreamFixture.user("user", "$JS.API.STREAM.>", "_INBOX.> S a.>"), fields);
+
+        assertThat(js.commands).hasSize(commands);
+    }
 }

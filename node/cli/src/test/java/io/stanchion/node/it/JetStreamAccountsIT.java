@@ -153,6 +153,29 @@ class JetStreamAccountsIT {
     }
 
     @Test
+    void shouldCheckOnlyTheSubjectsOfRequestsUntilAReloadMakesPermissionsStrict() throws Exception {
+        start("""
+                jetstream { strict_permissions: false, expose: "t.>" }
+                authorization { timeout: 60, users: [
+                  { user: worker, password: pw }
+                  { user: app, password: pw, permissions { publish: ["$JS.API.>", "s.>", "_STAN.>"], subscribe: "_INBOX.>" } }
+                ] }
+                """);
+        JetStreamManagement app = logIn("app").jetStreamManagement(PATIENT);
+        Subscription pushed = logIn("worker").subscribe("pushed");
+
+        app.addStream(stream("S"));
+        app.jetStream().publish("s.a", new byte[1]);
+        app.addOrUpdateConsumer(
+                "S", ConsumerConfiguration.builder().deliverSubject("pushed").build());
+        assertThat(pushed.nextMessage(Timeouts.TIMEOUT).getSubject()).isEqualTo("s.a");
+        assertRefused(10052, () -> app.addStream(stream("T")));
+
+        cluster.nodes().get(0).reload(text -> text.replace("strict_permissions: false", "strict_permissions: true"));
+        assertRefused(10052, () -> app.addStream(stream("U")));
+    }
+
+    @Test
     void shouldLetAServiceForwardARequestWithTheReplySubjectOfItsCaller() throws Exception {
         start(ACCOUNTS);
         Connection lab = logIn("lab");

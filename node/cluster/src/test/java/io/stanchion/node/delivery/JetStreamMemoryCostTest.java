@@ -65,6 +65,7 @@ final class JetStreamMemoryCostTest {
             (bufferKey, acknowledged) -> null,
             (delayMillis, task) -> () -> {},
             JetStreamSettings::getDefaultInstance,
+            () -> false,
             ClusterInfo::getDefaultInstance,
             JetStreamChannelView.NONE,
             resources));

@@ -146,4 +146,25 @@ class JetStreamConfigTest {
             throws Exception {
         assertThat(file.load(text, flag).streaming().servesLinks()).isEqualTo(isOffered);
     }
+
+    @Test
+    void shouldWarnOnceOfTheUsersWhoCanReadMoreThroughAStream() throws Exception {
+        String text = """
+                jetstream { %s }
+                authorization { users: [
+                  { user: root, password: pw }
+                  { user: ann, password: pw, permissions { publish: "$JS.API.>", subscribe: "_INBOX.>" } }
+                  { user: bob, password: pw, permissions { subscribe { deny: salaries } } }
+                  { user: worker, password: pw, permissions { publish: "$JS.API.CONSUMER.>", subscribe: "_INBOX.>" } }
+                  { user: plain, password: pw, permissions { publish { deny: "$JS.>" }, subscribe: a } }
+                ] }
+                """;
+
+        assertThat(file.load(text.formatted("")).report().warnings())
+                .singleElement()
+                .asString()
+                .contains(": ann, bob;", "strict_permissions");
+        NodeConfig strict = file.load(text.formatted("strict_permissions: true"));
+        assertThat(strict.report().warnings()).isEmpty();
+    }
 }

@@ -1,6 +1,9 @@
 package io.stanchion.node.config.settings;
 
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.security.User;
 import io.stanchion.node.config.JetStreamConfig;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.ReloadScope;
@@ -20,6 +23,8 @@ import java.io.File;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The block {@code jetstream}, as nats-server has it. The block turns JetStream on, unless it says otherwise. */
@@ -54,6 +59,13 @@ final class JetStreamBlock {
             ValueTypes.BOOL,
             false,
             "step-down requests of clients move the leader of the whole cluster");
+    static final Setting<Boolean> STRICT_PERMISSIONS = Setting.of(
+            Section.JETSTREAM,
+            ReloadScope.CLIENTS,
+            "strict_permissions",
+            ValueTypes.BOOL,
+            false,
+            "streams and consumers may read and publish only what their creator may");
     static final Setting<Integer> MAX_ACK_PENDING =
             limit("max_ack_pending", ValueTypes.count(0, Integer.MAX_VALUE), 0, "of each consumer, 0 for no limit");
     static final Setting<Integer> MAX_REQUEST_BATCH = limit(
@@ -69,6 +81,7 @@ final class JetStreamBlock {
             MAX_MEMORY,
             MAX_FILE,
             ALLOW_STEP_DOWN,
+            STRICT_PERMISSIONS,
             MAX_ACK_PENDING,
             MAX_REQUEST_BATCH,
             DUPLICATE_WINDOW);
@@ -179,6 +192,46 @@ final class JetStreamBlock {
         }
     }
 
+    /** An operator who has written {@code strict_permissions: false} knows. */
+    static void warnOfWiderReads(SettingValues values, ConfigErrors errors) {
+        if (!isOn(values) || values.isSet(STRICT_PERMISSIONS)) {
+            return;
+        }
+        Set<String> accounts = enabledAccounts(values);
+        Subject everything = Subject.of(">");
+        List<String> names = AccountSettings.users(values)
+                .filter(user -> accounts.contains(user.account()))
+                .filter(user -> !user.permissions().subscribe().permits(everything)
+                        || user.permissions().subscribe().deniesAnyOf(everything, null))
+                .filter(user -> mayConfigureStreams(user.permissions().publish(), values.get(DOMAIN)))
+                .map(User::name)
+                .toList();
+        if (!names.isEmpty()) {
+            errors.warn(
+                    values.locationOf(ENABLED),
+                    "as in nats-server, these users can read more through a stream than by subscribing: "
+                            + String.join(", ", names)
+                            + "; set jetstream.strict_permissions to true to prevent that, or to false to accept it");
+        }
+    }
+
+    private static boolean mayConfigureStreams(SubjectRules publish, String domain) {
+        List<SubjectRules.Entry> allow = publish.allow();
+        return Stream.of("API.STREAM.CREATE.*", "API.STREAM.UPDATE.*")
+                .filter(path -> !publish.denies(Subject.of("$JS." + path), null))
+                .flatMap(path -> domain.isEmpty() ? Stream.of(path) : Stream.of(path, domain + "." + path))
+                .map(path -> Subject.of("$JS." + path))
+                .anyMatch(requests -> allow == null
+                        || allow.stream().anyMatch(entry -> entry.pattern().intersect(requests) != null));
+    }
+
+    /** The accounts with JetStream; none in operator mode. */
+    static Set<String> enabledAccounts(SettingValues values) {
+        return build(values).settings().getAccountsList().stream()
+                .map(JetStreamAccountLimits::getAccount)
+                .collect(Collectors.toSet());
+    }
+
     /** Completes a sentence that begins with the pattern; empty if the pattern can have an effect. */
     private static String problemOfExposed(String pattern, List<String> accountsWithJetStream, SettingValues values) {
         QualifiedName name = QualifiedName.of(pattern);
@@ -237,7 +290,7 @@ final class JetStreamBlock {
         if (hasGlobalAccountOnly(values)) {
             settings.addAccounts(AccountLimits.UNLIMITED.toBuilder().setAccount(Account.GLOBAL));
         }
-        return new JetStreamConfig(settings.build(), values.get(ALLOW_STEP_DOWN));
+        return new JetStreamConfig(settings.build(), values.get(ALLOW_STEP_DOWN), values.get(STRICT_PERMISSIONS));
     }
 
     private static long replicatedSize(long configured) {

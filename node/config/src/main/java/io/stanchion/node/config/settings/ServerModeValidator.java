@@ -98,6 +98,7 @@ final class ServerModeValidator {
         values.check(() -> checkListener(NATS_CLUSTER_ADVERTISE, ""));
         values.check(() -> FaultToleranceSettings.check(values, errors));
         values.check(() -> JetStreamBlock.check(values, errors));
+        values.check(() -> JetStreamBlock.warnOfWiderReads(values, errors));
     }
 
     private boolean isClustered() {

@@ -18,6 +18,7 @@ final class ConfiguredJetStream {
     private final Consumer<String> onJwtChanged;
     private volatile JetStreamSettings settings;
     private volatile boolean allowsStepDown;
+    private volatile boolean hasStrictPermissions;
 
     /** Null unless the node is in operator mode. */
     private volatile @Nullable AccountJwtCache jwts;
@@ -26,6 +27,7 @@ final class ConfiguredJetStream {
     ConfiguredJetStream(JetStreamConfig config, Consumer<String> onJwtChanged) {
         this.settings = config.settings();
         this.allowsStepDown = config.allowsStepDown();
+        this.hasStrictPermissions = config.hasStrictPermissions();
         this.onJwtChanged = onJwtChanged;
     }
 
@@ -34,6 +36,7 @@ final class ConfiguredJetStream {
         if (changed.isOn()) {
             settings = changed.settings().toBuilder().setDomain(domain()).build();
             allowsStepDown = changed.allowsStepDown();
+            hasStrictPermissions = changed.hasStrictPermissions();
         }
     }
 
@@ -48,6 +51,10 @@ final class ConfiguredJetStream {
 
     boolean allowsStepDown() {
         return allowsStepDown;
+    }
+
+    boolean hasStrictPermissions() {
+        return hasStrictPermissions;
     }
 
     String domain() {

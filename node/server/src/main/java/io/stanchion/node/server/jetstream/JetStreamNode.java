@@ -87,6 +87,7 @@ public final class JetStreamNode implements AutoCloseable {
                 parts.prefetched(),
                 parts.calls().context().timers(),
                 () -> inForce,
+                configured::hasStrictPermissions,
                 group::describe,
                 exposedIn(account.name()),
                 resources));
