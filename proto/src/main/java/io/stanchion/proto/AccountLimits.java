@@ -23,4 +23,26 @@ public final class AccountLimits {
     public static long positiveOrNone(long configured) {
         return configured > 0 ? configured : NO_LIMIT;
     }
+
+    /** Limits that allow all that two tiers allow together. Totals add up; for one stream or consumer, the higher limit applies. */
+    public static JetStreamAccountLimits combine(JetStreamAccountLimits one, JetStreamAccountLimits other) {
+        return one.toBuilder()
+                .setMaxMemory(sum(one.getMaxMemory(), other.getMaxMemory()))
+                .setMaxStorage(sum(one.getMaxStorage(), other.getMaxStorage()))
+                .setMaxStreams(sum(one.getMaxStreams(), other.getMaxStreams()))
+                .setMaxConsumers(higher(one.getMaxConsumers(), other.getMaxConsumers()))
+                .setMaxAckPending(higher(one.getMaxAckPending(), other.getMaxAckPending()))
+                .setMemoryMaxStreamBytes(higher(one.getMemoryMaxStreamBytes(), other.getMemoryMaxStreamBytes()))
+                .setStorageMaxStreamBytes(higher(one.getStorageMaxStreamBytes(), other.getStorageMaxStreamBytes()))
+                .setMaxBytesRequired(one.getMaxBytesRequired() && other.getMaxBytesRequired())
+                .build();
+    }
+
+    private static long sum(long one, long other) {
+        return one == NO_LIMIT || other == NO_LIMIT || one > Long.MAX_VALUE - other ? NO_LIMIT : one + other;
+    }
+
+    private static long higher(long one, long other) {
+        return one == NO_LIMIT || other == NO_LIMIT ? NO_LIMIT : Math.max(one, other);
+    }
 }

@@ -48,6 +48,7 @@ public final class Account {
 
     private volatile AccountLimitsAndImports rules = AccountLimitsAndImports.NONE;
     private volatile List<ImportedStream> streams = List.of();
+    private volatile @Nullable String defaultJetStreamDomain;
 
     /** @param onPeerBytes called with the change in the memory that the subscriptions of other nodes use on this node */
     Account(String name, LongConsumer onPeerBytes, ClientMemoryQuota evictableMemory) {
@@ -67,6 +68,16 @@ public final class Account {
     /** For each {@link io.stanchion.gateway.core.memory.MemoryBoundedMap}. All accounts share it. */
     public ClientMemoryQuota evictableMemory() {
         return evictableMemory;
+    }
+
+    /** The entry in {@code default_js_domain}, or null. If it is empty, JetStream requests cross leaf links without a domain. */
+    public @Nullable String defaultJetStreamDomain() {
+        return defaultJetStreamDomain;
+    }
+
+    /** To be called before the account has links or JetStream. */
+    public void setDefaultJetStreamDomain(String domain) {
+        defaultJetStreamDomain = domain;
     }
 
     public List<Import> imports() {

@@ -33,6 +33,7 @@ final class LeafForwarder {
     private final LinkAccountBinding binding;
 
     private final @Nullable Subject ownDomain;
+    private final boolean sharesJetStream;
 
     private int drops;
 
@@ -44,6 +45,7 @@ final class LeafForwarder {
         this.rules = rules;
         this.loops = loops;
         this.ownDomain = context.jetStreamDomainApi();
+        this.sharesJetStream = "".equals(account.defaultJetStreamDomain());
         this.binding = link.bind(
                 account, link.isDialled() ? HopKind.HUB : HopKind.LEAF, spokeCluster, rules.login(), this::sends);
     }
@@ -64,16 +66,18 @@ final class LeafForwarder {
         link.sendInterest(new InterestLine(null, null, pattern, null, 1));
     }
 
+    private boolean isLocal(Subject subject) {
+        return !sharesJetStream && LeafSubjectPermissions.isLocal(subject);
+    }
+
     private boolean announces(Subject pattern, @Nullable Subject group) {
         return LeafSubjectPermissions.isProtocolInterest(pattern)
-                || (!LeafSubjectPermissions.isLocal(pattern) && rules.announces(pattern, group));
+                || (!isLocal(pattern) && rules.announces(pattern, group));
     }
 
     private boolean sends(Message message) {
         Subject subject = message.subject();
-        return !LeafSubjectPermissions.isLocal(subject)
-                && (ownDomain == null || !subject.startsWith(ownDomain))
-                && rules.sends(message);
+        return !isLocal(subject) && (ownDomain == null || !subject.startsWith(ownDomain)) && rules.sends(message);
     }
 
     /**
@@ -95,7 +99,7 @@ final class LeafForwarder {
     boolean carries(InterestLine line) {
         Subject pattern = line.pattern();
         return pattern.isPattern()
-                && !LeafSubjectPermissions.isLocal(pattern)
+                && !isLocal(pattern)
                 && !loops.isOfThisCluster(pattern)
                 && checkLength(pattern, line.queue());
     }
@@ -107,7 +111,7 @@ final class LeafForwarder {
         // A second prefix would hide the subject. And behind a prefix, a streaming request would not reach the service
         // that checks it.
         if ((isRouted && (RoutedReplyPrefix.isIn(match.subject()) || match.reachesService()))
-                || LeafSubjectPermissions.isLocal(match.subject())
+                || isLocal(match.subject())
                 || !rules.takesMessage(match)) {
             return false;
         }

@@ -21,7 +21,7 @@ final class LeafSubjectPermissions {
 
     private LeafSubjectPermissions() {}
 
-    /** Whether no leaf link carries this subject, or any subject of this pattern. */
+    /** Whether this subject, or each subject of this pattern, stays inside a JetStream domain. */
     static boolean isLocal(Subject subject) {
         return subject.length() > 0 && subject.byteAt(0) == '$' && anyCovers(JETSTREAM, subject);
     }

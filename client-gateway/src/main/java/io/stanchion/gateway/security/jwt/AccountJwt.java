@@ -66,9 +66,24 @@ public record AccountJwt(
                 readJetStream(head.subject(), content.object("limits")));
     }
 
-    /** An account has JetStream if it may store anything. Limits by tier are not read, because all streams are replicated alike. */
+    /** An account has JetStream if it may store anything. Tiers are combined, because all streams are replicated alike. */
     private static @Nullable JetStreamAccountLimits readJetStream(String account, ClaimFields fields)
             throws JwtException {
+        JetStreamAccountLimits limits = readTier(account, fields);
+        if (limits != null) {
+            return limits;
+        }
+        for (String name : List.of("R1", "R2", "R3", "R4", "R5")) {
+            JetStreamAccountLimits tier =
+                    readTier(account, fields.object("tiered_limits").object(name));
+            if (tier != null) {
+                limits = limits == null ? tier : AccountLimits.combine(limits, tier);
+            }
+        }
+        return limits;
+    }
+
+    private static @Nullable JetStreamAccountLimits readTier(String account, ClaimFields fields) throws JwtException {
         long memory = fields.number("mem_storage", 0);
         long storage = fields.number("disk_storage", 0);
         if (memory == 0 && storage == 0) {

@@ -7,6 +7,7 @@ import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.Nkey.Role;
 import io.stanchion.gateway.security.jwt.Jwt.Kind;
+import io.stanchion.proto.AccountLimits;
 import io.stanchion.testkit.SeededTest;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -137,5 +138,20 @@ class JwtTest {
             }
         }
         return changed.toString().getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    @Test
+    void shouldCombineTheJetStreamLimitsOfAllTiers() throws JwtException {
+        String tiers = "'R1':{'disk_storage':100,'streams':2,'consumer':5,'max_bytes_required':true},'R2':{},"
+                + "'R3':{'disk_storage':50,'mem_storage':-1,'streams':1,'consumer':7}";
+        String jwt = Issuer.operator().issueAccount(account, "'limits':{'tiered_limits':{" + tiers + "}}");
+
+        assertThat(AccountJwt.decode(jwt).jetStream())
+                .isEqualTo(AccountLimits.UNLIMITED.toBuilder()
+                        .setAccount(account.id())
+                        .setMaxStorage(150)
+                        .setMaxStreams(3)
+                        .setMaxConsumers(7)
+                        .build());
     }
 }

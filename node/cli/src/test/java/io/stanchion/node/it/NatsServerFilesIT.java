@@ -21,6 +21,8 @@ import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes that run with the files of nats-servers, which have no block {@code streaming}. */
 @InSuite(Suite.JETSTREAM)
@@ -83,5 +85,22 @@ class NatsServerFilesIT {
 
         await().during(Duration.ofSeconds(1))
                 .until(() -> hub.request("$JS.edge.API.INFO", null, Duration.ofSeconds(5)), Objects::nonNull);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            jetstream { domain: hub }                    | default_js_domain { "$G": hub }
+            jetstream { domain: hub, key: sesame }       | default_js_domain { "$G": hub }, jetstream {}, accounts { A {} }
+            jetstream {}, default_js_domain { "$G": "" } | default_js_domain { "$G": "" }
+            """)
+    void shouldUseTheJetStreamOfTheHubByDefault(String ofHub, String ofLeaf) throws Exception {
+        Connection hub = start(hubLink + ofHub);
+        Connection leaf = start(leafLink + ofLeaf);
+
+        ask(leaf, "$JS.API.STREAM.CREATE.KV_b", "{'name':'KV_b','subjects':['$KV.b.>']}")
+                .succeeds();
+        ask(leaf, "$KV.b.key", "value").has("'seq':1");
+
+        ask(hub, "$JS.API.STREAM.INFO.KV_b", "").has("'state':{'messages':1}");
     }
 }

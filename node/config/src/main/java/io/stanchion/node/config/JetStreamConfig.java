@@ -1,6 +1,7 @@
 package io.stanchion.node.config;
 
 import io.stanchion.proto.command.JetStreamSettings;
+import java.util.Map;
 
 /**
  * The JetStream settings of a node.
@@ -8,10 +9,13 @@ import io.stanchion.proto.command.JetStreamSettings;
  * @param settings what this node proposes when it leads. It lists the configured accounts that have JetStream; in operator mode, none
  * @param allowsStepDown whether clients can make this node give up its leadership
  * @param hasStrictPermissions whether streams and consumers may read and publish only what their creator may
+ * @param defaultDomains {@code default_js_domain}, by account; it also applies while JetStream is off
  */
-public record JetStreamConfig(JetStreamSettings settings, boolean allowsStepDown, boolean hasStrictPermissions) {
-    public static final JetStreamConfig OFF = new JetStreamConfig(JetStreamSettings.getDefaultInstance(), false, false);
-
+public record JetStreamConfig(
+        JetStreamSettings settings,
+        boolean allowsStepDown,
+        boolean hasStrictPermissions,
+        Map<String, String> defaultDomains) {
     public boolean isOn() {
         return settings.getEnabled();
     }

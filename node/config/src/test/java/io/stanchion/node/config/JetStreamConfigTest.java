@@ -7,6 +7,7 @@ import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.command.JetStreamSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -166,5 +167,35 @@ class JetStreamConfigTest {
                 .contains(": ann, bob;", "strict_permissions");
         NodeConfig strict = file.load(text.formatted("strict_permissions: true"));
         assertThat(strict.report().warnings()).isEmpty();
+    }
+
+    @Test
+    void shouldEncryptWithTheKeyOfJetStream() throws Exception {
+        NodeConfig config = file.load("jetstream { key: sesame }");
+
+        assertThat(config.streaming().encryption().passphrase()).isEqualTo("sesame");
+        assertThat(config.streaming().servesLinks()).isFalse();
+        assertThat(config.report().effective()).noneMatch(line -> line.contains("sesame"));
+    }
+
+    @Test
+    void shouldPrintDefaultDomainsThatCanBeReadAgain() throws Exception {
+        NodeConfig config = file.load("accounts { A {} }, default_js_domain { A: hub, '$G': '' }");
+
+        NodeConfig again = file.load(String.join("\n", config.report().effective()));
+
+        assertThat(again.jetStream().defaultDomains()).isEqualTo(Map.of("A", "hub", "$G", ""));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            jetstream { key: a }, streaming { encryption_key: b } | one key encrypts all data
+            default_js_domain { A: hub }                          | there is no account A
+            default_js_domain { "$SYS": hub }                     | the system account
+            default_js_domain { "$G": API }                       | one token other than
+            default_js_domain { "$G": "a.b" }                     | one token other than
+            """)
+    void shouldRefuseAnUnusableKeyOrDefaultDomain(String text, String reason) {
+        assertThat(file.problems(text)).singleElement().asString().contains(reason);
     }
 }

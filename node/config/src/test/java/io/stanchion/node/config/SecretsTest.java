@@ -105,6 +105,9 @@ class SecretsTest {
                         "http_admins",
                         "authorization", // of websocket
                         "authentication",
+                        "key",
+                        "ek",
+                        "encryption_key", // of jetstream
                         "nats_server_url",
                         "nats_server",
                         "ns",

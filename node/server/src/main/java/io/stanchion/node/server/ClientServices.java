@@ -1,5 +1,7 @@
 package io.stanchion.node.server;
 
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.jetstream.DefaultDomainForwarder;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.stan.StanCounters;
@@ -68,6 +70,15 @@ final class ClientServices {
         this.adminParts = new AdminParts(node, transport, leadership(), stan, jetStream);
         leadership().beginOnlyIf(access()::mayBeginTerm);
         events.register(role);
+        var unused = node.accounts().listen(this::applyDefaultDomain);
+    }
+
+    private void applyDefaultDomain(Account account) {
+        String domain = node.config().jetStream().defaultDomains().get(account.name());
+        if (domain != null) {
+            DefaultDomainForwarder.install(
+                    account, domain, () -> jetStream != null && jetStream.isEnabledIn(account.name()));
+        }
     }
 
     /** Returns null if JetStream is off. Such a node still answers a leader that asks it to confirm the term. */

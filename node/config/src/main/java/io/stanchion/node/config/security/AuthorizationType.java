@@ -4,17 +4,20 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
+import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
 import io.stanchion.node.config.type.NestedType;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the block {@code authorization} of nats-server. */
 public final class AuthorizationType extends NestedType<Authorization> {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final String DEFAULT_PERMISSIONS = "default_permissions default_permission permissions";
 
     public AuthorizationType() {
         super("a block in { }");
@@ -24,7 +27,7 @@ public final class AuthorizationType extends NestedType<Authorization> {
     protected Authorization read(ConfigValue value, List<Fault> faults) {
         BlockReader block = new BlockReader(value, faults);
         Duration timeout = seconds(block, "timeout", TIMEOUT);
-        ConfigValue defaults = block.take("default_permissions default_permission permissions");
+        ConfigValue defaults = block.take(DEFAULT_PERMISSIONS);
         Permissions permissions = defaults == null ? Permissions.ALL : new PermissionsReader(faults).read(defaults);
         List<User> users = new UsersReader(Account.GLOBAL, permissions, faults).read(block.take("users"));
         User single = single(block, users);
@@ -32,17 +35,23 @@ public final class AuthorizationType extends NestedType<Authorization> {
             block.fault("a user, password or token beside users; write it into the list users");
         } else if (single != null) {
             users = List.of(single);
-            if (defaults != null) {
-                block.fault(
-                        "permissions beside a single user have no effect in nats-server, so it is not clear what is wanted; write the"
-                                + " user into the list users, or remove the permissions");
-            }
         }
         if (block.take("auth_callout") != null) {
             block.fault("auth_callout is not supported; remove it, and list the users here");
         }
         block.finish();
         return new Authorization(users, single != null, timeout);
+    }
+
+    /** For a block with a single user or a token. */
+    public static void warnOfIgnoredPermissions(ConfigValue block, ConfigErrors errors) {
+        ConfigValue ignored = new BlockReader(block, new ArrayList<>()).take(DEFAULT_PERMISSIONS);
+        if (ignored != null) {
+            errors.warn(
+                    ignored.location(),
+                    "permissions: no effect here: as in nats-server, a single user or a token may do everything; to restrict"
+                            + " clients, write them into the list users");
+        }
     }
 
     /** The user or the token that is set directly in the block. */

@@ -87,7 +87,9 @@ public final class UsersReader {
 
     private @Nullable User user(BlockReader block) {
         String name = block.takeText("user username");
-        Password password = password(block, "password pass");
+        String secret = block.takeText("password pass");
+        // An empty password counts as none. LoginSettings decides which users need one.
+        Password password = secret == null || secret.isEmpty() ? null : password(block, "password", secret);
         String key = block.takeText("nkey");
         ConfigValue own = block.take("permissions permission authorization");
         Permissions permissions = own == null ? defaults : new PermissionsReader(faults).read(own);

@@ -32,6 +32,7 @@ final class EncryptionSettings {
 
     /** A key in a file or a flag turns encryption on. The key in the environment overrides it, but does not turn encryption on. */
     void resolve(ConfigErrors errors) {
+        adoptJetStreamKey(errors);
         if (!values.get(SettingDefinitions.ENCRYPTION_KEY).isEmpty()) {
             values.put(SettingDefinitions.ENCRYPT, true, values.locationOf(SettingDefinitions.ENCRYPTION_KEY));
         }
@@ -45,6 +46,25 @@ final class EncryptionSettings {
                     values.locationOf(SettingDefinitions.ENCRYPT),
                     "streaming.encrypt",
                     "encryption key required; set it with the environment variable " + VARIABLE);
+        }
+    }
+
+    /** Streams and channels share one log, so they share one key. */
+    private void adoptJetStreamKey(ConfigErrors errors) {
+        Secret key = values.get(JetStreamBlock.KEY);
+        SourceLocation location = values.locationOf(JetStreamBlock.KEY);
+        values.forget(JetStreamBlock.KEY);
+        if (key.isEmpty() || !JetStreamBlock.isOn(values)) {
+            return;
+        }
+        Secret ofStreaming = values.get(SettingDefinitions.ENCRYPTION_KEY);
+        if (ofStreaming.isEmpty()) {
+            values.put(SettingDefinitions.ENCRYPTION_KEY, key, location);
+        } else if (!ofStreaming.equals(key)) {
+            errors.add(
+                    location,
+                    JetStreamBlock.KEY.path(),
+                    "differs from streaming.encryption_key, but one key encrypts all data; remove one of the two");
         }
     }
 

@@ -2,6 +2,7 @@ package io.stanchion.node.config.settings;
 
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.node.config.security.Authorization;
+import io.stanchion.node.config.security.AuthorizationType;
 import io.stanchion.node.config.security.PermissionsReader;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
@@ -138,6 +139,8 @@ final class FileSettingsReader {
             values.put(setting, value, location);
             if (value instanceof HostPort address) {
                 readAddress(setting, address, location);
+            } else if (value instanceof Authorization authorization && authorization.isSingle()) {
+                AuthorizationType.warnOfIgnoredPermissions(entry.value(), errors);
             } else if (value instanceof Authorization
                     || value instanceof Permissions
                     || setting.equals(AccountSettings.ACCOUNTS)) {

@@ -23,6 +23,7 @@ import java.io.File;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,6 +42,12 @@ final class JetStreamBlock {
             "store_dir");
     static final Setting<String> DOMAIN = Setting.of(
             Section.JETSTREAM, "domain", ValueTypes.NAME, "", "the name of this JetStream behind leaf links");
+    static final Setting<Secret> KEY = Setting.of(
+            Section.JETSTREAM,
+            "key ek encryption_key",
+            ValueTypes.SECRET,
+            Secret.NONE,
+            "encrypts all data, like streaming.encryption_key");
     static final Setting<List<String>> EXPOSE = Setting.of(
             Section.JETSTREAM,
             ReloadScope.LEADER,
@@ -77,6 +84,7 @@ final class JetStreamBlock {
             ENABLED,
             STORE_DIR,
             DOMAIN,
+            KEY,
             EXPOSE,
             MAX_MEMORY,
             MAX_FILE,
@@ -273,8 +281,9 @@ final class JetStreamBlock {
     }
 
     static JetStreamConfig build(SettingValues values) {
+        Map<String, String> defaultDomains = values.get(DefaultDomainSettings.DOMAINS);
         if (!isOn(values)) {
-            return JetStreamConfig.OFF;
+            return new JetStreamConfig(JetStreamSettings.getDefaultInstance(), false, false, defaultDomains);
         }
         JetStreamSettings.Builder settings = JetStreamSettings.newBuilder()
                 .setEnabled(true)
@@ -290,7 +299,8 @@ final class JetStreamBlock {
         if (hasGlobalAccountOnly(values)) {
             settings.addAccounts(AccountLimits.UNLIMITED.toBuilder().setAccount(Account.GLOBAL));
         }
-        return new JetStreamConfig(settings.build(), values.get(ALLOW_STEP_DOWN), values.get(STRICT_PERMISSIONS));
+        return new JetStreamConfig(
+                settings.build(), values.get(ALLOW_STEP_DOWN), values.get(STRICT_PERMISSIONS), defaultDomains);
     }
 
     private static long replicatedSize(long configured) {

@@ -99,6 +99,7 @@ final class ServerModeValidator {
         values.check(() -> FaultToleranceSettings.check(values, errors));
         values.check(() -> JetStreamBlock.check(values, errors));
         values.check(() -> JetStreamBlock.warnOfWiderReads(values, errors));
+        values.check(() -> DefaultDomainSettings.check(values, errors));
     }
 
     private boolean isClustered() {

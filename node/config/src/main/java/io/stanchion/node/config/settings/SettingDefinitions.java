@@ -188,6 +188,7 @@ public final class SettingDefinitions {
         TABLE.addAll(OperatorSettings.ALL);
         TABLE.addAll(WebSocketSettings.ALL);
         TABLE.addAll(JetStreamBlock.ALL);
+        TABLE.add(DefaultDomainSettings.DOMAINS);
     }
 
     public static final Setting<String> CLUSTER_ID = streaming(

@@ -120,16 +120,12 @@ public final class UnsupportedSettings {
     private static void jetStream() {
         ValueType<ConfigValue> any = ValueTypes.ANYTHING;
         Section in = Section.JETSTREAM;
-        refuse(
-                Section.TOP,
-                "default_js_domain",
-                any,
-                asked("requests are not mapped to another domain; remove it, and name the domain in the clients"));
-        refuse(
+        refuse(in, "tpm", any, asked("the key cannot come from a TPM; remove it, and set key"));
+        warn(
                 in,
-                "key ek encryption_key prev_key prev_ek prev_encryption_key tpm",
+                "prev_key prev_ek prev_encryption_key",
                 any,
-                asked("one key encrypts all data here; remove it, and set encrypt in the block streaming"));
+                asked("no effect here: a data directory keeps the key of its first start"));
         warn(in, "cipher", any, "no effect here: see encryption_cipher in the block streaming");
         warn(in, "sync sync_interval", any, "no effect here: what is acknowledged is always forced to disk");
         warn(in, "strict", ValueTypes.BOOL, on("no effect here: unknown fields of requests are ignored"));

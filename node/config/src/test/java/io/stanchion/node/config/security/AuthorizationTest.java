@@ -86,9 +86,23 @@ class AuthorizationTest {
         assertThat(reports).doesNotContainNull().doesNotHaveDuplicates();
     }
 
-    @Test
-    void shouldNeedNoPasswordForTheNoAuthUser() throws Exception {
-        String text = "no_auth_user: guest, authorization { users: [{ user: guest }] }";
+    @ParameterizedTest
+    @ValueSource(strings = {"token: t", "user: a, password: b"})
+    void shouldWarnOfPermissionsBesideASingleLogin(String login) throws Exception {
+        String text = "authorization { " + login + ", default_permissions { publish: x } }";
+
+        assertThat(file.load(text).gateway().authenticator().hasRestrictedUser())
+                .isFalse();
+        assertThat(file.load(text).report().warnings())
+                .singleElement()
+                .asString()
+                .contains("may do everything");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ", password: ''"})
+    void shouldNeedNoPasswordForTheNoAuthUser(String password) throws Exception {
+        String text = "no_auth_user: guest, authorization { users: [{ user: guest" + password + " }] }";
 
         assertThat(login(text, "", "").name()).isEqualTo("guest");
         assertThat(login(text, "guest", "").name()).isEqualTo("guest");
@@ -175,7 +189,6 @@ class AuthorizationTest {
             authorization { user: ann }                              | must be set together
             authorization { token: x, user: ann, password: pw }      | remove one
             authorization { user: a, password: b, users: [{ user: c, password: d }] } | into the list users
-            authorization { user: a, password: b, permissions { publish: x } } | write the user into the list users
             authorization { users: { user: a } }                     | must be a list
             authorization { users: [{ user: a, password: b }, { user: a, password: c }] } | two users of this name
             authorization { users: [{ user: a }] }                   | a name and a password, or an nkey
@@ -187,7 +200,7 @@ class AuthorizationTest {
             authorization { user: a, password: "$2a$11$x" }          | bcrypt
             authorization { user: a, password: "" }                  | password: is empty
             authorization { token: "" }                              | token: is empty
-            authorization { users: [{ user: a, password: "" }] }     | password: is empty
+            authorization { users: [{ user: a, password: "" }] }     | only for the no_auth_user
             authorization { auth_callout { issuer: x } }             | auth_callout is not supported
             authorization { user: a, password: b, timeout: -1 }      | at least 1ms
             no_auth_user: ann                                        | no such user

@@ -219,8 +219,7 @@ class UnsupportedSettingsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "jetstream { key: x }",
-                "default_js_domain { A: hub }",
+                "jetstream { tpm { keys_file: x } }",
                 "trusted_keys: [OABC]",
                 "leafnodes { remotes: [{ url: \"nats://x\", hub: true }] }",
                 "mqtt { port: 80 }"

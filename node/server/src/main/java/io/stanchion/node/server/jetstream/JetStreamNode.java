@@ -229,6 +229,10 @@ public final class JetStreamNode implements AutoCloseable {
                 && services().values().stream().allMatch(JetStreamService::hasAnsweredAll);
     }
 
+    public boolean isEnabledIn(String account) {
+        return configured.isEnabledIn(account);
+    }
+
     String domain() {
         return configured.domain();
     }

@@ -167,7 +167,7 @@ final class StreamCatalog implements AutoCloseable {
         } else {
             Optional.ofNullable(services.remove(name)).ifPresent(JetStreamService::close);
         }
-        if (isServing && !hasService && !importsApi(account)) {
+        if (isServing && !hasService && !importsApi(account) && account.defaultJetStreamDomain() == null) {
             refusals.computeIfAbsent(name, added -> JetStreamService.refuse(account.router()));
         } else {
             Optional.ofNullable(refusals.remove(name)).ifPresent(SubscriptionHandle::close);
