@@ -6,6 +6,9 @@ import io.stanchion.proto.command.JetStreamAccountLimits;
 public final class AccountLimits {
     public static final long NO_LIMIT = -1;
 
+    /** The storage limits of the cluster use 0 for no limit, so a limit of 0 is replicated as a size that no message fits. */
+    public static final long NO_ROOM = 1;
+
     /** Without the name of an account. */
     public static final JetStreamAccountLimits UNLIMITED = JetStreamAccountLimits.newBuilder()
             .setMaxMemory(NO_LIMIT)

@@ -4,6 +4,7 @@ import static io.stanchion.gateway.jetstream.ApiException.refuseIf;
 
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.proto.AccountLimits;
 import io.stanchion.proto.GoDuration;
 import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.JetStreamError;
@@ -48,7 +49,13 @@ final class StreamConfigValidator {
         checkName(name, config);
         invalidIf(config.getSealed(), "stream configuration for create can not be sealed");
         invalidIf(config.getMirrorDirect() && !config.hasMirror(), "stream has no mirror but does have mirror direct");
-        return complete(config);
+        StreamConfig valid = complete(config);
+        if (valid.getStorage() == StreamConfig.Storage.MEMORY) {
+            refuseIf(settings.getMaxMemoryBytes() == AccountLimits.NO_ROOM, JetStreamError.INSUFFICIENT_MEMORY);
+        } else {
+            refuseIf(settings.getMaxStorageBytes() == AccountLimits.NO_ROOM, JetStreamError.INSUFFICIENT_STORAGE);
+        }
+        return valid;
     }
 
     /** @param name in the subject of the request */

@@ -103,4 +103,14 @@ class NatsServerFilesIT {
 
         ask(hub, "$JS.API.STREAM.INFO.KV_b", "").has("'state':{'messages':1}");
     }
+
+    @ParameterizedTest
+    @CsvSource({"memory, 10028, file", "file, 10047, memory"})
+    void shouldForbidAStorageWhoseLimitIsZero(String forbidden, int code, String other) throws Exception {
+        Connection client = start("jetstream { max_%s_store: 0 }".formatted(forbidden));
+        String create = "$JS.API.STREAM.CREATE.S";
+
+        ask(client, create, "{'name':'S','storage':'" + forbidden + "'}").fails(500, code);
+        ask(client, create, "{'name':'S','storage':'" + other + "'}").succeeds();
+    }
 }

@@ -144,8 +144,8 @@ public final class JetStreamPages {
     private Config config() {
         JetStreamSettings settings = view.limits().settings();
         return new Config(
-                AccountLimits.positiveOrNone(settings.getMaxMemoryBytes()),
-                AccountLimits.positiveOrNone(settings.getMaxStorageBytes()),
+                configuredSize(settings.getMaxMemoryBytes()),
+                configuredSize(settings.getMaxStorageBytes()),
                 true,
                 view.domain());
     }
@@ -302,5 +302,9 @@ public final class JetStreamPages {
                 "CONSUMER",
                 "JetStream consumer \"%s\" not found for stream \"%s\" on account \"%s\""
                         .formatted(consumer, name, account)));
+    }
+
+    private static long configuredSize(long replicated) {
+        return replicated == AccountLimits.NO_ROOM ? 0 : AccountLimits.positiveOrNone(replicated);
     }
 }

@@ -97,9 +97,6 @@ final class JetStreamBlock {
     /** nats-server keeps its files in the subdirectory {@code jetstream}, which stays untouched. */
     private static final String SUBDIRECTORY = "stanchion";
 
-    /** The replicated settings use 0 for no limit, so a limit of 0 is stored as a size that no message fits. */
-    private static final long NO_ROOM = 1;
-
     private JetStreamBlock() {}
 
     private static Setting<Long> size(String names, String about) {
@@ -304,7 +301,7 @@ final class JetStreamBlock {
     }
 
     private static long replicatedSize(long configured) {
-        return configured == AccountLimits.NO_LIMIT ? 0 : Math.max(NO_ROOM, configured);
+        return configured == AccountLimits.NO_LIMIT ? 0 : Math.max(AccountLimits.NO_ROOM, configured);
     }
 
     /** As in nats-server, the global account has JetStream only then. */
