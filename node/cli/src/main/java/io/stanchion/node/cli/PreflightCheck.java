@@ -9,6 +9,7 @@ import io.stanchion.node.config.AccountServerConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.StreamingConfig;
 import io.stanchion.node.server.HeapRequirement;
+import io.stanchion.node.server.NatsServerStoreCheck;
 import io.stanchion.node.server.NodeSqlDatabase;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
@@ -32,6 +33,7 @@ public final class PreflightCheck {
                 () -> LogSetup.check(config.log()),
                 () -> HeapRequirement.check(config),
                 () -> PidAndPortsFiles.checkDirectories(config.files()),
+                () -> NatsServerStoreCheck.run(config),
                 () -> checkData(config),
                 () -> checkSql(config),
                 () -> checkTls(config.gateway().tls(), "tls"),

@@ -2,6 +2,7 @@ package io.stanchion.node.it;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
@@ -9,11 +10,14 @@ import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.stanchion.embedded.Stanchion;
+import io.stanchion.embedded.StanchionBuilder;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.Suite;
 import io.stanchion.testkit.Timeouts;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +25,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -112,5 +117,20 @@ class NatsServerFilesIT {
 
         ask(client, create, "{'name':'S','storage':'" + forbidden + "'}").fails(500, code);
         ask(client, create, "{'name':'S','storage':'" + other + "'}").succeeds();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"$G/streams/ORDERS", "$SYS/_js_/_meta_"})
+    void shouldRefuseOnlyTheFirstStartBesideTheDataOfANatsServer(String path, @TempDir Path store) throws Exception {
+        Path data = Files.createDirectories(store.resolve("jetstream").resolve(path));
+        StanchionBuilder node = Stanchion.builder().config("jetstream { store_dir: '" + store + "' }");
+
+        assertThatThrownBy(node::start).hasMessageContaining("stanchion import --from nats://");
+        assertThat(store.resolve("stanchion")).doesNotExist();
+
+        Files.delete(data);
+        node.start().close();
+        Files.createDirectory(data);
+        node.start().close();
     }
 }

@@ -10,12 +10,14 @@ import java.util.Map;
  * @param allowsStepDown whether clients can make this node give up its leadership
  * @param hasStrictPermissions whether streams and consumers may read and publish only what their creator may
  * @param defaultDomains {@code default_js_domain}, by account; it also applies while JetStream is off
+ * @param natsServerStore the {@code store_dir} that a nats-server would use with this configuration; empty if JetStream is off
  */
 public record JetStreamConfig(
         JetStreamSettings settings,
         boolean allowsStepDown,
         boolean hasStrictPermissions,
-        Map<String, String> defaultDomains) {
+        Map<String, String> defaultDomains,
+        String natsServerStore) {
     public boolean isOn() {
         return settings.getEnabled();
     }

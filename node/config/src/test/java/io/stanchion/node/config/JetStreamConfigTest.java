@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stanchion.proto.AccountLimits;
 import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.command.JetStreamSettings;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,13 +43,19 @@ class JetStreamConfigTest {
 
     @Test
     void shouldKeepItsDataBesideThatOfANatsServer() throws Exception {
-        Files.createDirectory(directory.resolve("jetstream"));
 
         NodeConfig config = file.load(ProgramName.NATS_STREAMING_SERVER, "", "-js", "-sd", directory.toString());
 
         assertThat(config.store()).isEqualTo(NodeConfig.Store.FILE);
         assertThat(config.streaming().directory()).isEqualTo(directory.resolve("stanchion"));
-        assertThat(config.report().warnings()).singleElement().asString().contains("does not read");
+        assertThat(config.jetStream().natsServerStore()).isEqualTo(directory.toString());
+    }
+
+    @Test
+    void shouldKnowTheDefaultDirectoryOfANatsServer() throws Exception {
+        NodeConfig config = file.with(Map.of("TMPDIR", directory.toString())).load("jetstream {}");
+
+        assertThat(Path.of(config.jetStream().natsServerStore())).isEqualTo(directory.resolve("nats"));
     }
 
     @Test

@@ -30,6 +30,7 @@ record NodeStorage(DataDirectory data, Encryption encryption, DiskSpaceMonitor s
     static NodeStorage open(NodeConfig config, NodeSqlDatabase database, CloseStack closeStack)
             throws IOException, InterruptedException {
         RatisRequirements.check(); // before any class of Ratis reads the log
+        NatsServerStoreCheck.run(config);
         StreamingConfig streaming = config.streaming();
         if (!streaming.encryption().warning().isEmpty()) {
             log.warn("{}", streaming.encryption().warning());

@@ -177,6 +177,7 @@ public final class ConfigLoader {
         EncryptionSettings encryption = new EncryptionSettings(values, environment);
         if (!errors.isIncomplete()) {
             values.check(() -> JetStreamBlock.hideUnaskedStreaming(values, program));
+            values.check(() -> JetStreamBlock.locateNatsServerStore(values, environment));
             values.check(() -> encryption.resolve(errors));
             values.check(() -> LoginSettings.adoptFlags(values, errors));
             values.check(() -> RouteSettings.adoptFlags(values, errors));

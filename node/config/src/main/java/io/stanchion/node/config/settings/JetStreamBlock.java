@@ -25,8 +25,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The block {@code jetstream}, as nats-server has it. The block turns JetStream on, unless it says otherwise. */
 final class JetStreamBlock {
@@ -94,6 +96,9 @@ final class JetStreamBlock {
             MAX_REQUEST_BATCH,
             DUPLICATE_WINDOW);
 
+    /** Derived from other settings. */
+    private static final Setting<String> NATS_SERVER_STORE = Setting.of(Section.JETSTREAM, "", ValueTypes.TEXT, "", "");
+
     /** nats-server keeps its files in the subdirectory {@code jetstream}, which stays untouched. */
     private static final String SUBDIRECTORY = "stanchion";
 
@@ -150,11 +155,17 @@ final class JetStreamBlock {
             return;
         }
         values.put(SettingDefinitions.DIR, new File(parent, SUBDIRECTORY).getPath(), location);
-        if (new File(parent, "jetstream").isDirectory()) {
-            errors.warn(
-                    location,
-                    "store_dir: the subdirectory jetstream has the streams of a nats-server, which this server does not read");
+    }
+
+    /** Without any directory, nats-server uses a temporary one. */
+    static void locateNatsServerStore(SettingValues values, Function<String, @Nullable String> environment) {
+        String directory = values.get(STORE_DIR).isEmpty() ? values.get(SettingDefinitions.DIR) : values.get(STORE_DIR);
+        if (directory.isEmpty()) {
+            String temporary = environment.apply("TMPDIR");
+            boolean isUnset = temporary == null || temporary.isEmpty();
+            directory = new File(isUnset ? System.getProperty("java.io.tmpdir") : temporary, "nats").getPath();
         }
+        values.put(NATS_SERVER_STORE, directory, values.locationOf(STORE_DIR));
     }
 
     static void check(SettingValues values, ConfigErrors errors) {
@@ -280,7 +291,7 @@ final class JetStreamBlock {
     static JetStreamConfig build(SettingValues values) {
         Map<String, String> defaultDomains = values.get(DefaultDomainSettings.DOMAINS);
         if (!isOn(values)) {
-            return new JetStreamConfig(JetStreamSettings.getDefaultInstance(), false, false, defaultDomains);
+            return new JetStreamConfig(JetStreamSettings.getDefaultInstance(), false, false, defaultDomains, "");
         }
         JetStreamSettings.Builder settings = JetStreamSettings.newBuilder()
                 .setEnabled(true)
@@ -297,7 +308,11 @@ final class JetStreamBlock {
             settings.addAccounts(AccountLimits.UNLIMITED.toBuilder().setAccount(Account.GLOBAL));
         }
         return new JetStreamConfig(
-                settings.build(), values.get(ALLOW_STEP_DOWN), values.get(STRICT_PERMISSIONS), defaultDomains);
+                settings.build(),
+                values.get(ALLOW_STEP_DOWN),
+                values.get(STRICT_PERMISSIONS),
+                defaultDomains,
+                values.get(NATS_SERVER_STORE));
     }
 
     private static long replicatedSize(long configured) {
