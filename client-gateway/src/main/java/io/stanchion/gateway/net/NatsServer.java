@@ -63,6 +63,7 @@ public final class NatsServer implements AutoCloseable {
     // Guarded by this.
     private ClientAddresses ofNodes = ClientAddresses.NONE;
     private ClientAddresses ofRoutedServers = ClientAddresses.NONE;
+    private boolean hidesPeers;
 
     private NatsServer(EventLoops loops, GatewayContext state, ClientEndpoint plain, ClientEndpoint web) {
         this.loops = loops;
@@ -308,8 +309,8 @@ public final class NatsServer implements AutoCloseable {
     }
 
     /** The addresses of the other live nodes, to which clients of this node can reconnect. */
-    public ClientAddresses peerAddresses() {
-        return new ClientAddresses(plain.peerUrls(), web.peerUrls());
+    public synchronized ClientAddresses peerAddresses() {
+        return hidesPeers ? ofNodes : new ClientAddresses(plain.peerUrls(), web.peerUrls());
     }
 
     public String serverName() {
@@ -366,8 +367,13 @@ public final class NatsServer implements AutoCloseable {
         }
     }
 
+    /** Keeps the other nodes out of INFO, for clients behind a load balancer. Call this before {@link #advertise}. */
+    public synchronized void hidePeers() {
+        hidesPeers = true;
+    }
+
     private void advertiseAll() {
-        ClientAddresses others = ofNodes.and(ofRoutedServers);
+        ClientAddresses others = hidesPeers ? ClientAddresses.NONE : ofNodes.and(ofRoutedServers);
         plain.advertise(others.nats());
         web.advertise(others.webSocket());
     }

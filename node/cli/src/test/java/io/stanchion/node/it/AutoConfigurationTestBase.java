@@ -116,6 +116,36 @@ abstract class AutoConfigurationTestBase {
                             ports.peer() + 1,
                             TestCluster.QUICK_FAILOVER,
                             settings));
+            launch();
+        }
+
+        /** With the file of a clustered nats-server. Returns at once. */
+        void startJetStream(String settings, String... routes) throws IOException {
+            Files.writeString(file(), """
+                    server_name: %s
+                    listen: "127.0.0.1:%d"
+                    http: "127.0.0.1:%d"
+                    jetstream { store_dir: "%s" }
+                    cluster {
+                      name: %s, port: %d, routes: ["nats://%s"]
+                      raft_port: %d, bootstrap_wait: "0s", election_timeout_first: "200ms", %s
+                      %s
+                    }
+                    """.formatted(
+                            name,
+                            ports.client(),
+                            ports.monitor(),
+                            data().getParent(),
+                            CLUSTER,
+                            ports.peer(),
+                            String.join("\", \"nats://", routes),
+                            ports.peer() + 1,
+                            TestCluster.QUICK_FAILOVER,
+                            settings));
+            launch();
+        }
+
+        private void launch() throws IOException {
             failure = "";
             server = Stanchion.builder().configFile(file()).listener(this).startAsync();
         }
@@ -146,7 +176,7 @@ abstract class AutoConfigurationTestBase {
         }
 
         Path data() {
-            return directory.resolve(disk);
+            return directory.resolve(disk).resolve("stanchion");
         }
 
         String id() {

@@ -9,6 +9,7 @@ import java.util.List;
  * @param members all nodes, including this one; only this node if it is standalone or discovers the others
  * @param listenHost the address on which the other nodes reach this node
  * @param allowsAddRemoveNode whether clients may request membership changes
+ * @param advertisesPeers whether clients are told the addresses of the other nodes
  * @param compareMillis interval between two comparisons of the replicas; 0 disables them
  * @param security authentication on the node-to-node ports
  * @param discovery how a node without a list of members finds the others
@@ -19,6 +20,7 @@ public record ClusterConfig(
         String listenHost,
         ElectionTimeouts elections,
         boolean allowsAddRemoveNode,
+        boolean advertisesPeers,
         long compareMillis,
         PeerSecurity security,
         DiscoveryConfig discovery) {

@@ -9,10 +9,16 @@ import java.util.List;
  * @param isOn false for a standalone node, and for a node with {@code peers}
  * @param seeds peer ports of other nodes; this node may be among them
  * @param mayBootstrap whether this node may found the cluster if it finds none
- * @param nodesExpected how many members a new cluster needs before it serves clients; 0 for a majority of the seeds and this node
+ * @param isUnanimous whether all seeds of all nodes must answer before a cluster is founded
+ * @param nodesExpected how many members a new cluster needs before it serves clients; 0 to derive that from the seeds
  * @param waitMillis how long a node looks for a cluster before it founds one
  */
 public record DiscoveryConfig(
-        boolean isOn, List<HostPort> seeds, boolean mayBootstrap, int nodesExpected, long waitMillis) {
-    public static final DiscoveryConfig OFF = new DiscoveryConfig(false, List.of(), false, 0, 0);
+        boolean isOn,
+        List<HostPort> seeds,
+        boolean mayBootstrap,
+        boolean isUnanimous,
+        int nodesExpected,
+        long waitMillis) {
+    public static final DiscoveryConfig OFF = new DiscoveryConfig(false, List.of(), false, false, 0, 0);
 }

@@ -64,6 +64,9 @@ final class ClientTransport {
         }
         node.replica().log().onSaturationEnded(gateway::resumePublishers);
         exemptLightAccounts(node.replica().log().memory(), config.accounts().streaming());
+        if (!config.cluster().advertisesPeers()) {
+            gateway.hidePeers();
+        }
         node.peers().onClientAddresses(gateway::advertise);
         keepPublishOrder(node.peers());
     }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** The latest reports of other nodes, and what follows from them for a node without a cluster. The caller synchronizes. */
 final class DiscoveredNodes {
@@ -63,10 +64,20 @@ final class DiscoveredNodes {
 
     /** Of several candidates, the one with the lowest directory ID founds the cluster. Returns one that goes before the given ID. */
     Optional<NodeReport> candidateBefore(String directoryId) {
-        return byAddress.values().stream()
+        return candidatesBefore(directoryId).map(Sighting::report).findFirst();
+    }
+
+    /** As {@link #candidateBefore}, among the nodes that were not heard recently. */
+    Optional<NodeReport> silentCandidateBefore(String directoryId, long nowNanos) {
+        return candidatesBefore(directoryId)
+                .filter(sighting -> !sighting.isRecent(nowNanos))
                 .map(Sighting::report)
-                .filter(report ->
-                        report.getCandidate() && report.getDirectoryId().compareTo(directoryId) < 0)
                 .findFirst();
+    }
+
+    private Stream<Sighting> candidatesBefore(String directoryId) {
+        return byAddress.values().stream()
+                .filter(sighting -> sighting.report.getCandidate()
+                        && sighting.report.getDirectoryId().compareTo(directoryId) < 0);
     }
 }

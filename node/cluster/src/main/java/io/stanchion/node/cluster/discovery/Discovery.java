@@ -53,6 +53,7 @@ public final class Discovery implements AutoCloseable {
     private final NodeEventListener events;
     private final DiscoveryDialler dialer;
     private final KnownCluster cluster;
+    private final FoundingRule founding;
     private final DiscoveredNodes sightings = new DiscoveredNodes();
     private final AddressHints<HostPort> reported = new AddressHints<>();
     private volatile @Nullable AddressAnnouncer announcements;
@@ -91,6 +92,7 @@ public final class Discovery implements AutoCloseable {
         this.events = events;
         this.dialer = new DiscoveryDialler(this::exchange, this::isLinked);
         this.cluster = new KnownCluster(data.root(), this::onMembers);
+        this.founding = new FoundingRule(settings, data::directoryId, dialer, sightings);
     }
 
     /** Whether this node uses auto configuration. */
@@ -219,7 +221,18 @@ public final class Discovery implements AutoCloseable {
                         .map(NodeReport::getSelf)
                         .toList())
                 .setKeyCheck(data.keyCheck())
+                .setAwaited(awaited())
                 .build();
+    }
+
+    private String awaited() {
+        if (!settings.isUnanimous() || cluster.isChosen()) {
+            return "";
+        }
+        long now = System.nanoTime();
+        return data.stage() == Stage.NEW && sightings.inCluster(now).isEmpty()
+                ? founding.awaited(now)
+                : "the leader of a cluster that it has found";
     }
 
     private static List<Member> toProto(List<GroupMember> members) {
@@ -244,8 +257,8 @@ public final class Discovery implements AutoCloseable {
     }
 
     private boolean isLinked(NodeReport report) {
-        return isOwn(report)
-                || (!isNewcomer() && links.isConnected().test(report.getSelf().getNodeId()));
+        return !isNewcomer()
+                && (isOwn(report) || links.isConnected().test(report.getSelf().getNodeId()));
     }
 
     // A node without a cluster
@@ -323,9 +336,15 @@ public final class Discovery implements AutoCloseable {
         int missing = nodesExpected() - 1 - met.size();
         AddressAnnouncer nats = announcements;
         String unmet = nats == null ? "" : nats.obstacleToFounding(met, nowNanos);
-        if (rival.isPresent()) {
-            return "waiting for " + DiscoveredNodes.nameOf(rival.get())
-                    + " to found the cluster: it has -cluster_bootstrap too; if it is gone for good, restart this node";
+        String dissent = settings.isUnanimous()
+                ? founding.obstacleToUnanimity(DiscoveredNodes.addressOf(self.toProto()), nowNanos)
+                : "";
+        if (!dissent.isEmpty()) {
+            return dissent;
+        } else if (rival.isPresent()) {
+            return "waiting for " + DiscoveredNodes.nameOf(rival.get()) + " to found the cluster"
+                    + (settings.isUnanimous() ? "" : ": it has -cluster_bootstrap too")
+                    + "; if it is gone for good, restart this node";
         } else if (!hasWaited() || !dialer.hasTried(addresses())) {
             return "looking for a cluster " + where() + " before founding one";
         } else if (!unmet.isEmpty()) {
@@ -348,12 +367,9 @@ public final class Discovery implements AutoCloseable {
         return announcements != null ? "on the NATS network" : "among the callers (this node has no routes or seeds)";
     }
 
-    /** How many members a new cluster needs: as configured, or a majority of this node and the seeds that lead elsewhere. */
-    public int nodesExpected() {
-        long others = settings.seeds().stream()
-                .filter(seed -> dialer.answersAt(seed).stream().noneMatch(this::isOwn))
-                .count();
-        return settings.nodesExpected() > 0 ? settings.nodesExpected() : (int) (others + 1) / 2 + 1;
+    /** How many members a new cluster needs before it serves clients. */
+    public synchronized int nodesExpected() {
+        return founding.nodesExpected(System.nanoTime());
     }
 
     /** How many members the cluster has; 0 while a change is not committed. */

@@ -43,6 +43,7 @@ final class DiscoveryDialler {
     private static final class Target {
         boolean isCalling;
         boolean wasTried;
+        boolean hasAnswered;
         long triedNanos;
         List<NodeReport> answers = List.of();
     }
@@ -95,25 +96,29 @@ final class DiscoveryDialler {
     /** Calls each address of the name: a service name has one for each node. */
     private void attempt(HostPort address, Target target) {
         List<NodeReport> answers = new ArrayList<>();
+        Map<Class<?>, Boolean> isFamilyComplete = new HashMap<>();
         try {
             for (InetAddress host : InetAddress.getAllByName(address.host())) {
                 try {
                     answers.add(exchange.with(host.getHostAddress(), address.port()));
+                    isFamilyComplete.putIfAbsent(host.getClass(), true);
                 } catch (IOException e) {
+                    isFamilyComplete.put(host.getClass(), false);
                     log.debug("discovery: {}", e.getMessage());
                 }
             }
         } catch (UnknownHostException e) {
             log.debug("discovery: unknown host {}", address.host());
         } finally {
-            end(target, answers);
+            end(target, answers, isFamilyComplete.containsValue(true));
         }
     }
 
-    private synchronized void end(Target target, List<NodeReport> answers) {
+    private synchronized void end(Target target, List<NodeReport> answers, boolean hasAnswered) {
         calls--;
         target.isCalling = false;
         target.wasTried = true;
+        target.hasAnswered = hasAnswered;
         target.triedNanos = System.nanoTime();
         target.answers = answers;
     }
@@ -121,6 +126,12 @@ final class DiscoveryDialler {
     /** Whether an attempt has ended for each of these addresses, with or without an answer. */
     synchronized boolean hasTried(Set<HostPort> addresses) {
         return addresses.stream().map(targets::get).allMatch(target -> target != null && target.wasTried);
+    }
+
+    /** Whether all IPv4 addresses or all IPv6 addresses of a name answered the last attempt. A node may listen on one family only. */
+    synchronized boolean hasAnswered(HostPort address) {
+        Target target = targets.get(address);
+        return target != null && target.hasAnswered;
     }
 
     /** The answers to the last attempt at an address. */

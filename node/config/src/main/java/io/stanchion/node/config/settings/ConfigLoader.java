@@ -123,6 +123,7 @@ public final class ConfigLoader {
         ConfigErrors errors = new ConfigErrors();
         SettingValues values = new SettingValues();
         readFile(file, ConfigFileScope.BOTH, values, errors);
+        values.check(() -> JetStreamClusterSettings.adopt(values, environment, errors));
         values.check(() -> PeerSecuritySettings.adoptEnvironment(values, environment));
         if (!errors.isEmpty() && !PeerSecuritySettings.areComplete(values)) {
             throw new InvalidConfigException(errors.lines());
@@ -182,6 +183,7 @@ public final class ConfigLoader {
             values.check(() -> LoginSettings.adoptFlags(values, errors));
             values.check(() -> RouteSettings.adoptFlags(values, errors));
             values.check(() -> OperatorSettings.settle(values));
+            values.check(() -> JetStreamClusterSettings.adopt(values, environment, errors));
             values.check(() -> PeerSecuritySettings.adoptEnvironment(values, environment));
             values.check(() -> SyslogSettings.settle(values, program));
             ServerModeValidator serverModes = new ServerModeValidator(values, errors, program);

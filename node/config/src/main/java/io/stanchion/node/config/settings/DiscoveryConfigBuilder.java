@@ -46,7 +46,9 @@ public final class DiscoveryConfigBuilder {
 
     /** Reports what keeps a node without {@code peers} from starting. */
     public static void check(SettingValues values, Path directory, ConfigErrors errors) {
-        PeerSecuritySettings.checkPresenceWithoutPeers(values, errors);
+        if (!JetStreamClusterSettings.areOn(values)) {
+            PeerSecuritySettings.checkPresenceWithoutPeers(values, errors);
+        }
         DiscoveryConfigBuilder auto = new DiscoveryConfigBuilder(values, directory, errors);
         auto.checkPorts(errors);
         auto.checkPartition(errors);
@@ -92,7 +94,7 @@ public final class DiscoveryConfigBuilder {
         if (raftPort() > PORT_MAX || raftPort() == peerPort()) {
             errors.add(
                     location,
-                    "streaming.cluster.raft_port",
+                    JetStreamClusterSettings.areOn(values) ? "cluster.raft_port" : "streaming.cluster.raft_port",
                     "cannot be " + raftPort() + " with the peer port " + peerPort() + "; set it to a free port");
         }
         for (Setting<Integer> other : SettingDefinitions.ports().keySet()) {
@@ -120,7 +122,7 @@ public final class DiscoveryConfigBuilder {
         return random.substring(random.lastIndexOf('-') + 1);
     }
 
-    private static Optional<String> storedNodeId(Path directory) {
+    static Optional<String> storedNodeId(Path directory) {
         try (Reader file = Files.newBufferedReader(directory.resolve(OldFileStoreDetector.IDENTITY_FILE))) {
             Properties identity = new Properties();
             identity.load(file);
@@ -151,14 +153,19 @@ public final class DiscoveryConfigBuilder {
                 true,
                 block.seeds(),
                 values.get(ClusterSettings.BOOTSTRAP),
+                JetStreamClusterSettings.areOn(values),
                 values.get(ClusterSettings.BOOTSTRAP_EXPECT),
                 values.get(ClusterSettings.BOOTSTRAP_WAIT).toMillis());
+    }
+
+    static boolean isWildcard(String host) {
+        return WILDCARDS.contains(host);
     }
 
     private String advertisedHost() {
         if (!block.advertise().host().isEmpty()) {
             return block.advertise().host();
-        } else if (!WILDCARDS.contains(listenHost())) {
+        } else if (!isWildcard(listenHost())) {
             return listenHost();
         }
         Stream<HostPort> natsServers = values.get(ExternalNatsSettings.NATS_SERVER).stream()

@@ -64,6 +64,11 @@ final class FileSettingsReader {
      * Both NATS and streaming have {@code cluster} and {@code tls} blocks. The keys inside decide which is meant, unless both have them.
      */
     private static boolean isForStreaming(String key, ConfigValue value) {
+        if (key.equals("cluster")
+                && FeaturePredicate.asksFor(value, "routes", "name")
+                && !FeaturePredicate.asksFor(value, "peers")) {
+            return false; // the block of a JetStream cluster may have keys of both
+        }
         return value instanceof Block block
                 && block.map().entries().stream()
                         .map(entry -> entry.key().toLowerCase(Locale.ROOT))
@@ -76,7 +81,7 @@ final class FileSettingsReader {
         map.entries().forEach(entry -> read(section, map, entry));
     }
 
-    private void read(Section section, ConfigMap map, Entry entry) {
+    void read(Section section, ConfigMap map, Entry entry) {
         String key = entry.key().toLowerCase(Locale.ROOT);
         boolean isRoutes =
                 section == Section.TOP && key.equals(Section.ROUTES.path()) && RouteSettings.areAskedFor(entry.value());

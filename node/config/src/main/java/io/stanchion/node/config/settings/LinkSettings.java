@@ -50,7 +50,9 @@ final class LinkSettings {
 
     /** The name by which other servers know this cluster; empty if the configuration has none. */
     static String clusterName(SettingValues values) {
-        String ofRoutes = RouteSettings.areOn(values) ? values.get(RouteSettings.NAME) : "";
+        String ofRoutes = RouteSettings.areOn(values) || JetStreamClusterSettings.areOn(values)
+                ? values.get(RouteSettings.NAME)
+                : "";
         return ofRoutes.isEmpty() ? values.get(SuperClusterSettings.NAME) : ofRoutes;
     }
 

@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +26,14 @@ final class NatsClusterBlock {
 
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9_.:%-]*");
 
+    private static final Set<String> ADDRESS_KEYS =
+            Set.of("listen", "host", "net", "port", "advertise", "cluster_advertise", "routes");
+
+    private static final Pattern URL = Pattern.compile("(?:\\s*[A-Za-z-]+://[^/@]*@)?[^,]+");
+
     private final ConfigErrors errors;
+    private String listenUrl = "";
+    private String routeUrls = "";
     private HostPort listen = new HostPort("", 0);
     private HostPort advertise = new HostPort("", 0);
     private List<HostPort> seeds = List.of();
@@ -32,7 +42,10 @@ final class NatsClusterBlock {
     NatsClusterBlock(SettingValues values, ConfigErrors errors) {
         this.errors = errors;
         if (values.find(ServerModeValidator.NATS_CLUSTER) instanceof Block block) {
-            block.map().entries().forEach(this::read);
+            boolean readsAllKeys = !JetStreamClusterSettings.areOn(values);
+            block.map().entries().stream()
+                    .filter(entry -> readsAllKeys || isAddressKey(entry.key()))
+                    .forEach(this::read);
         }
         readSetting(values, ServerModeValidator.NATS_CLUSTER_LISTEN, "listen");
         readSetting(values, ServerModeValidator.NATS_CLUSTER_ADVERTISE, "advertise");
@@ -57,6 +70,20 @@ final class NatsClusterBlock {
         return seeds;
     }
 
+    /** The address to listen on and the routes as they were written, with their logins. */
+    List<String> urls() {
+        return Stream.concat(Stream.of(listenUrl), split(routeUrls).stream()).toList();
+    }
+
+    static boolean isAddressKey(String key) {
+        return ADDRESS_KEYS.contains(key.toLowerCase(Locale.ROOT));
+    }
+
+    /** Only a URL with a scheme may have a comma in its password. */
+    private static List<String> split(String urls) {
+        return URL.matcher(urls).results().map(MatchResult::group).toList();
+    }
+
     private void readSetting(SettingValues values, Setting<ConfigValue> flag, String key) {
         ConfigValue value = values.find(flag);
         if (value != null) {
@@ -68,13 +95,17 @@ final class NatsClusterBlock {
         String key = entry.key().toLowerCase(Locale.ROOT);
         switch (key) {
             case "listen", "host", "net", "port" -> {
+                listenUrl = textOf(entry.value());
                 HostPort given = address(entry);
                 listen = new HostPort(
                         given.host().isEmpty() ? listen.host() : given.host(),
                         given.port() == 0 ? listen.port() : given.port());
             }
             case "advertise", "cluster_advertise" -> advertise = address(entry);
-            case "routes" -> seeds = addresses(textOf(entry.value()), entry.location(), "cluster.routes");
+            case "routes" -> {
+                routeUrls = textOf(entry.value());
+                seeds = addresses(routeUrls, entry.location(), "cluster.routes");
+            }
             case "nats_routes" -> {} // false, or this block would be read as routes
             default ->
                 errors.warn(
@@ -104,7 +135,7 @@ final class NatsClusterBlock {
 
     private List<HostPort> addresses(String list, SourceLocation location, String key) {
         List<HostPort> found = new ArrayList<>();
-        for (String text : list.split(",", -1)) {
+        for (String text : split(list)) {
             HostPort address = parse(text);
             if (address != null && !address.host().isEmpty()) {
                 found.add(address.port() == 0 ? new HostPort(address.host(), DEFAULT_PORT) : address);

@@ -18,6 +18,7 @@ import io.stanchion.node.config.NodeConfig.MonitorConfig;
 import io.stanchion.node.config.NodeConfig.Report;
 import io.stanchion.node.config.NodeConfig.RunFiles;
 import io.stanchion.node.config.NodeConfig.Store;
+import io.stanchion.node.config.ReloadScope;
 import io.stanchion.node.config.ScrubConfig;
 import io.stanchion.node.config.StreamingConfig;
 import io.stanchion.node.config.StreamingConfig.Disk;
@@ -27,6 +28,7 @@ import io.stanchion.node.config.StreamingConfig.LogBudget;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.SourceLocation;
 import io.stanchion.node.config.type.HostPort;
+import io.stanchion.node.config.type.ValueTypes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -281,6 +283,7 @@ final class NodeConfigBuilder {
                                         ? ClusterSettings.ELECTION_TIMEOUT_FIRST
                                         : ClusterSettings.ELECTION_TIMEOUT_MIN)),
                 values.get(ClusterSettings.ALLOW_ADD_REMOVE_NODE),
+                !(JetStreamClusterSettings.areOn(values) && values.get(RouteSettings.NO_ADVERTISE)),
                 millis(ClusterSettings.COMPARE_INTERVAL),
                 PeerSecuritySettings.build(values),
                 discovery);
@@ -322,10 +325,11 @@ final class NodeConfigBuilder {
         Object value = values.get(setting);
         String text = values.show(setting);
         boolean isQuoted = text.length() > 1 && text.startsWith("\"") && text.endsWith("\"");
+        boolean needsRestart = setting.section() == Section.ROUTES && JetStreamClusterSettings.areOn(values);
         return new EffectiveSetting(
                 setting.isSecret() ? value : text,
                 value instanceof Long ? value.toString() : isQuoted ? text.substring(1, text.length() - 1) : text,
-                setting.reloadScope());
+                needsRestart ? ReloadScope.RESTART : setting.reloadScope());
     }
 
     private List<String> effective() {
@@ -349,6 +353,9 @@ final class NodeConfigBuilder {
             addSection(block, "  ", lines);
             lines.add("}");
         }
+        if (JetStreamClusterSettings.areOn(values)) {
+            addJetStreamCluster(lines);
+        }
         lines.add("streaming {");
         addSection(Section.STREAMING, "  ", lines);
         if (values.isSet(ExternalNatsSettings.NATS_SERVER)) {
@@ -365,18 +372,37 @@ final class NodeConfigBuilder {
         lines.add("  store_limits {");
         addSection(Section.STORE_LIMITS, "    ", lines);
         lines.add("  }");
-        if (isClustered()) {
+        if (isClustered() && !JetStreamClusterSettings.areOn(values)) {
             lines.add("  cluster {");
-            addSection(Section.CLUSTER, "    ", lines);
-            if (!values.get(ClusterSettings.PEER_CERT_FILE).isEmpty()) {
-                lines.add("    tls {");
-                addSection(Section.CLUSTER_TLS, "      ", lines);
-                lines.add("    }");
-            }
+            addClusterSettings("    ", lines);
             lines.add("  }");
         }
         lines.add("}");
         return List.copyOf(lines);
+    }
+
+    /** Outside of {@code streaming}: there, the same keys would let each node found a cluster alone. */
+    private void addJetStreamCluster(List<String> lines) {
+        DiscoveryConfigBuilder auto = new DiscoveryConfigBuilder(values, directory);
+        Member self = auto.self();
+        lines.add("cluster {");
+        lines.add("  name: " + values.show(RouteSettings.NAME));
+        lines.add("  host: " + ValueTypes.TEXT.show(auto.listenHost()));
+        lines.add("  port: " + self.peerPort());
+        lines.add("  advertise: " + ValueTypes.TEXT.show(new HostPort(self.host(), self.peerPort()).toString()));
+        lines.add("  routes: " + ValueTypes.showList(auto.discovery().seeds(), HostPort::toString));
+        lines.add("  no_advertise: " + values.show(RouteSettings.NO_ADVERTISE));
+        addClusterSettings("  ", lines);
+        lines.add("}");
+    }
+
+    private void addClusterSettings(String indent, List<String> lines) {
+        addSection(Section.CLUSTER, indent, lines);
+        if (!values.get(ClusterSettings.PEER_CERT_FILE).isEmpty()) {
+            lines.add(indent + "tls {");
+            addSection(Section.CLUSTER_TLS, indent + "  ", lines);
+            lines.add(indent + "}");
+        }
     }
 
     private void addSection(Section section, String indent, List<String> lines) {

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The settings that decide who may connect to the node-to-node ports. */
 final class PeerSecuritySettings {
-    private static final String SECRET_VARIABLE = "STANCHION_CLUSTER_SECRET";
-    private static final int SECRET_LENGTH_MIN = 16;
+    static final String SECRET_VARIABLE = "STANCHION_CLUSTER_SECRET";
+    static final int SECRET_LENGTH_MIN = 16;
     private static final int RANDOM_BYTES = 24;
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.\\d+\\.\\d+\\.\\d+|::1|0*(:0*)*:0*1");
     private static final List<Setting<String>> FILES =
@@ -33,7 +33,7 @@ final class PeerSecuritySettings {
         }
     }
 
-    private static boolean isSecured(SettingValues values) {
+    static boolean isSecured(SettingValues values) {
         return !values.get(ClusterSettings.PEER_SECRET).isEmpty()
                 || FILES.stream().anyMatch(file -> !values.get(file).isEmpty());
     }
@@ -64,7 +64,8 @@ final class PeerSecuritySettings {
     }
 
     private static Named named(Setting<String> setting, SettingValues values) {
-        return new Named(setting.path(), values.get(setting));
+        String key = JetStreamClusterSettings.areOn(values) ? "cluster.tls." + setting.name() : setting.path();
+        return new Named(key, values.get(setting));
     }
 
     static void checkFiles(SettingValues values, ConfigErrors errors) {

@@ -32,15 +32,15 @@ final class RouteSettings {
 
     static final Setting<Boolean> NATS_ROUTES =
             PORT.fixed("nats_routes", ValueTypes.BOOL, false, "be a member of a cluster of nats-server");
-    static final Setting<String> NAME =
-            PORT.fixed("name", ValueTypes.TEXT, "", "with nats_routes: name of the NATS cluster", "cluster_name");
+    static final Setting<String> NAME = PORT.fixed(
+            "name", ValueTypes.TEXT, "", "with JetStream or nats_routes: name of the NATS cluster", "cluster_name");
     static final Setting<String> ADVERTISE = PORT.reloaded(
             "advertise cluster_advertise", new AdvertiseType(), "", "host[:port] that other servers are told");
     static final Setting<Boolean> NO_ADVERTISE = PORT.reloaded(
             "no_advertise",
             ValueTypes.BOOL,
             false,
-            "with nats_routes: hide other servers from clients",
+            "with JetStream or nats_routes: hide other servers from clients",
             "no_advertise");
     static final Setting<ServerLogin> AUTHORIZATION =
             PORT.reloaded("authorization", ServerLogin.TYPE, ServerLogin.NONE, "the login of all servers");
@@ -138,7 +138,9 @@ final class RouteSettings {
     }
 
     static void check(SettingValues values, ConfigErrors errors) {
-        if (!areOn(values)) {
+        if (JetStreamClusterSettings.areOn(values)) {
+            return;
+        } else if (!areOn(values)) {
             Stream.of(NAME, NO_ADVERTISE, CONNECT_RETRIES)
                     .filter(values::isSet)
                     .forEach(

@@ -63,6 +63,7 @@ final class ServerModeValidator {
                 values.put(SettingDefinitions.RAFT_LOG_BUDGET, MEMORY_LOG_BYTES, SourceLocation.unknown("store"));
             }
         });
+        values.check(() -> JetStreamClusterSettings.adoptServerName(values));
         values.check(this::addElectionTimeouts);
         values.check(() -> {
             Integer together = values.find(SettingDefinitions.IO_BATCH_SIZE);

@@ -1,0 +1,99 @@
+package io.stanchion.node.cluster.discovery;
+
+import io.stanchion.node.config.DiscoveryConfig;
+import io.stanchion.node.config.type.HostPort;
+import io.stanchion.proto.peer.Member;
+import io.stanchion.proto.peer.NodeReport;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Which nodes a new cluster needs. The caller synchronizes.
+ *
+ * <p>In the files of a JetStream cluster, no operator has chosen a founder or stated a size. A majority of the seeds is not safe there: when
+ * three nodes grow to seven, the four new ones are a majority. So these nodes are <em>unanimous</em>: each reports what it still awaits, and
+ * a founder must have met every node that any of them knows.
+ */
+final class FoundingRule {
+    /** The smallest cluster that survives the loss of a disk. */
+    private static final int REDUNDANT_SIZE = 3;
+
+    private final DiscoveryConfig settings;
+    private final Supplier<String> directoryId;
+    private final DiscoveryDialler dialer;
+    private final DiscoveredNodes sightings;
+
+    FoundingRule(
+            DiscoveryConfig settings,
+            Supplier<String> directoryId,
+            DiscoveryDialler dialer,
+            DiscoveredNodes sightings) {
+        this.settings = settings;
+        this.directoryId = directoryId;
+        this.dialer = dialer;
+        this.sightings = sightings;
+    }
+
+    /** How many members a new cluster needs before it serves clients. */
+    int nodesExpected(long nowNanos) {
+        if (settings.nodesExpected() > 0) {
+            return settings.nodesExpected();
+        }
+        long others = settings.seeds().stream()
+                .filter(seed -> dialer.answersAt(seed).stream()
+                        .noneMatch(answer -> answer.getDirectoryId().equals(directoryId.get())))
+                .count();
+        if (!settings.isUnanimous()) {
+            return (int) (others + 1) / 2 + 1;
+        }
+        // Seeds are not counted, because several may be names of one node.
+        boolean isPair = others > 0 && sightings.recent(nowNanos).size() < 2;
+        return isPair ? 2 : REDUNDANT_SIZE;
+    }
+
+    /** What this node needs before any node may found a cluster; empty if nothing. Completes "waiting for". */
+    String awaited(long nowNanos) {
+        for (HostPort seed : settings.seeds()) {
+            if (!dialer.hasAnswered(seed)) {
+                return "the route " + seed + ": a new cluster needs all of its nodes. Start that node with routes, and"
+                        + " with the same cluster name and secret, or remove the route";
+            }
+        }
+        List<NodeReport> met = sightings.recent(nowNanos);
+        int missing = nodesExpected(nowNanos) - 1 - met.size();
+        if (missing > 0) {
+            return missing + " more node(s) for a new cluster; to begin with fewer, set -cluster_bootstrap_expect";
+        }
+        return sightings
+                .silentCandidateBefore(directoryId.get(), nowNanos)
+                .map(silent -> DiscoveredNodes.nameOf(silent)
+                        + ", which may have founded the cluster; if it is gone for good, restart the waiting node")
+                .orElse("");
+    }
+
+    /** Why the nodes do not agree to a new cluster yet; empty if they do. */
+    String obstacleToUnanimity(HostPort self, long nowNanos) {
+        String own = awaited(nowNanos);
+        if (!own.isEmpty()) {
+            return "waiting for " + own;
+        }
+        List<NodeReport> met = sightings.recent(nowNanos);
+        Set<HostPort> reached = new HashSet<>(Set.of(self));
+        met.forEach(other -> reached.add(DiscoveredNodes.addressOf(other.getSelf())));
+        for (NodeReport other : met) {
+            if (!other.getAwaited().isEmpty()) {
+                return DiscoveredNodes.nameOf(other) + " is waiting for " + other.getAwaited();
+            }
+            for (Member contact : other.getContactsList()) {
+                HostPort address = DiscoveredNodes.addressOf(contact);
+                if (!reached.contains(address)) {
+                    return "waiting for an answer from " + address + ", which " + DiscoveredNodes.nameOf(other)
+                            + " has met; each node must reach all others";
+                }
+            }
+        }
+        return "";
+    }
+}
