@@ -36,6 +36,17 @@ class LameDuckTest {
     }
 
     @Test
+    void shouldKnowThatClientsCanMoveToANodeThatIsNotAdvertised() throws Exception {
+        NatsServer server = start();
+        server.hidePeers();
+        server.advertise(new ClientAddresses(List.of(OTHER), List.of()));
+
+        server.becomeLameDuck();
+
+        assertThat(server.peerAddresses().nats()).containsExactly(OTHER);
+    }
+
+    @Test
     void shouldRefuseNewClientsAndAdvertiseOtherNodesToConnectedOnes() throws Exception {
         NatsServer server = start();
         server.advertise(new ClientAddresses(List.of(OTHER), List.of()));
