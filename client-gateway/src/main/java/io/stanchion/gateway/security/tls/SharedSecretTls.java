@@ -21,11 +21,11 @@ import javax.net.ssl.X509TrustManager;
  * guess costs {@value #ITERATIONS} rounds of PBKDF2. A random secret cannot be guessed, so it needs no such rounds.
  */
 public final class SharedSecretTls {
-    private static final int ITERATIONS = 100_000;
+    static final int ITERATIONS = 100_000;
     private static final int KEY_BITS = 256;
 
     /** The end of a certificate that never expires (RFC 5280, 4.1.2.5). */
-    private static final Instant NO_EXPIRY = Instant.parse("9999-12-31T23:59:59Z");
+    static final Instant NO_EXPIRY = Instant.parse("9999-12-31T23:59:59Z");
 
     private SharedSecretTls() {}
 
@@ -49,16 +49,23 @@ public final class SharedSecretTls {
         return new TlsIdentity(NO_EXPIRY, () -> derive(secret, clusterId, 1));
     }
 
-    private static Credentials derive(String secret, String clusterId, int iterations) {
+    static byte[] stretch(String secret, String clusterId, int iterations) {
         byte[] salt = ("stanchion cluster " + clusterId).getBytes(StandardCharsets.UTF_8);
         try {
-            byte[] seed = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
+            return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
                     .generateSecret(new PBEKeySpec(secret.toCharArray(), salt, iterations, KEY_BITS))
                     .getEncoded();
-            CertifiedKey own = DeterministicCertificate.of(seed, NO_EXPIRY);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("Java has no PBKDF2", e); // it is part of Java 17
+        }
+    }
+
+    private static Credentials derive(String secret, String clusterId, int iterations) {
+        try {
+            CertifiedKey own = DeterministicCertificate.of(stretch(secret, clusterId, iterations), NO_EXPIRY);
             return new Credentials(own, new PinnedTrustManager(own.certificate()));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("Java has no Ed25519 or PBKDF2", e); // both are part of Java 17
+            throw new IllegalStateException("Java has no Ed25519", e); // it is part of Java 17
         }
     }
 

@@ -55,11 +55,24 @@ public final class TlsIdentity {
      * @throws IOException with one line that names the setting, also if the other sides would refuse this certificate
      */
     public static TlsIdentity of(Files files) throws IOException {
+        return of(files, "", "");
+    }
+
+    /** Like {@link #of(Files)}. Unless the secret is empty, the other side must also have the same secret and cluster ID. */
+    public static TlsIdentity of(Files files, String secret, String clusterId) throws IOException {
         CertifiedKey own = CertifiedKey.read(files.certificate(), files.key());
         CertificateChainVerifier trust = CertificateChainVerifier.read(
                 files.authority().setting(), files.authority().file());
         checkOwn(own.chain().toArray(X509Certificate[]::new), trust, files);
-        return new TlsIdentity(own, trust);
+        TlsIdentity certified = new TlsIdentity(own, trust);
+        if (secret.isEmpty()) {
+            return certified;
+        }
+        SecretProofVerifier both =
+                new SecretProofVerifier(trust, SharedSecretTls.stretch(secret, clusterId, SharedSecretTls.ITERATIONS));
+        Credentials proven =
+                new Credentials(own.certificate(), new CertificateSelector(List.of(both.withProof(own))), both);
+        return new TlsIdentity(certified.expiry(), () -> proven);
     }
 
     /** Peers trust the same CAs. A certificate that they would reject is rejected here, where the administrator sees the reason. */

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.Date;
 import java.util.List;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.X509ExtendedKeyManager;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
@@ -60,6 +61,28 @@ class TlsIdentityTest {
     void shouldRefuseACertificateOfAnotherAuthorityOnBothSides() throws Exception {
         assertThat(Handshakes.meet(identity(untrusted), identity(a))).isFalse();
         assertThat(Handshakes.meet(identity(a), identity(untrusted))).isFalse();
+    }
+
+    @Test
+    void shouldRequireBothTheCertificateAndTheSecret() throws Exception {
+        TlsIdentity node = TlsIdentity.of(files(a, a, a), "secret", "c");
+        SecretProofVerifier proofs = (SecretProofVerifier) node.trust();
+        Files other = files(untrusted, untrusted, untrusted);
+        CertifiedKey foreign = CertifiedKey.read(other.certificate(), other.key());
+        CertifiedKey copied = new CertifiedKey(foreign.key(), List.of(node.certificate()));
+
+        assertThat(Handshakes.meet(node, TlsIdentity.of(files(b, b, b), "secret", "c")))
+                .isTrue();
+        for (X509ExtendedKeyManager keys : List.of(
+                identity(a).keys(),
+                TlsIdentity.of(files(a, a, a), "guess", "c").keys(),
+                new CertificateSelector(List.of(proofs.withProof(foreign))),
+                new CertificateSelector(List.of(proofs.withProof(copied))))) {
+            TlsIdentity intruder =
+                    new TlsIdentity(now, () -> new TlsIdentity.Credentials(node.certificate(), keys, proofs));
+            assertThat(Handshakes.meet(intruder, node)).isFalse();
+            assertThat(Handshakes.meet(node, intruder)).isFalse();
+        }
     }
 
     /** A company may have one authority for all its certificates. */

@@ -111,7 +111,11 @@ final class ConfigReloader {
     /** The file has a secret or certificates then, but only a restart applies them. */
     private void refuseLoginsBesideOpenPeerPort(NodeConfig next) throws IOException {
         ClusterConfig running = started.cluster();
+        // The file of a JetStream cluster may stay without a secret, and has a warning then.
+        boolean staysOpen =
+                running.discovery().isUnanimous() && !next.cluster().security().isOn();
         if (next.admin().needsLogin()
+                && !staysOpen
                 && !running.isStandalone()
                 && !running.security().isOn()) {
             throw new IOException(

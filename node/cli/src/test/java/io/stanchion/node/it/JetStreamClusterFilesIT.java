@@ -7,11 +7,16 @@ import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.api.Placement;
 import io.nats.client.api.StreamConfiguration;
+import io.stanchion.gateway.security.tls.CertificateAuthority;
+import io.stanchion.gateway.security.tls.CertificateAuthority.Names;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The files of a clustered nats-server form exactly one cluster. */
 @InSuite(Suite.MODES)
@@ -86,6 +91,23 @@ class JetStreamClusterFilesIT extends AutoConfigurationTestBase {
 
         awaitCluster(a, b, c, d, e);
         awaitMessages(1, a, b, c, d, e);
+    }
+
+    @Test
+    void shouldFormWithCertificatesAndAPassword(@TempDir Path pem) throws Exception {
+        Path own = pem.resolve("node");
+        CertificateAuthority.create(pem, Instant.now()).issue("node", own);
+        String settings =
+                "authorization { user: u, password: p }, tls { cert_file: '%s', key_file: '%s', ca_file: '%s' }"
+                        .formatted(
+                                own.resolve(Names.CERTIFICATE), own.resolve(Names.KEY), own.resolve(Names.AUTHORITY));
+        for (Node node : nodes) {
+            node.startJetStream(settings, routes(a, b, c));
+        }
+
+        awaitCluster(a, b, c);
+        publish(a);
+        awaitMessages(1, a, b, c);
     }
 
     private static String[] routes(Node... nodes) {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** How the nodes of a cluster authenticate each other: with certificates, with a shared secret, or not at all. */
+/** How the nodes of a cluster authenticate each other: with certificates, with a shared secret, with both, or not at all. */
 public final class PeerSecurity {
     /** For nodes that listen only on loopback. */
     public static final PeerSecurity NONE = new PeerSecurity("", Secret.NONE, false, null);
@@ -23,7 +23,7 @@ public final class PeerSecurity {
     private final boolean isRandom;
     private final TlsIdentity.@Nullable Files certificates;
 
-    /** @param certificates null if the secret is used */
+    /** @param certificates null if only the secret is used */
     public PeerSecurity(String clusterId, Secret secret, TlsIdentity.@Nullable Files certificates) {
         this(clusterId, secret, false, certificates);
     }
@@ -55,7 +55,7 @@ public final class PeerSecurity {
             NativeCryptography.begin();
         }
         if (certificates != null) {
-            return Optional.of(TlsIdentity.of(certificates));
+            return Optional.of(TlsIdentity.of(certificates, secret.value(), clusterId));
         }
         if (secret.isEmpty()) {
             return Optional.empty();

@@ -47,7 +47,7 @@ final class PeerSecuritySettings {
                 ? new PeerSecurity(clusterId, values.get(ClusterSettings.PEER_SECRET), null)
                 : new PeerSecurity(
                         clusterId,
-                        Secret.NONE,
+                        values.get(ClusterSettings.PEER_SECRET),
                         new TlsIdentity.Files(
                                 named(ClusterSettings.PEER_CERT_FILE, values),
                                 named(ClusterSettings.PEER_KEY_FILE, values),
@@ -82,7 +82,7 @@ final class PeerSecuritySettings {
                         "is missing; set all three: the certificate of this node, its key, and the authority of the cluster");
             }
         }
-        if (!values.get(ClusterSettings.PEER_SECRET).isEmpty()) {
+        if (!values.get(ClusterSettings.PEER_SECRET).isEmpty() && !JetStreamClusterSettings.areOn(values)) {
             errors.add(
                     values.locationOf(ClusterSettings.PEER_SECRET),
                     ClusterSettings.PEER_SECRET.path(),

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Secures the node-to-node ports with the login or the certificates that the routes of a JetStream cluster have. */
+/** Secures the node-to-node ports with the login and the certificates that the routes of a JetStream cluster have. */
 final class RouteCredentials {
     /** The key of the nodes is derived from this text, so it must never change. With it, any login has the length of a secret. */
     private static final String SECRET_PREFIX = "login of the routes ";
@@ -29,6 +29,12 @@ final class RouteCredentials {
     private final SourceLocation location;
 
     private record Login(String user, Secret password) {
+        boolean satisfies(ServerLogin required) {
+            return required.user().isEmpty()
+                    || (required.user().equals(user)
+                            && Password.of(required.password().value()).matches(password.value()));
+        }
+
         boolean isLong() {
             return password.value().length() >= PeerSecuritySettings.SECRET_LENGTH_MIN;
         }
@@ -43,31 +49,25 @@ final class RouteCredentials {
         this.location = values.locationOf(ClusterSettings.CLUSTERED);
     }
 
-    /** A long password goes before certificates, because their authority may also sign the certificates of clients. */
+    /** As in nats-server, a peer needs all that the block asks for. What cannot be checked is refused. */
     void adopt() {
         List<Login> logins = logins();
         TlsSettings tls = ofBlock.get(RouteSettings.TLS);
-        boolean hasAuthority =
-                tls.isOn() && !tls.authorityFile().isEmpty() && tls.pinnedKeys().isEmpty();
-        if (logins.size() == 1 && (logins.get(0).isLong() || !hasAuthority)) {
-            adoptLogin(logins.get(0));
-            if (tls.isOn()) {
-                warn("cluster.tls: no effect here: the nodes use TLS with a key from the password of the routes");
-            }
-        } else if (hasAuthority) {
-            adoptCertificates(tls);
-            if (!logins.isEmpty()) {
-                warn("cluster: the password of the routes is not checked, only the certificate. If ca_file also signs"
-                        + " other certificates, " + REMEDY);
-            }
-        } else if (!logins.isEmpty()) {
+        ServerLogin required = ofBlock.get(RouteSettings.AUTHORIZATION);
+        if (logins.size() > 1 || !logins.stream().allMatch(login -> login.satisfies(required))) {
             refuse("the routes and authorization have different logins, but the nodes need one common secret");
-        } else if (tls.isOn()) {
+        } else if (tls.isOn()
+                && (tls.authorityFile().isEmpty() || !tls.pinnedKeys().isEmpty())) {
             refuse("tls identifies the nodes only with a ca_file and without pinned_certs");
-        } else if (!ofBlock.get(RouteSettings.AUTHORIZATION).user().isEmpty()) {
+        } else if (logins.isEmpty() && !required.user().isEmpty()) {
             refuse("authorization has only the hash of a password, and the routes have no password");
-        } else {
+        } else if (logins.isEmpty() && !tls.isOn()) {
             requireLoopback();
+        } else {
+            logins.forEach(this::adoptLogin);
+            if (tls.isOn()) {
+                adoptCertificates(tls);
+            }
         }
     }
 
@@ -114,10 +114,14 @@ final class RouteCredentials {
                 PeerSecuritySettings.isLoopback(host) && others.stream().allMatch(PeerSecuritySettings::isLoopback);
         if (!mayNarrow && !isLocal) {
             refuse("the routes have neither authorization nor tls, so anybody could join this cluster");
-        } else if (AdminAuthSettings.haveLogins(values)) {
-            refuse(
-                    "the routes have neither authorization nor tls, so any user of this machine could bypass the logins");
-        } else if (mayNarrow) {
+            return;
+        }
+        if (AdminAuthSettings.haveLogins(values)) {
+            warn(
+                    "cluster: the routes have neither authorization nor tls, so any user of this machine can bypass the logins; "
+                            + REMEDY);
+        }
+        if (mayNarrow) {
             values.put(ClusterSettings.CLUSTER_LISTEN, LOOPBACK, location);
         }
     }

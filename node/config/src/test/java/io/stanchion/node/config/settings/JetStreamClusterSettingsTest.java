@@ -2,6 +2,7 @@ package io.stanchion.node.config.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.gateway.security.Password;
 import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.ConfigFile;
 import io.stanchion.node.config.NodeConfig;
@@ -88,7 +89,8 @@ class JetStreamClusterSettingsTest {
                 "routes: ['nats://u:ses,ame@x'], authorization { user: u, password: '" + HASH + "' }"
             })
     void shouldDeriveOneSecretFromEachFormOfALogin(String settings) throws Exception {
-        NodeConfig config = file.load(cluster("advertise: h, " + settings));
+        NodeConfig config = file.load(
+                cluster("advertise: h, " + settings.replace(HASH, Password.hash("ses,ame".toCharArray(), 4))));
 
         assertThat(secretOf(config)).isEqualTo("login of the routes u:ses,ame");
         assertThat(config.report().warnings()).singleElement().asString().contains("is short");
@@ -100,8 +102,10 @@ class JetStreamClusterSettingsTest {
     }
 
     @Test
-    void shouldPreferTheVariableThenALongPasswordThenCertificates() throws Exception {
+    void shouldRequireThePasswordAndTheCertificatesUnlessTheVariableIsSet() throws Exception {
         assertThat(withCertificatesAnd("short").cluster().security().files()).containsExactly("c", "k", "a");
+        assertThat(secretOf(withCertificatesAnd("short"))).endsWith("u:short");
+        assertThat(withCertificatesAnd(SECRET).cluster().security().files()).hasSize(3);
         assertThat(secretOf(withCertificatesAnd(SECRET))).endsWith("u:" + SECRET);
         environment.put(VARIABLE, SECRET);
         assertThat(secretOf(withCertificatesAnd(SECRET))).isEqualTo(SECRET);
@@ -113,9 +117,9 @@ class JetStreamClusterSettingsTest {
     }
 
     @Test
-    void shouldStayOnLoopbackWithoutASecretUnlessThereAreLogins() throws Exception {
+    void shouldStayOnLoopbackWithoutASecretAndWarnOfLogins() throws Exception {
         assertThat(file.load(cluster(LOCAL)).cluster().listenHost()).isEqualTo("127.0.0.1");
-        assertThat(file.problems(cluster(LOCAL), "-auth", "token"))
+        assertThat(file.load(cluster(LOCAL), "-auth", "token").report().warnings())
                 .singleElement()
                 .asString()
                 .contains(VARIABLE);
@@ -174,5 +178,23 @@ class JetStreamClusterSettingsTest {
 
     private static String cluster(String settings) {
         return "server_name: n1\njetstream {}\ncluster {\nname: east, port: 6222\n" + settings + "\n}\n";
+    }
+
+    @Test
+    void shouldRefuseCredentialsThatItCannotCheck() {
+        String tls = "advertise: h, tls { cert_file: c, key_file: k, ca_file: a";
+        String hashed = tls + " }, authorization { user: u, password: '" + HASH + "' }, ";
+        String route = "routes: ['nats://u:" + SECRET + "@x']";
+        String pinned = tls + ", pinned_certs: ['" + "a".repeat(64) + "'] }, ";
+
+        assertThat(file.problems(cluster(hashed + LOCAL)).toString()).contains("only the hash", VARIABLE);
+        assertThat(file.problems(cluster(hashed + route)).toString()).contains("different logins", VARIABLE);
+        assertThat(file.problems(cluster(pinned + route)).toString()).contains("pinned_certs", VARIABLE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-D, false", "-cluster_bootstrap_expect=3, false", "-cid=shop, true"})
+    void shouldOfferStreamingToLinksOnlyIfAsked(String flag, boolean isOffered) throws Exception {
+        assertThat(file.load(cluster(LOCAL), flag).streaming().servesLinks()).isEqualTo(isOffered);
     }
 }
