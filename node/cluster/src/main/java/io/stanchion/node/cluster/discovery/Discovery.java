@@ -314,6 +314,10 @@ public final class Discovery implements AutoCloseable {
             if (settings.nodesExpected() == 0 && nodesExpected() == 1) {
                 log.warn("this node serves clients alone; if a cluster with this ID exists and is down, it will lack"
                         + " their messages. Set -cluster_bootstrap_expect to the number of nodes to prevent that");
+            } else if (settings.nodesExpected() == 0 && settings.isUnanimous() && nodesExpected() == 2) {
+                log.warn(
+                        "the routes lead to only two nodes; if a third one has data and is down, this is a second cluster."
+                                + " List all nodes in the routes, or set -cluster_bootstrap_expect to their number");
             }
         }
         return obstacle;

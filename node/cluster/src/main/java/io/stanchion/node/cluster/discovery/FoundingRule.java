@@ -25,6 +25,9 @@ final class FoundingRule {
     private final DiscoveryDialler dialer;
     private final DiscoveredNodes sightings;
 
+    /** Never reset: a node that falls silent must not lower the size of the cluster. */
+    private boolean hasMetTwoOthers;
+
     FoundingRule(
             DiscoveryConfig settings,
             Supplier<String> directoryId,
@@ -49,7 +52,8 @@ final class FoundingRule {
             return (int) (others + 1) / 2 + 1;
         }
         // Seeds are not counted, because several may be names of one node.
-        boolean isPair = others > 0 && sightings.recent(nowNanos).size() < 2;
+        hasMetTwoOthers |= sightings.recent(nowNanos).size() >= 2;
+        boolean isPair = others > 0 && !hasMetTwoOthers;
         return isPair ? 2 : REDUNDANT_SIZE;
     }
 

@@ -56,6 +56,14 @@ class FoundingRuleTest {
         assertThat(withSeeds(2).awaited(0)).contains("may have founded");
     }
 
+    @Test
+    void shouldNotLowerTheSizeWhenNodesFallSilent() {
+        FoundingRule rule = withSeeds(2, 3);
+
+        assertThat(rule.nodesExpected(0)).isEqualTo(3);
+        assertThat(rule.nodesExpected(2 * DiscoveredNodes.RECENT_NANOS)).isEqualTo(3);
+    }
+
     private FoundingRule withSeeds(int... ports) {
         List<HostPort> seeds = IntStream.of(ports)
                 .mapToObj(port -> new HostPort(SELF.host(), port))
