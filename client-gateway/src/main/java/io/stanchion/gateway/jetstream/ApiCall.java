@@ -156,6 +156,11 @@ final class ApiCall {
         return permissions;
     }
 
+    /** Whether streams and consumers may do only what the sender may. The restrictions of a link always apply. */
+    boolean hasStrictPermissions() {
+        return link != null || service.hasStrictPermissions().getAsBoolean();
+    }
+
     Permissions channelPermissions() {
         return channelPermissions;
     }

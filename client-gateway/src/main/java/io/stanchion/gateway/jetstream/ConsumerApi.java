@@ -152,7 +152,7 @@ final class ConsumerApi {
      */
     private static AuthorizedRecipient recipientOfPush(ApiCall call, Subject deliverSubject) {
         JetStreamContext service = call.context().service();
-        boolean isChecked = service.hasStrictPermissions().getAsBoolean()
+        boolean isChecked = call.hasStrictPermissions()
                 || !call.login().isRestricted()
                 || SubjectAuthorizer.isInternal(deliverSubject)
                 || service.exposed().mayBeChannel(call.stream());

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.jetstream;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.gateway.core.InboxPrefix;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
@@ -21,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RepublishSender {
     private static final AuthorizedRecipient ANYONE = AuthorizedRecipient.ofJetStream(Login.ANONYMOUS, false);
+
+    /** Any user may have configured the stream, so a streaming inbox must not trust its messages. */
+    private static final AuthorizedRecipient UNTRUSTED = AuthorizedRecipient.ofJetStream(Login.FOREIGN, false);
+
     private static final PublishingClient SERVER = PublishingClient.remote("");
 
     private static final String LAST_SEQUENCE = "Nats-Last-Sequence: ";
@@ -76,7 +81,8 @@ public final class RepublishSender {
             boolean isFirstTime =
                     !message.getHeaders().toString(StandardCharsets.ISO_8859_1).contains(LAST_SEQUENCE);
             ApiResponseSender.withBuffer(headers.concat(body), charge, content -> {
-                router.publish(new ReplyAddress(subject, ANYONE).message(headers.size(), content));
+                AuthorizedRecipient recipient = InboxPrefix.of(subject) == null ? ANYONE : UNTRUSTED;
+                router.publish(new ReplyAddress(subject, recipient).message(headers.size(), content));
                 if (isFirstTime) {
                     passToStreams(new Message(subject, null, headers.size(), content, null, SERVER));
                 }

@@ -64,8 +64,7 @@ final class StreamApi {
 
     /** In nats-server, the permission for the subject of the request is enough. */
     private static StreamConfigValidator rules(ApiCall call) {
-        boolean isStrict = call.context().service().hasStrictPermissions().getAsBoolean();
-        return rules(call, isStrict ? call.permissions() : Permissions.ALL);
+        return rules(call, call.hasStrictPermissions() ? call.permissions() : Permissions.ALL);
     }
 
     private static StreamConfigValidator rules(ApiCall call, Permissions user) {

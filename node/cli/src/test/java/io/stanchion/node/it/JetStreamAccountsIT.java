@@ -14,6 +14,7 @@ import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.api.Republish;
 import io.nats.client.api.StreamConfiguration;
 import io.stanchion.testkit.TestOperator;
 import io.stanchion.testkit.Timeouts;
@@ -243,5 +244,32 @@ class JetStreamAccountsIT {
 
         assertRefused(10027, () -> enabled.addStream(stream("T")));
         assertRefused(10039, disabled::getAccountStatistics);
+    }
+
+    @Test
+    void shouldNotRepublishToAStreamingInboxWithACustomPrefix() throws Exception {
+        start("""
+                jetstream {}
+                authorization { timeout: 60, users: [
+                  { user: victim, password: pw }
+                  { user: app, password: pw, permissions { publish: ["$JS.API.>", "s.>"], subscribe: "_INBOX.>" } }
+                ] }
+                """);
+        String token = "x".repeat(22);
+        Connection victim = logIn("victim");
+        Subscription inbox = victim.subscribe("own." + token);
+        Subscription plain = victim.subscribe("own.plain." + token);
+        victim.publish("_STAN.discover.it-cluster", "own." + "y".repeat(22), new byte[1]);
+        victim.flush(Timeouts.TIMEOUT);
+        JetStreamManagement app = logIn("app").jetStreamManagement(PATIENT);
+        app.addStream(StreamConfiguration.builder(stream("S"))
+                .republish(new Republish("s.>", "own.>", false))
+                .build());
+
+        app.jetStream().publish("s." + token, new byte[1]);
+        app.jetStream().publish("s.plain." + token, new byte[1]);
+
+        assertThat(plain.nextMessage(Timeouts.TIMEOUT)).isNotNull();
+        assertThat(inbox.getPendingMessageCount()).isZero();
     }
 }

@@ -133,4 +133,16 @@ class NatsServerFilesIT {
         Files.createDirectory(data);
         node.start().close();
     }
+
+    @Test
+    void shouldApplyTheDenyListsOfALinkToStreams() throws Exception {
+        Connection hub = start(hubLink + "jetstream { domain: hub }");
+        start(leafLink.replace(" }]", ", deny_imports: secret, deny_exports: secret }]")
+                + "jetstream { domain: edge }");
+        String create = "$JS.edge.API.STREAM.CREATE.S";
+
+        ask(hub, create, "{'name':'S','subjects':['secret']}").fails(500, 10052);
+        ask(hub, create, "{'name':'S','republish':{'src':'S','dest':'secret'}}").fails(500, 10052);
+        ask(hub, create, "{'name':'S'}").succeeds();
+    }
 }
