@@ -8,9 +8,10 @@ COPY bin /opt/stanchion/bin
 COPY conf/jvm.options /opt/stanchion/conf/
 COPY lib /opt/stanchion/lib
 COPY --chmod=755 docker/healthy /usr/local/bin/
-# /nats-streaming-server is where the image of that program has it.
+# /nats-streaming-server is where the image of that program has it. The Helm chart of NATS calls nats-server to stop a pod.
 RUN ln -s /opt/stanchion/bin/* /usr/local/bin/ \
     && ln -s /opt/stanchion/bin/nats-streaming-server / \
+    && ln -s /opt/stanchion/bin/stanchion /usr/local/bin/nats-server \
     && stanchion prepare \
     && install -d -o 1000 -g 1000 /data
 
