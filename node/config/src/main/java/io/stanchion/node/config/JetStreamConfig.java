@@ -11,13 +11,15 @@ import java.util.Map;
  * @param hasStrictPermissions whether streams and consumers may read and publish only what their creator may
  * @param defaultDomains {@code default_js_domain}, by account; it also applies while JetStream is off
  * @param natsServerStore the {@code store_dir} that a nats-server would use with this configuration; empty if JetStream is off
+ * @param isStoreImplicit whether that is the temporary directory, which any user of the machine can create
  */
 public record JetStreamConfig(
         JetStreamSettings settings,
         boolean allowsStepDown,
         boolean hasStrictPermissions,
         Map<String, String> defaultDomains,
-        String natsServerStore) {
+        String natsServerStore,
+        boolean isStoreImplicit) {
     public boolean isOn() {
         return settings.getEnabled();
     }

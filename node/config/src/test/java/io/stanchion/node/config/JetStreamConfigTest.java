@@ -56,6 +56,7 @@ class JetStreamConfigTest {
         NodeConfig config = file.with(Map.of("TMPDIR", directory.toString())).load("jetstream {}");
 
         assertThat(Path.of(config.jetStream().natsServerStore())).isEqualTo(directory.resolve("nats"));
+        assertThat(config.jetStream().isStoreImplicit()).isTrue();
     }
 
     @Test
@@ -154,7 +155,7 @@ class JetStreamConfigTest {
     }
 
     @Test
-    void shouldWarnOnceOfTheUsersWhoCanReadMoreThroughAStream() throws Exception {
+    void shouldWarnOnceOfTheUsersWhoCanDoMoreThroughJetStream() throws Exception {
         String text = """
                 jetstream { %s }
                 authorization { users: [
@@ -169,7 +170,7 @@ class JetStreamConfigTest {
         assertThat(file.load(text.formatted("")).report().warnings())
                 .singleElement()
                 .asString()
-                .contains(": ann, bob;", "strict_permissions");
+                .contains(": ann, bob, worker;", "strict_permissions");
         NodeConfig strict = file.load(text.formatted("strict_permissions: true"));
         assertThat(strict.report().warnings()).isEmpty();
     }

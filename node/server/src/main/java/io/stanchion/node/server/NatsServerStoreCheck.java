@@ -6,12 +6,16 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a new node from replacing a nats-server that has streams. Applications would find no streams, and create them again without their
  * messages. A node that has its own data starts, because the files of the nats-server remain after an import.
  */
 public final class NatsServerStoreCheck {
+    private static final Logger log = LoggerFactory.getLogger(NatsServerStoreCheck.class);
+
     private NatsServerStoreCheck() {}
 
     /** Changes nothing. */
@@ -22,7 +26,14 @@ public final class NatsServerStoreCheck {
             return;
         }
         File store = new File(config.jetStream().natsServerStore(), "jetstream");
-        if (mayHaveStreams(store)) {
+        if (!mayHaveStreams(store)) {
+            return;
+        }
+        if (config.jetStream().isStoreImplicit()) {
+            log.warn(
+                    "{} may have the streams of a nats-server, which this server does not read; to copy them, use stanchion import",
+                    store);
+        } else {
             throw new IOException("jetstream.store_dir: " + store
                     + " has the data of a nats-server, which this server cannot read. Start with another store_dir, and copy"
                     + " the streams from the running nats-server with \"stanchion import --from nats://HOST:PORT\"."

@@ -35,6 +35,11 @@ public final class AuthorizationType extends NestedType<Authorization> {
             block.fault("a user, password or token beside users; write it into the list users");
         } else if (single != null) {
             users = List.of(single);
+            if (defaults != null && new BlockReader(value, new ArrayList<>()).take("token") == null) {
+                block.fault(
+                        "permissions beside a single user have no effect in nats-server, so it is not clear what is wanted; write the"
+                                + " user into the list users, or remove the permissions");
+            }
         }
         if (block.take("auth_callout") != null) {
             block.fault("auth_callout is not supported; remove it, and list the users here");
@@ -43,13 +48,13 @@ public final class AuthorizationType extends NestedType<Authorization> {
         return new Authorization(users, single != null, timeout);
     }
 
-    /** For a block with a single user or a token. */
+    /** For a block with a token. */
     public static void warnOfIgnoredPermissions(ConfigValue block, ConfigErrors errors) {
         ConfigValue ignored = new BlockReader(block, new ArrayList<>()).take(DEFAULT_PERMISSIONS);
         if (ignored != null) {
             errors.warn(
                     ignored.location(),
-                    "permissions: no effect here: as in nats-server, a single user or a token may do everything; to restrict"
+                    "permissions: no effect here: as in nats-server, a token may do everything; to restrict"
                             + " clients, write them into the list users");
         }
     }

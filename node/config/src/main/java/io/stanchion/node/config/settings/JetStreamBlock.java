@@ -1,5 +1,6 @@
 package io.stanchion.node.config.settings;
 
+import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Account;
@@ -96,6 +97,10 @@ final class JetStreamBlock {
             MAX_REQUEST_BATCH,
             DUPLICATE_WINDOW);
 
+    /** Whether no directory is configured. */
+    private static final Setting<Boolean> IS_STORE_IMPLICIT =
+            Setting.of(Section.JETSTREAM, "", ValueTypes.BOOL, false, "");
+
     /** Derived from other settings. */
     private static final Setting<String> NATS_SERVER_STORE = Setting.of(Section.JETSTREAM, "", ValueTypes.TEXT, "", "");
 
@@ -138,6 +143,8 @@ final class JetStreamBlock {
                 && values.get(EXPOSE).isEmpty()
                 && SettingDefinitions.ALL.stream()
                         .filter(setting -> setting.section().path().startsWith(Section.STREAMING.path()))
+                        .filter(setting ->
+                                values.get(ClusterSettings.CLUSTERED) || setting.section() != Section.CLUSTER)
                         .noneMatch(setting -> values.isSet(setting) && !alsoForJetStream.contains(setting))) {
             values.put(SettingDefinitions.SERVE_LINKS, false, values.locationOf(ENABLED));
         }
@@ -161,6 +168,7 @@ final class JetStreamBlock {
     static void locateNatsServerStore(SettingValues values, Function<String, @Nullable String> environment) {
         String directory = values.get(STORE_DIR).isEmpty() ? values.get(SettingDefinitions.DIR) : values.get(STORE_DIR);
         if (directory.isEmpty()) {
+            values.put(IS_STORE_IMPLICIT, true, values.locationOf(STORE_DIR));
             String temporary = environment.apply("TMPDIR");
             boolean isUnset = temporary == null || temporary.isEmpty();
             directory = new File(isUnset ? System.getProperty("java.io.tmpdir") : temporary, "nats").getPath();
@@ -209,31 +217,43 @@ final class JetStreamBlock {
     }
 
     /** An operator who has written {@code strict_permissions: false} knows. */
-    static void warnOfWiderReads(SettingValues values, ConfigErrors errors) {
+    static void warnOfWiderAccess(SettingValues values, ConfigErrors errors) {
         if (!isOn(values) || values.isSet(STRICT_PERMISSIONS)) {
             return;
         }
         Set<String> accounts = enabledAccounts(values);
-        Subject everything = Subject.of(">");
         List<String> names = AccountSettings.users(values)
                 .filter(user -> accounts.contains(user.account()))
-                .filter(user -> !user.permissions().subscribe().permits(everything)
-                        || user.permissions().subscribe().deniesAnyOf(everything, null))
-                .filter(user -> mayConfigureStreams(user.permissions().publish(), values.get(DOMAIN)))
+                .filter(user -> hasWiderAccess(user.permissions(), values.get(DOMAIN)))
                 .map(User::name)
                 .toList();
-        if (!names.isEmpty()) {
+        if (!names.isEmpty() || OperatorSettings.areOn(values)) {
             errors.warn(
                     values.locationOf(ENABLED),
-                    "as in nats-server, these users can read more through a stream than by subscribing: "
-                            + String.join(", ", names)
+                    "as in nats-server, these users can read or publish more through JetStream than directly: "
+                            + (names.isEmpty()
+                                    ? "all whose JWT has permissions that allow the API"
+                                    : String.join(", ", names))
                             + "; set jetstream.strict_permissions to true to prevent that, or to false to accept it");
         }
     }
 
-    private static boolean mayConfigureStreams(SubjectRules publish, String domain) {
+    private static boolean hasWiderAccess(Permissions user, String domain) {
+        SubjectRules publish = user.publish();
+        if (mayRequest(publish, domain, "API.STREAM.CREATE.*", "API.STREAM.UPDATE.*")) {
+            return isLimited(publish) || isLimited(user.subscribe());
+        }
+        return mayRequest(publish, domain, "API.CONSUMER.CREATE.>", "API.CONSUMER.DURABLE.CREATE.>");
+    }
+
+    private static boolean isLimited(SubjectRules rules) {
+        Subject everything = Subject.of(">");
+        return !rules.permits(everything) || rules.deniesAnyOf(everything, null);
+    }
+
+    private static boolean mayRequest(SubjectRules publish, String domain, String... paths) {
         List<SubjectRules.Entry> allow = publish.allow();
-        return Stream.of("API.STREAM.CREATE.*", "API.STREAM.UPDATE.*")
+        return Stream.of(paths)
                 .filter(path -> !publish.denies(Subject.of("$JS." + path), null))
                 .flatMap(path -> domain.isEmpty() ? Stream.of(path) : Stream.of(path, domain + "." + path))
                 .map(path -> Subject.of("$JS." + path))
@@ -291,7 +311,7 @@ final class JetStreamBlock {
     static JetStreamConfig build(SettingValues values) {
         Map<String, String> defaultDomains = values.get(DefaultDomainSettings.DOMAINS);
         if (!isOn(values)) {
-            return new JetStreamConfig(JetStreamSettings.getDefaultInstance(), false, false, defaultDomains, "");
+            return new JetStreamConfig(JetStreamSettings.getDefaultInstance(), false, false, defaultDomains, "", false);
         }
         JetStreamSettings.Builder settings = JetStreamSettings.newBuilder()
                 .setEnabled(true)
@@ -312,7 +332,8 @@ final class JetStreamBlock {
                 values.get(ALLOW_STEP_DOWN),
                 values.get(STRICT_PERMISSIONS),
                 defaultDomains,
-                values.get(NATS_SERVER_STORE));
+                values.get(NATS_SERVER_STORE),
+                values.get(IS_STORE_IMPLICIT));
     }
 
     private static long replicatedSize(long configured) {

@@ -99,7 +99,7 @@ final class ServerModeValidator {
         values.check(() -> checkListener(NATS_CLUSTER_ADVERTISE, ""));
         values.check(() -> FaultToleranceSettings.check(values, errors));
         values.check(() -> JetStreamBlock.check(values, errors));
-        values.check(() -> JetStreamBlock.warnOfWiderReads(values, errors));
+        values.check(() -> JetStreamBlock.warnOfWiderAccess(values, errors));
         values.check(() -> DefaultDomainSettings.check(values, errors));
     }
 

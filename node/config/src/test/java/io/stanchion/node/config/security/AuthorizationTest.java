@@ -86,10 +86,9 @@ class AuthorizationTest {
         assertThat(reports).doesNotContainNull().doesNotHaveDuplicates();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"token: t", "user: a, password: b"})
-    void shouldWarnOfPermissionsBesideASingleLogin(String login) throws Exception {
-        String text = "authorization { " + login + ", default_permissions { publish: x } }";
+    @Test
+    void shouldWarnOfPermissionsBesideAToken() throws Exception {
+        String text = "authorization { token: t, default_permissions { publish: x } }";
 
         assertThat(file.load(text).gateway().authenticator().hasRestrictedUser())
                 .isFalse();
@@ -189,6 +188,7 @@ class AuthorizationTest {
             authorization { user: ann }                              | must be set together
             authorization { token: x, user: ann, password: pw }      | remove one
             authorization { user: a, password: b, users: [{ user: c, password: d }] } | into the list users
+            authorization { user: a, password: b, permissions { publish: x } } | write the user into the list users
             authorization { users: { user: a } }                     | must be a list
             authorization { users: [{ user: a, password: b }, { user: a, password: c }] } | two users of this name
             authorization { users: [{ user: a }] }                   | a name and a password, or an nkey

@@ -12,9 +12,13 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** JetStream as this node's configuration and its account JWTs have it. The settings in force are those of the leader. Thread-safe. */
 final class ConfiguredJetStream {
+    private static final Logger log = LoggerFactory.getLogger(ConfiguredJetStream.class);
+
     private final Consumer<String> onJwtChanged;
     private volatile JetStreamSettings settings;
     private volatile boolean allowsStepDown;
@@ -34,6 +38,11 @@ final class ConfiguredJetStream {
     /** Keeps what only a restart can change. Called by one thread at a time. */
     void reconfigure(JetStreamConfig changed) {
         if (changed.isOn()) {
+            if (!settings.getExposeList().containsAll(changed.settings().getExposeList())) {
+                log.warn(
+                        "jetstream.expose has new patterns: existing streams, mirrors and sources can read these channels,"
+                                + " whatever their creators may; delete those that should not");
+            }
             settings = changed.settings().toBuilder().setDomain(domain()).build();
             allowsStepDown = changed.allowsStepDown();
             hasStrictPermissions = changed.hasStrictPermissions();
