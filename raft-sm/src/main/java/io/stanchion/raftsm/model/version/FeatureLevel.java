@@ -38,6 +38,9 @@ public final class FeatureLevel {
     /** A search through the runs of a stream is charged for their subjects and for backward seeks. */
     public static final int WALK_COSTS = 6;
 
+    /** The JetStream features of nats-server 2.11 to 2.15, and streams whose messages come from other servers. */
+    public static final int NATS_2_15 = 7;
+
     private FeatureLevel() {}
 
     /** The first version of the program that knows each level, from the first level on. */
@@ -48,7 +51,8 @@ public final class FeatureLevel {
                 "0.1.0 with JetStream",
                 "0.1.0 with work shares",
                 "0.1.0 with stream IDs",
-                "0.1.0 with many consumers");
+                "0.1.0 with many consumers",
+                "0.1.0 with the features of NATS 2.15");
     }
 
     /** The level that a command needs, if it is not the first one. */
