@@ -221,6 +221,11 @@ public final class StreamRecordCursor {
         return true;
     }
 
+    /** A slice of the run. */
+    public ByteString headers() {
+        return bytes.substring(headersStart, headersStart + headersBytes);
+    }
+
     public int headersBytes() {
         return headersBytes;
     }

@@ -13,6 +13,7 @@ import io.stanchion.proto.stream.DeleteStreamProto;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.PublishProto;
 import io.stanchion.proto.stream.PurgeProto;
+import io.stanchion.proto.stream.ScheduleAdvance;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.command.BatchApplier;
 import java.io.IOException;
@@ -75,6 +76,17 @@ public final class StreamCommands {
         }
         return of(action().setPublish(run.setRecords(
                 ByteString.copyFrom(ByteString.copyFrom(records).toByteArray()))));
+    }
+
+    /** @param messages of the schedules that fire */
+    public static CommandProto advance(long streamId, List<ScheduleAdvance> advances, List<Message> messages) {
+        CommandProto.Builder command = publish(messages).toBuilder();
+        command.getStreamBuilder()
+                .getPublishBuilder()
+                .getSchedulesBuilder()
+                .setStreamId(streamId)
+                .addAllAdvances(advances);
+        return command.build();
     }
 
     public static ByteString utf8(String text) {

@@ -74,6 +74,11 @@ record ChannelAuthorizer(Router router, JetStreamChannelView exposed) {
                         .allMatch(channels -> router.streaming().mayUseAll(user, channels));
     }
 
+    /** A schedule reads and writes other subjects of its stream, which may be channels. */
+    boolean mayNameInSchedule(Permissions user, String subject) {
+        return user.areAll() || !exposed.isExposed(subject) || mayManageChannel(user, subject);
+    }
+
     private boolean mayManageChannel(Permissions user, String channel) {
         return router.streaming().mayPublish(user, channel)
                 && router.streaming().maySubscribe(user, channel, "");

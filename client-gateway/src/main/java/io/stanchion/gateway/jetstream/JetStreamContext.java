@@ -9,6 +9,7 @@ import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.PrefetchedDeliveries;
 import io.stanchion.gateway.service.StreamLog;
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.ClusterInfo;
@@ -21,6 +22,7 @@ import java.util.function.Supplier;
  *
  * @param hasStrictPermissions whether streams and consumers may read and publish only what their creator may
  * @param cluster the Raft group as this node knows it, with all members
+ * @param isUpgraded whether the cluster has the feature level for the features of nats-server 2.11 to 2.15
  */
 public record JetStreamContext(
         String account,
@@ -33,7 +35,12 @@ public record JetStreamContext(
         BooleanSupplier hasStrictPermissions,
         Supplier<ClusterInfo> cluster,
         JetStreamChannelView exposed,
-        JetStreamResources resources) {
+        JetStreamResources resources,
+        BooleanSupplier isUpgraded) {
+    /** Refuses a feature that nodes of an earlier version would ignore, or could not apply. */
+    void requireUpgraded(String feature) throws ApiException {
+        ApiException.refuseIf(!isUpgraded.getAsBoolean(), JetStreamError.UPGRADE_UNFINISHED, feature);
+    }
 
     PublisherIds publishers() {
         return resources.publishers(account);

@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.TimerConditions;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -48,10 +49,10 @@ final class PublishHeaders {
             }
             case "Expected-Last-Msg-Id" -> conditions.setExpectedLastMessageId(header.value());
             case "Rollup" -> conditions.setRollup(rollupOf(header.text()));
-            case "TTL" -> throw new ApiException(JetStreamError.MESSAGE_TTL_DISABLED);
+            case "TTL", "Schedule", "Scheduler", "Schedule-Next" ->
+                conditions.setTimers(TimerConditions.getDefaultInstance()); // for TimerHeaderValidator
             case "Batch-Id" -> throw new ApiException(JetStreamError.ATOMIC_PUBLISH_DISABLED);
             case "Incr" -> throw new ApiException(JetStreamError.COUNTERS_DISABLED);
-            case "Schedule" -> throw new ApiException(JetStreamError.SCHEDULES_DISABLED);
             default -> {
                 return false;
             }

@@ -20,7 +20,7 @@ final class StreamApi {
     private StreamApi() {}
 
     static void create(ApiCall call) throws ApiException {
-        StreamConfig config = rules(call).forCreate(call.stream(), StreamConfigJson.read(call.body()));
+        StreamConfig config = rules(call).forCreate(call.stream(), configOf(call));
         checkChannels(call, config);
         call.append(
                 StreamCommand.newBuilder().setCreate(config),
@@ -33,7 +33,7 @@ final class StreamApi {
     }
 
     static void update(ApiCall call) throws ApiException {
-        StreamConfig config = rules(call).forUpdate(call.stream(), StreamConfigJson.read(call.body()));
+        StreamConfig config = rules(call).forUpdate(call.stream(), configOf(call));
         checkChannels(call, config);
         call.append(
                 StreamCommand.newBuilder().setUpdate(config),
@@ -51,6 +51,11 @@ final class StreamApi {
                     advise(call, Advisory.Kind.STREAM_DELETED);
                     call.afterRecalls(() -> call.respond(SuccessJson.TRUE));
                 }));
+    }
+
+    private static StreamConfig.Builder configOf(ApiCall call) throws ApiException {
+        return StreamTimerRules.available(
+                StreamConfigJson.read(call.body()), call.context().service());
     }
 
     private static void checkChannels(ApiCall call, StreamConfig config) throws ApiException {

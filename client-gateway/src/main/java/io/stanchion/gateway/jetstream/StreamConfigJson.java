@@ -46,28 +46,20 @@ record StreamConfigJson(
         @JsonInclude boolean denyDelete,
         @JsonInclude boolean denyPurge,
         @JsonInclude boolean allowRollupHdrs,
+        @JsonInclude boolean allowMsgTtl,
+        long subjectDeleteMarkerTtl,
+        boolean allowMsgSchedules,
         @Nullable ConsumerLimitsJson consumerLimits,
         Map<String, String> metadata) {
 
-    /**
-     * The fields of later versions. {@code allow_msg_ttl} is not among them, because nats.py sets it for every bucket. It only permits a header,
-     * and a message with that header is refused.
-     */
+    /** The fields of later versions. */
     record LaterFields(
-            boolean pedantic,
-            long subjectDeleteMarkerTtl,
-            boolean allowAtomic,
-            boolean allowBatched,
-            boolean allowMsgCounter,
-            boolean allowMsgSchedules,
-            String persistMode) {
+            boolean pedantic, boolean allowAtomic, boolean allowBatched, boolean allowMsgCounter, String persistMode) {
         void refuse() throws ApiException {
             refuseIf(pedantic, NOT_SUPPORTED, "pedantic");
-            refuseIf(subjectDeleteMarkerTtl != 0, NOT_SUPPORTED, "subject_delete_marker_ttl");
             refuseIf(allowAtomic, NOT_SUPPORTED, "allow_atomic");
             refuseIf(allowBatched, NOT_SUPPORTED, "allow_batched");
             refuseIf(allowMsgCounter, NOT_SUPPORTED, "allow_msg_counter");
-            refuseIf(allowMsgSchedules, NOT_SUPPORTED, "allow_msg_schedules");
             refuseIf(!persistMode.isEmpty() && !persistMode.equals("default"), NOT_SUPPORTED, "persist_mode");
         }
     }
@@ -181,6 +173,9 @@ record StreamConfigJson(
                 .setAllowDirect(allowDirect)
                 .setMirrorDirect(mirrorDirect)
                 .setDiscardNewPerSubject(discardNewPerSubject)
+                .setAllowMsgTtl(allowMsgTtl)
+                .setSubjectDeleteMarkerTtlNanos(subjectDeleteMarkerTtl)
+                .setAllowMsgSchedules(allowMsgSchedules)
                 .setSealed(sealed)
                 .setDenyDelete(denyDelete)
                 .setDenyPurge(denyPurge)
@@ -246,6 +241,9 @@ record StreamConfigJson(
                 config.getDenyDelete(),
                 config.getDenyPurge(),
                 config.getAllowRollup(),
+                config.getAllowMsgTtl(),
+                config.getSubjectDeleteMarkerTtlNanos(),
+                config.getAllowMsgSchedules(),
                 new ConsumerLimitsJson(limits.getInactiveThresholdNanos(), limits.getMaxAckPending()),
                 ConfigFieldConverter.metadata(config.getMetadataList()));
     }

@@ -102,6 +102,7 @@ final class StreamConfigValidator {
         completeLimits(config);
         completeDurations(config);
         checkPolicies(config);
+        StreamTimerRules.complete(config);
         completeSubjects(config);
         StreamSourceValidator.check(config.build(), user);
         checkPlacement(config.getNumReplicas(), config.getPlacement());

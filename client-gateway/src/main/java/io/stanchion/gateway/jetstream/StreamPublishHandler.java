@@ -13,6 +13,7 @@ import io.stanchion.proto.jetstream.SubjectTransform;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.StreamCommand;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the messages on the subjects of one stream to the log; there may be a hundred thousand a second. Runs on the thread of the publisher.
@@ -30,6 +31,7 @@ final class StreamPublishHandler implements Subscriber {
     private volatile StreamSubjectTransform transform =
             StreamSubjectTransform.of(SubjectTransform.getDefaultInstance());
     private volatile boolean hasChangedSubjects;
+    private volatile TimerHeaderValidator timers;
     private List<String> subjects = List.of();
 
     StreamPublishHandler(PublishContext context, String name) {
@@ -38,12 +40,14 @@ final class StreamPublishHandler implements Subscriber {
                 .setAccount(context.account())
                 .setName(name)
                 .build();
+        this.timers = new TimerHeaderValidator(StreamConfig.getDefaultInstance(), context.channelAccess());
         this.fullName = context.account() + "/" + name;
         this.acks = new JetStreamPubAckEncoder(name, context.domain());
     }
 
     /** To be called by one thread at a time, before the subscriptions change. */
     void configure(StreamConfig config) {
+        timers = new TimerHeaderValidator(config, context.channelAccess());
         if (!subjects.isEmpty() && !subjects.equals(config.getSubjectsList())) {
             hasChangedSubjects = true;
         }
@@ -83,12 +87,12 @@ final class StreamPublishHandler implements Subscriber {
         if (hasChangedSubjects && isRepeated(message)) {
             return true;
         }
-        if (RequestInfoHeader.isIn(message)) {
-            Message original = RequestInfoHeader.remove(message);
+        Message rewritten = message.headerBytes() == 0 ? null : tryRewriteHeaders(message);
+        if (rewritten != null) {
             try {
-                store(original);
+                store(rewritten);
             } finally {
-                original.content().release();
+                rewritten.content().release();
             }
         } else {
             store(message);
@@ -106,6 +110,9 @@ final class StreamPublishHandler implements Subscriber {
                     JetStreamError.CHANNEL_NOT_PERMITTED);
             PublishConditions.Builder conditions =
                     message.headerBytes() == 0 ? null : PublishHeaders.read(message, command.getName());
+            if (conditions != null && conditions.hasTimers()) {
+                timers.check(message, transform(message.subject()), conditions);
+            }
             int dataBytes = message.content().readableBytes() - message.headerBytes();
             ApiException.refuseIf(
                     dataBytes > LargeMessageReference.INLINE_BYTES_MAX
@@ -120,6 +127,20 @@ final class StreamPublishHandler implements Subscriber {
                 context.responses().send(ackTo, acks.refused(e.error()));
             }
         }
+    }
+
+    /** Returns a copy with the headers that are stored, whose content must be released; null if the headers stay as they are. */
+    private @Nullable Message tryRewriteHeaders(Message message) {
+        if (!RequestInfoHeader.isIn(message)) {
+            return timers.tryComplete(message);
+        }
+        Message original = RequestInfoHeader.remove(message);
+        Message completed = timers.tryComplete(original);
+        if (completed == null) {
+            return original;
+        }
+        original.content().release();
+        return completed;
     }
 
     /** During an update, a message can match both an old subject and a new one. The router then delivers the same object twice. */

@@ -46,11 +46,23 @@ class ApiRequestsTest {
                                 + "'retention':'limits','max_consumers':-1,'max_msgs':-1,'max_bytes':-1,'max_age':0,'max_msgs_per_subject':-1,"
                                 + "'max_msg_size':-1,'discard':'old','storage':'file','num_replicas':1,'duplicate_window':120000000000,"
                                 + "'compression':'none','allow_direct':false,'mirror_direct':false,'sealed':false,'deny_delete':false,"
-                                + "'deny_purge':false,'allow_rollup_hdrs':false,'consumer_limits':{},'metadata':{'a':'1','b':''}},"
+                                + "'deny_purge':false,'allow_rollup_hdrs':false,'allow_msg_ttl':false,'consumer_limits':{},'metadata':{'a':'1','b':''}},"
                                 + "'created':'1970-01-01T00:00:01.500Z','state':{'messages':0,'bytes':0,'first_seq':0,"
                                 + "'first_ts':'0001-01-01T00:00:00Z','last_seq':0,'last_ts':'0001-01-01T00:00:00Z','consumer_count':0},"
                                 + "'domain':'hub','ts':'','did_create':true}");
         assertThat(js.resources.takenBytes()).isZero();
+    }
+
+    @Test
+    void shouldKeepTimersOutOfTheLogDuringAnUpgrade() {
+        js.isUpgraded = false;
+        js.ask("$JS.API.STREAM.CREATE.S", "{'name':'S','allow_msg_schedules':true}");
+        assertThat(js.answer()).contains("allow_msg_schedules is not available until all nodes");
+
+        js.ask("$JS.API.STREAM.CREATE.S", "{'name':'S','allow_msg_ttl':true}");
+        assertThat(js.commands)
+                .singleElement()
+                .matches(command -> !command.getStream().getCreate().getAllowMsgTtl());
     }
 
     @Test
@@ -69,7 +81,7 @@ class ApiRequestsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             STREAM.CREATE.S     | {'name':'S','allow_atomic':true}                                  | allow_atomic is not supported
-            STREAM.UPDATE.S     | {'name':'S','subject_delete_marker_ttl':1}                        | subject_delete_marker_ttl is not supported
+            STREAM.UPDATE.S     | {'name':'S','subject_delete_marker_ttl':1}                        | marker TTL must be at least 1 second
             STREAM.CREATE.S     | {'name':'S','mirror':{'name':'O','external':{'api':'x'}}}         | another account or domain is not supported
             STREAM.CREATE.S     | {'name':'S','subjects':['a',null]}                                | invalid JSON: wrong value of field subjects
             STREAM.CREATE.S     | {'name':'S','storage':'unrecognized'}                             | invalid JSON: unknown storage

@@ -64,6 +64,7 @@ final class JetStreamFixture implements StreamLog, LeaderRpcClient {
     final List<String> prefetched = new ArrayList<>();
 
     boolean hasStrictPermissions = true;
+    boolean isUpgraded = true;
     ClusterInfo cluster = ClusterInfo.newBuilder().setLeader("n1").build();
 
     private final Queue<Consumer<ReplyProto>> awaitingLog = new ArrayDeque<>();
@@ -90,7 +91,8 @@ final class JetStreamFixture implements StreamLog, LeaderRpcClient {
                 () -> hasStrictPermissions,
                 () -> cluster,
                 JetStreamChannelView.NONE,
-                resources));
+                resources,
+                () -> isUpgraded));
         service.start();
         router.subscribe(Subject.of(INBOX), null, SubscriptionScope.CLUSTER, message -> {
             recipients.add(message.recipient());

@@ -18,7 +18,7 @@ import io.stanchion.raftsm.model.row.ChunkedData;
  */
 record AppendLarge(UploadProto upload, Message message) implements Command {
     /** A command that can store a large message. */
-    sealed interface Message permits ChannelAppend, CopyMessages, ImportMessages, StreamAppend {
+    sealed interface Message permits AdvanceSchedules, ChannelAppend, CopyMessages, ImportMessages, StreamAppend {
         ByteString records();
 
         /** The same command with other records. */

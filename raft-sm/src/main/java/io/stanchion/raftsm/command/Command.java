@@ -5,6 +5,7 @@ import io.stanchion.raftsm.model.MachineState;
 /** A command in the Raft log, with the logic that applies it. */
 public sealed interface Command
         permits ChannelAppend,
+                AdvanceSchedules,
                 AppendChunk,
                 AppendLarge,
                 CreateStream,

@@ -54,6 +54,11 @@ record CopyMessages(String account, String name, PublishProto run, ByteString re
 
     @Override
     public BudgetOwner owner(MachineState state) {
+        return ownerOf(state, account, name);
+    }
+
+    /** Who is charged for a large message that the leader stores in a stream. */
+    static BudgetOwner ownerOf(MachineState state, String account, String name) {
         Stream stream = state.streams().get(account, name);
         return stream == null
                 ? BudgetOwner.adminOf(Streams.channelName(account, name))

@@ -16,15 +16,19 @@ final class StreamCommandCodec {
             return "a stream without a name, or of an invalid account";
         }
         return switch (command.getActionCase()) {
-            case PUBLISH ->
-                command.getPublish().hasCopy()
-                        ? CopyMessages.check(command.getPublish())
-                        : StreamAppend.check(command.getPublish());
+            case PUBLISH -> check(command.getPublish());
             case CREATE -> check(command.getName(), command.getCreate());
             case UPDATE -> check(command.getName(), command.getUpdate());
             case DELETE, PURGE, DELETE_MESSAGE, MOVE_CONSUMER -> "";
             case ACTION_NOT_SET -> "a command for a stream that this version does not know";
         };
+    }
+
+    private static String check(PublishProto run) {
+        if (run.hasSchedules()) {
+            return AdvanceSchedules.check(run);
+        }
+        return run.hasCopy() ? CopyMessages.check(run) : StreamAppend.check(run);
     }
 
     private static String check(String name, StreamConfig config) {
@@ -46,6 +50,10 @@ final class StreamCommandCodec {
         return switch (command.getActionCase()) {
             case PUBLISH -> {
                 PublishProto run = command.getPublish();
+                if (run.hasSchedules()) {
+                    yield CommandCodec.withUpload(
+                            proto, new AdvanceSchedules(account, name, run.getSchedules(), run.getRecords()));
+                }
                 yield CommandCodec.withUpload(
                         proto,
                         run.hasCopy()

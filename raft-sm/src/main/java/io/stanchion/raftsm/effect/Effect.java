@@ -103,6 +103,6 @@ public sealed interface Effect {
     /** A stream or an administrator has set an age limit: propose ticks, even if the settings have no age limit. */
     record MessagesExpire() implements Effect {}
 
-    /** The oldest message of a stream expires at this time (log clock, Unix nanoseconds): do not wait for the regular tick after it. */
+    /** A message of a stream expires, or a schedule is due, at this time (log clock, Unix nanoseconds): do not wait for the regular tick after it. */
     record MessageExpiresAt(long deadlineNanos) implements Effect {}
 }

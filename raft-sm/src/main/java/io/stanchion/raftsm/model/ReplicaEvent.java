@@ -19,7 +19,7 @@ public sealed interface ReplicaEvent {
     record StreamChanged(
             String account, String name, long id, @Nullable StreamConfig config) implements ReplicaEvent {}
 
-    /** These streams may have something to copy from their mirror or their sources. */
+    /** These streams may have something to copy from their mirror, their sources or their schedules. */
     record CopiesDue(String account, List<Long> streamIds) implements ReplicaEvent {}
 
     /** A stream whose configuration has {@code republish} has stored these messages. */

@@ -34,7 +34,13 @@ final class StorageQuota {
      * @param idBytes what it may add in message IDs, which may take as much space again as the messages
      * @param error of the limit that is nearest
      */
-    record Room(long bytes, long idBytes, ApiError error) {}
+    record Room(long bytes, long idBytes, ApiError error) {
+        static final Room ANY = new Room(UNLIMITED, UNLIMITED, ApiError.getDefaultInstance());
+
+        Room plus(long moreBytes) {
+            return new Room(Math.min(bytes, UNLIMITED - moreBytes) + moreBytes, idBytes, error);
+        }
+    }
 
     private static final class Totals {
         private final Sums memory = new Sums();

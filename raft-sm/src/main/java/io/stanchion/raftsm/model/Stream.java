@@ -187,14 +187,38 @@ public sealed class Stream permits ChannelBackedStream {
         if (config.getMaxAgeNanos() > 0) {
             out.add(new MessagesExpire());
         }
+        requestTimerTick(out);
     }
 
-    /** When the oldest message expires; {@code Long.MAX_VALUE} for never. */
+    /** Asks for a tick when the next TTL ends, or the next schedule is due. */
+    final void requestTimerTick(EffectCollector out) {
+        if (timerNanos() != MessageTimers.NONE) {
+            out.add(new MessagesExpire());
+            out.add(new MessageExpiresAt(timerNanos()));
+        }
+    }
+
+    final boolean allowsTimers() {
+        return config.getAllowMsgTtl() || config.getAllowMsgSchedules();
+    }
+
+    private long timerNanos() {
+        return Math.min(content.timers.expiryNanos, scheduleDueNanos());
+    }
+
+    /** No schedule is due before this time. */
+    final long scheduleDueNanos() {
+        return mayGenerateMessages() ? content.timers.dueNanos : MessageTimers.NONE;
+    }
+
+    /** Whether the server may add subject delete markers and the messages of schedules. */
+    final boolean mayGenerateMessages() {
+        return !config.getSealed() && !config.hasMirror();
+    }
+
+    /** No message expires before this time; {@code Long.MAX_VALUE} for never. */
     long expiryNanos() {
-        long maxAge = config.getMaxAgeNanos();
-        return maxAge <= 0 || content.messages == 0 || maxAge > Long.MAX_VALUE - content.firstTimeNanos
-                ? Long.MAX_VALUE
-                : content.firstTimeNanos + maxAge;
+        return Math.min(MessageExpiry.ageDeadlineNanos(config, content), content.timers.expiryNanos);
     }
 
     public StreamReply publish(
@@ -208,16 +232,39 @@ public sealed class Stream permits ChannelBackedStream {
             EffectCollector out,
             Function<StreamAppender, StreamReply> action) {
         expireIds(out);
+        expireWithTimers(out);
+        long formerTimerNanos = timerNanos();
         StreamContentEditor editor = edit(Cause.LIMITS, out);
         enforceAge(editor, out);
         boolean wasEmpty = content.messages == 0;
         StreamReply reply = action.apply(new StreamAppender(this, editor, room(limits), records, out));
         enforceTotals(editor);
-        finish(editor, out);
+        editor.finish();
+        expireWithTimers(out); // with the work that the messages have granted, so that expiry keeps up with any rate
+        requestTrim(out);
+        if (timerNanos() < formerTimerNanos) {
+            requestTimerTick(out);
+        }
         if (wasEmpty && expiryNanos() != Long.MAX_VALUE) {
             out.add(new MessageExpiresAt(expiryNanos()));
         }
         return reply;
+    }
+
+    /** Stores subject delete markers, or the message of a schedule. */
+    final StreamReply storeGenerated(
+            ByteString records, List<PublishConditions> conditions, StorageQuota.Room room, EffectCollector out) {
+        StreamContentEditor editor = edit(Cause.LIMITS, out);
+        StreamReply reply = new StreamAppender(this, editor, room, records, out).generate(conditions);
+        if (sweepLast == 0) { // the sweep may bring the totals below their limits
+            enforceTotals(editor);
+        }
+        finish(editor, out);
+        return reply;
+    }
+
+    final WorkBudget work() {
+        return streams.work(account);
     }
 
     final StorageQuota.Room room(JetStreamLimits limits) {
@@ -291,6 +338,7 @@ public sealed class Stream permits ChannelBackedStream {
     /** Removes what is beyond the limits, as far as the work of this entry allows. Returns whether nothing is left. */
     boolean enforce(EffectCollector out) {
         expireIds(out);
+        expireWithTimers(out);
         if (isBeyondLimits(out)) {
             StreamContentEditor editor = edit(Cause.LIMITS, out);
             enforceAge(editor, out);
@@ -316,8 +364,24 @@ public sealed class Stream permits ChannelBackedStream {
         return expiryNanos() <= out.timeNanos();
     }
 
+    /** Takes the place of {@link #enforceAge} if the stream allows TTLs. Each marker replaces a message, so markers need no room in the account. */
+    private void expireWithTimers(EffectCollector out) {
+        if (config.getAllowMsgTtl() && hasExpiredMessage(out)) {
+            StreamContentEditor editor = edit(Cause.LIMITS, out);
+            ByteString markers = new MessageExpiry(this, editor, out.timeNanos()).apply();
+            editor.finish();
+            channel.changed();
+            if (!markers.isEmpty()) {
+                storeGenerated(markers, List.of(), StorageQuota.Room.ANY, out);
+                requestTimerTick(out);
+            }
+        }
+    }
+
     private void enforceAge(StreamContentEditor editor, EffectCollector out) {
-        while (hasExpiredMessage(out) && editor.work().isLeft()) {
+        while (!config.getAllowMsgTtl()
+                && hasExpiredMessage(out)
+                && editor.work().isLeft()) {
             editor.removeFirst();
         }
     }
@@ -367,6 +431,10 @@ public sealed class Stream permits ChannelBackedStream {
 
     private void finish(StreamContentEditor editor, EffectCollector out) {
         editor.finish();
+        requestTrim(out);
+    }
+
+    private void requestTrim(EffectCollector out) {
         if (isBeyondLimits(out)) {
             out.add(new TrimUnfinished());
         }

@@ -57,6 +57,9 @@ sealed class StreamAppender permits ChannelStreamAppender {
 
     private boolean isStopped;
 
+    /** Whether the server has made the messages. Then they may exceed {@code max_msg_size}, and the caller provides the work. */
+    private boolean isGenerated;
+
     // The present message
     private ByteString subject = ByteString.EMPTY;
     private int start;
@@ -83,6 +86,12 @@ sealed class StreamAppender permits ChannelStreamAppender {
     /** As {@link #apply}, but stops at the first message that is refused. A mirror keeps the sequences and times of its origin. */
     final StreamReply copy(CopyProto step, List<PublishConditions> conditions) {
         copy = step;
+        return apply(conditions);
+    }
+
+    /** As {@link #apply}, for subject delete markers and the messages of schedules. */
+    final StreamReply generate(List<PublishConditions> conditions) {
+        isGenerated = true;
         return apply(conditions);
     }
 
@@ -120,9 +129,13 @@ sealed class StreamAppender permits ChannelStreamAppender {
 
     /** A duplicate is recognized before the expectations are checked, so that a retry is safe. */
     private void publish(int index, PublishConditions conditions) {
-        editor.work().grant(WORK_PER_MESSAGE);
+        if (!isGenerated) {
+            editor.work()
+                    .grant(WORK_PER_MESSAGE
+                            + (editor.content().timers.isEmpty() ? 0L : TimerRegistration.WORK_PER_MESSAGE));
+        }
         Candidate id = stream.ids().candidate(conditions.getMessageId());
-        ApiError error = checkMessage(conditions);
+        ApiError error = isGenerated ? null : checkMessage(conditions);
         long duplicateOf = error != null || id.isEmpty()
                 ? 0
                 : stream.ids().find(id, config.getDuplicateWindowNanos(), out.timeNanos());
@@ -148,6 +161,9 @@ sealed class StreamAppender permits ChannelStreamAppender {
             stream.enforceTotals(editor);
         }
         ApiError error = checkExpectations(conditions);
+        if (error == null && conditions.hasTimers()) {
+            error = new TimerRegistration(stream, editor).check(conditions.getTimers());
+        }
         if (error == null && rollup != Rollup.NONE && (!config.getAllowRollup() || config.getDenyPurge())) {
             error = JetStreamError.ROLLUP_NOT_PERMITTED.toProto();
         }

@@ -31,6 +31,8 @@ public final class StreamConfigMapper {
             Map.entry("storage", StreamConfig::getStorageValue),
             Map.entry("sealed", StreamConfig::getSealed),
             Map.entry("max_msgs_per_subject", StreamConfig::getMaxMsgsPerSubject),
+            Map.entry("allow_msg_ttl", StreamConfig::getAllowMsgTtl),
+            Map.entry("allow_msg_schedules", StreamConfig::getAllowMsgSchedules),
             Map.entry("allow_rollup_hdrs", StreamConfig::getAllowRollup),
             Map.entry("first_seq", StreamConfig::getFirstSeq),
             Map.entry("consumer_limits", StreamConfig::getConsumerLimits),

@@ -38,6 +38,7 @@ public sealed class StreamContent permits ChannelContent {
     final StreamRowCache index;
     final IndexSpace space;
     final PostingLists postings;
+    final MessageTimers timers;
 
     long first;
     long last;
@@ -55,6 +56,7 @@ public sealed class StreamContent permits ChannelContent {
         this.index = index;
         space = new IndexSpace(stored.getSpace());
         postings = new PostingLists(index, space);
+        timers = new MessageTimers(index, space, stored.getTimers());
         first = stored.getFirst();
         last = stored.getLast();
         messages = stored.getMessages();
@@ -76,7 +78,7 @@ public sealed class StreamContent permits ChannelContent {
     }
 
     ContentRow toRow() {
-        return ContentRow.newBuilder()
+        return timers.addTo(ContentRow.newBuilder())
                 .setSpace(space.toRow())
                 .setFirst(first)
                 .setLast(last)

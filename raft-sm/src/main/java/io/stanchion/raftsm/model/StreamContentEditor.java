@@ -162,6 +162,9 @@ final class StreamContentEditor {
         target.messages++;
         target.last = content.last;
         index.changed(target);
+        if (stream.allowsTimers()) {
+            new TimerRegistration(stream, this).onAppended(target, records.substring(start, end), timestampNanos);
+        }
         return target;
     }
 
@@ -197,6 +200,9 @@ final class StreamContentEditor {
     void remove(RunManifest run, long sequence) {
         work.spend(WorkBudget.MESSAGE);
         SubjectRow subject = Objects.requireNonNull(subject(run.subjectAt(sequence)));
+        if (!content.timers.isEmpty()) {
+            content.timers.onRemoved(sequence, subject, work);
+        }
         content.messages--;
         content.bytes -= run.sizeAt(sequence);
 

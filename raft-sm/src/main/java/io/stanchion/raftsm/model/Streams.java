@@ -284,6 +284,10 @@ public final class Streams {
             return JetStreamError.MIRROR_NOT_UPDATABLE.toProto();
         } else if (present.getSealed() && !wanted.getSealed()) {
             return JetStreamError.CANNOT_UNSEAL.toProto();
+        } else if (present.getAllowMsgTtl() && !wanted.getAllowMsgTtl()) {
+            return JetStreamError.INVALID_CONFIG.with("message TTL status can not be disabled");
+        } else if (present.getAllowMsgSchedules() && !wanted.getAllowMsgSchedules()) {
+            return JetStreamError.INVALID_CONFIG.with("message schedules can not be disabled");
         } else if (present.getDenyDelete() && !wanted.getDenyDelete()) {
             return JetStreamError.CANNOT_CANCEL_DENY_DELETE.toProto();
         }
@@ -366,13 +370,19 @@ public final class Streams {
 
     /** Removes the messages beyond the limits of all streams, or asks for another tick. Returns whether nothing is left. */
     public boolean enforceLimits(EffectCollector out) {
-        if (!enforceInTurns(out)) {
-            out.add(new TrimUnfinished());
-            return false;
-        }
+        boolean isFinished = enforceInTurns(out);
         long expiryNanos = Long.MAX_VALUE;
         for (Stream stream : byId.values()) {
             expiryNanos = Math.min(expiryNanos, stream.expiryNanos());
+            if (stream.scheduleDueNanos() <= out.timeNanos()) {
+                announceCopies(stream.account(), List.of(stream.channel().id()));
+            } else {
+                expiryNanos = Math.min(expiryNanos, stream.scheduleDueNanos());
+            }
+        }
+        if (!isFinished) {
+            out.add(new TrimUnfinished());
+            return false;
         }
         if (expiryNanos != Long.MAX_VALUE) {
             out.add(new MessageExpiresAt(expiryNanos));

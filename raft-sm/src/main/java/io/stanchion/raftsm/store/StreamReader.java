@@ -13,8 +13,10 @@ import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.CopyStep;
 import io.stanchion.raftsm.model.FilterMatches;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.ScheduleStep;
 import io.stanchion.raftsm.model.Stream;
 import io.stanchion.raftsm.model.StreamContent;
+import io.stanchion.raftsm.model.StreamSchedules;
 import io.stanchion.raftsm.model.WorkBudget;
 import io.stanchion.raftsm.model.view.ListPage;
 import java.util.ArrayList;
@@ -374,6 +376,13 @@ public final class StreamReader {
     public @Nullable CopyStep nextCopy(long id) {
         return locked(() -> Optional.ofNullable(state.streams().byId(id))
                         .map(stream -> stream.origins().nextStep()))
+                .orElse(null);
+    }
+
+    /** The schedules of a stream that are due by the time of the log; null if there is nothing to do. */
+    public @Nullable ScheduleStep nextSchedules(long id) {
+        return locked(() -> Optional.ofNullable(state.streams().byId(id))
+                        .map(stream -> new StreamSchedules(stream).nextStep(state.clockNanos())))
                 .orElse(null);
     }
 

@@ -25,6 +25,7 @@ import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.proto.jetstream.StreamSource;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.PurgeProto;
+import io.stanchion.proto.stream.ScheduleAdvance;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.MemoryStore;
 import io.stanchion.raftsm.StreamCommands;
@@ -50,6 +51,7 @@ import org.junit.jupiter.api.Test;
 /** What the property test does not reach: rules of configurations, limits of accounts, and work that takes several entries. */
 class StreamTest {
     private static final int MANY = 3_000;
+    private static final long SECOND = 1_000_000_000L;
 
     private final MemoryStore store = new MemoryStore();
     private MachineState state = store.restore();
@@ -118,6 +120,68 @@ class StreamTest {
         assertThat(indexWrites).isEqualTo(2);
         assertThat(stream().content().bytes()).isEqualTo(4_000 * 43);
         assertThat(state.channels()).isEmpty();
+    }
+
+    private static Message withHeader(String subject, String header) {
+        return new Message(subject, "NATS/1.0\r\n" + header + "\r\n\r\n", "", PublishConditions.getDefaultInstance());
+    }
+
+    private static StreamConfig.Builder withMarkers() {
+        return config().setAllowMsgTtl(true).setSubjectDeleteMarkerTtlNanos(SECOND);
+    }
+
+    @Test
+    void shouldExpireManyMessagesInStepsWithOneMarkerEach() {
+        apply(StreamCommands.create(withMarkers().setMaxMsgSize(30)));
+        assertThat(effects).as("a stream without timers needs no ticks").isEmpty();
+        apply(StreamCommands.publish(IntStream.range(0, MANY)
+                .mapToObj(i -> withHeader("s." + i, "Nats-TTL: 1"))
+                .toList()));
+        assertThat(effects).contains(new Effect.MessagesExpire(), new Effect.MessageExpiresAt(1 + SECOND));
+
+        nowNanos += SECOND;
+        apply(TICK);
+        assertThat(tickUntilFinished()).isBetween(2, 30);
+        assertThat(stream().content().first()).isEqualTo(MANY + 1);
+        assertThat(stream().content().messages()).isEqualTo(MANY);
+
+        nowNanos += SECOND;
+        apply(TICK);
+        tickUntilFinished();
+        assertThat(stream().content().last()).isEqualTo(2 * MANY);
+        assertThat(store.indexRows()).isZero();
+    }
+
+    @Test
+    void shouldNotEvictAMessageForAMarkerIfNewMessagesAreDiscarded() {
+        apply(StreamCommands.create(withMarkers().setMaxBytes(120).setDiscard(StreamConfig.Discard.NEW)));
+        apply(StreamCommands.publish(List.of(Message.of("s.a", ""), withHeader("s.b", "Nats-TTL: 1"))));
+
+        nowNanos += SECOND;
+        apply(TICK);
+
+        assertThat(stream().content().first()).isEqualTo(1);
+        assertThat(stream().content().messages()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldLetAScheduleWaitForRoomUnlessItsMessageReplacesIt() {
+        limitAccount(AccountLimits.UNLIMITED.toBuilder().setMaxStorage(110));
+        apply(StreamCommands.create(config().setAllowMsgSchedules(true)));
+        apply(StreamCommands.publish(List.of(withHeader("s.a", "Nats-Schedule: @hourly"))));
+        long id = stream().channel().id();
+        ScheduleAdvance once = ScheduleAdvance.newBuilder()
+                .setSequence(1)
+                .setDueNanos(nowNanos)
+                .setFires(true)
+                .build();
+        List<Message> fired = List.of(withHeader("s.b", "Nats-Scheduler: s.a\r\nNats-Schedule-Next: purge"));
+
+        assertThat(errorOf(StreamCommands.advance(
+                        id, List.of(once.toBuilder().setNextNanos(SECOND).build()), fired)))
+                .isEqualTo("ACCOUNT_RESOURCES_EXCEEDED");
+        assertThat(errorOf(StreamCommands.advance(id, List.of(once), fired))).isEmpty();
+        assertThat(stream().content().first()).isEqualTo(2);
     }
 
     @Test

@@ -17,6 +17,7 @@ public final class JetStreamCheckers {
             new Redeliveries(),
             new OrderedConsumers(),
             new Watches(),
+            new TimedMessages(),
             new Linearizability(),
             new NoResponders(),
             new Progress(),

@@ -60,6 +60,9 @@ public final class JetStreamWorkload {
     private static final List<String> BRIDGE_CYCLE =
             List.of(BridgePlan.CHANNEL, BridgePlan.VIEW, BridgePlan.CHANNEL, BridgePlan.BESIDE_VIEW);
 
+    /** After this many requests, one more publishes to each of the {@link TimedStreams}. */
+    private static final int TIMED_EVERY = 10;
+
     private final ClientPlan plan;
     private final AtomicBoolean stopped;
     private final Recorder recorder;
@@ -73,6 +76,7 @@ public final class JetStreamWorkload {
 
     private final Connection connection;
     private final Map<String, StreamPublisher> publishers = new HashMap<>();
+    private final List<StreamPublisher> timed;
     private final KeyValueClient keyValue;
     private final List<KeyValueClient> pinned = new CopyOnWriteArrayList<>();
     private final List<DurableReader> readers = new ArrayList<>();
@@ -116,6 +120,9 @@ public final class JetStreamWorkload {
             int writer = BridgePlan.jetStreamWriter(plan.number(), channel);
             publishers.put(channel, new StreamPublisher(jetStream, channel, writer, recorder));
         }
+        timed = untilSuccess(() -> TimedStreams.create(connection.jetStreamManagement(options))).stream()
+                .map(stream -> new StreamPublisher(jetStream, stream, plan.number(), recorder))
+                .toList();
         orderedReaders = Stream.concat(OrderedPlan.OF_LOG.stream(), OrderedPlan.OF_BRIDGE.stream())
                 .filter(consumer -> consumer.process() == plan.number())
                 .map(consumer -> new OrderedReader(consumer, recorder))
@@ -201,6 +208,9 @@ public final class JetStreamWorkload {
                 String channel = BRIDGE_CYCLE.get(i / BRIDGE_EVERY % BRIDGE_CYCLE.size());
                 threads.execute(publisherOf(channel)::publishWithoutId);
             }
+            if (i % TIMED_EVERY == 0) {
+                timed.forEach(publisher -> threads.execute(publisher::publishWithTimer));
+            }
             pacer.awaitNext();
         }
     }
@@ -263,7 +273,7 @@ public final class JetStreamWorkload {
                     return false;
                 }
             }
-            return true;
+            return timed.isEmpty() || TimedStreams.haveAllFired(connection.jetStreamManagement(options));
         } catch (IOException | JetStreamApiException e) {
             log.debug("no information about a consumer", e);
             return false;

@@ -48,6 +48,12 @@ final class StreamPublisher {
         return publish(counter.incrementAndGet(), new Headers());
     }
 
+    /** For one of the {@link TimedStreams}. */
+    void publishWithTimer() {
+        long number = counter.incrementAndGet();
+        publish(Streams.subjectOf(channel, writer) + "." + number, number, TimedStreams.headersOf(channel));
+    }
+
     void publishWithId() {
         publishWithId(counter.incrementAndGet());
     }
@@ -80,13 +86,17 @@ final class StreamPublisher {
     }
 
     private long publish(long number, Headers headers) {
+        return publish(Streams.subjectOf(channel, writer), number, headers);
+    }
+
+    private long publish(String subject, long number, Headers headers) {
         byte[] payload = new MessageStamp(writer, number, channel)
                 .toPayload(number % LARGE_EVERY == 0 ? LARGE_BYTES : SMALL_BYTES);
         Recorder.Request request = recorder.invoke(
                 Action.STREAM_PUBLISH,
                 event -> event.on(channel, "writer-" + writer).message(writer, number));
         try {
-            PublishAck ack = jetStream.publish(Streams.subjectOf(channel, writer), headers, payload);
+            PublishAck ack = jetStream.publish(subject, headers, payload);
             request.append(
                     Phase.OK,
                     event -> event.atSequence(ack.getSeqno()).withNote(ack.isDuplicate() ? Event.DUPLICATE : ""));

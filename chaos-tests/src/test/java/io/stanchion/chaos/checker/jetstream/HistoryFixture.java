@@ -15,6 +15,7 @@ import io.stanchion.chaos.workload.ClientPlan;
 import io.stanchion.chaos.workload.Limits;
 import io.stanchion.chaos.workload.MessageStamp;
 import io.stanchion.chaos.workload.jetstream.Streams;
+import io.stanchion.chaos.workload.jetstream.TimedStreams;
 import io.stanchion.raftsm.model.row.Digest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +34,8 @@ final class HistoryFixture {
     final List<StoredMessage> logOfA = new ArrayList<>();
     final List<StoredMessage> logOfB = new ArrayList<>();
     final List<StoredMessage> jobsOfB = new ArrayList<>();
+    final List<StoredMessage> scheduled = new ArrayList<>();
+    final List<StoredMessage> expiring = new ArrayList<>();
     Guarantee guarantee = Guarantee.SHORT;
     private long operations;
 
@@ -141,9 +144,21 @@ final class HistoryFixture {
                 Duration.ofSeconds(10));
     }
 
-    private static NodeStore node(String id, List<StoredMessage> log, List<StoredMessage> jobs) {
+    private NodeStore node(String id, List<StoredMessage> log, List<StoredMessage> jobs) {
         return new NodeStore(
-                id, Map.of(), Map.of(Streams.LOG, stream(log), Streams.JOBS, stream(jobs)), List.of(), DIGEST);
+                id,
+                Map.of(),
+                Map.of(
+                        Streams.LOG,
+                        stream(log),
+                        Streams.JOBS,
+                        stream(jobs),
+                        TimedStreams.SCHEDULED,
+                        stream(scheduled),
+                        TimedStreams.EXPIRING,
+                        stream(expiring)),
+                List.of(),
+                DIGEST);
     }
 
     private static NodeStore.StoredChannel stream(List<StoredMessage> messages) {

@@ -70,7 +70,8 @@ public final class RequestInfoHeader {
         return headers.toString();
     }
 
-    private static Message withHeaders(Message request, String block) {
+    /** A copy with another header block, which has one character for each byte. The caller must release its content. */
+    public static Message withHeaders(Message request, String block) {
         byte[] headers = block.getBytes(StandardCharsets.ISO_8859_1);
         return new Message(
                 request.subject(), request.reply(), headers.length, content(headers, request), null, request.sender());

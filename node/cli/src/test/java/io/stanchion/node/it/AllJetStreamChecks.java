@@ -30,4 +30,7 @@ abstract class AllJetStreamChecks {
 
     @Nested
     class Timers extends JetStreamTimersIT {}
+
+    @Nested
+    class MessageTimers extends JetStreamMessageTimersIT {}
 }

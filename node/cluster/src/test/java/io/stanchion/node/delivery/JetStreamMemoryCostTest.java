@@ -68,7 +68,8 @@ final class JetStreamMemoryCostTest {
             () -> false,
             ClusterInfo::getDefaultInstance,
             JetStreamChannelView.NONE,
-            resources));
+            resources,
+            () -> true));
     private Store store;
     private MachineState state;
     private long index;

@@ -90,7 +90,8 @@ public final class JetStreamNode implements AutoCloseable {
                 configured::hasStrictPermissions,
                 group::describe,
                 exposedIn(account.name()),
-                resources));
+                resources,
+                () -> parts.machine().featureLevel() >= FeatureLevel.NATS_2_15));
     }
 
     /** @param account its name in JetStream, also for the home account of NATS Streaming */

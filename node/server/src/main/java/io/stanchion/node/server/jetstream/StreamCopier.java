@@ -13,6 +13,7 @@ import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.model.CopyStep;
+import io.stanchion.raftsm.model.ScheduleStep;
 import io.stanchion.raftsm.store.StreamDescriptor;
 import io.stanchion.thread.ThreadOwner;
 import io.stanchion.thread.Threads;
@@ -25,11 +26,12 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies messages to mirrors and to streams with sources while this node leads. It keeps no position: each step is planned from the applied
+ * Copies messages to mirrors, to streams with sources and from schedules while this node leads. It keeps no position: each step is planned from the applied
  * state, and a stream has one step at a time in the log. Accounts take turns. Thread-safe; the steps run on the thread {@code jetstream-copy}.
  */
 final class StreamCopier implements AutoCloseable {
@@ -129,7 +131,10 @@ final class StreamCopier implements AutoCloseable {
                 if (!CorruptDataException.reasonIn(e).isEmpty()) {
                     parts.onLeaderFault().accept("a stream cannot be copied", e);
                 } else if (isLeading) {
-                    log.warn("a step of a mirror or a source has failed and is repeated, stream ID {}", id, e);
+                    log.warn(
+                            "a step of a mirror, a source or a schedule has failed and is repeated, stream ID {}",
+                            id,
+                            e);
                 }
                 continueIn(RETRY_MILLIS_MAX);
             }
@@ -137,6 +142,11 @@ final class StreamCopier implements AutoCloseable {
 
         private void plan() {
             active.put(id, false);
+            ScheduleStep schedules = isLeading ? parts.machine().streams().nextSchedules(id) : null;
+            if (schedules != null) { // a stream with schedules has no origins
+                advance(schedules);
+                return;
+            }
             CopyStep step = isLeading ? parts.machine().streams().nextCopy(id) : null;
             if (step == null && active.remove(id, false)) {
                 endTurn.run();
@@ -147,12 +157,25 @@ final class StreamCopier implements AutoCloseable {
             } else {
                 CopyCommandBuilder batch = new CopyCommandBuilder(step);
                 batch.read(parts.machine().messages());
-                LargeMessageReference large = batch.large();
-                if (large == null) {
-                    propose(batch.command().build(), () -> continueIn(0));
-                } else {
-                    upload(large, LargeMessageUpload.of(large.dataBytes()), 0, batch.command());
-                }
+                submit(batch.command(), batch.large());
+            }
+        }
+
+        private void advance(ScheduleStep step) {
+            if (parts.log().publishRefusal() != Refusal.Code.NONE) {
+                retry();
+                return;
+            }
+            ScheduleCommandBuilder batch = new ScheduleCommandBuilder(
+                    step, parts.machine().streams(), parts.machine().messages());
+            submit(batch.build(), batch.large());
+        }
+
+        private void submit(CommandProto.Builder command, @Nullable LargeMessageReference large) {
+            if (large == null) {
+                propose(command.build(), () -> continueIn(0));
+            } else {
+                upload(large, LargeMessageUpload.of(large.dataBytes()), 0, command);
             }
         }
 

@@ -1,0 +1,144 @@
+package io.stanchion.gateway.jetstream;
+
+import static io.stanchion.gateway.jetstream.ApiException.refuseIf;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.RequestInfoHeader;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.TimerHeaders;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.PublishConditions.Rollup;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the TTL and the schedule of the messages for one configuration of a stream, and completes their headers. Immutable. */
+final class TimerHeaderValidator {
+    private final StreamConfig config;
+    private final ChannelAuthorizer channelAccess;
+
+    /** Only needed for schedules. */
+    private final SubjectFilter subjects;
+
+    TimerHeaderValidator(StreamConfig config, ChannelAuthorizer channelAccess) {
+        this.config = config;
+        this.channelAccess = channelAccess;
+        subjects = config.getAllowMsgSchedules() ? SubjectFilter.of(config.getSubjectsList()) : SubjectFilter.ALL;
+    }
+
+    /** Returns a copy with a raised TTL, or with the roll-up that a schedule implies; null if neither is needed. Its content must be released. */
+    @Nullable
+    Message tryComplete(Message message) {
+        boolean mayChange = config.getAllowMsgSchedules() || config.getSubjectDeleteMarkerTtlNanos() > 0;
+        if (!mayChange || message.headerBytes() > NatsHeaderCursor.BYTES_MAX) {
+            return null;
+        }
+        TimerHeaders headers = headersOf(message);
+        List<String> replaced = new ArrayList<>();
+        List<ByteString> added = new ArrayList<>();
+        if (isSchedule(headers) && headers.value(TimerHeaders.ROLLUP).isEmpty()) {
+            replaced.add(TimerHeaders.ROLLUP + ":");
+            added.add(TimerHeaders.line(TimerHeaders.ROLLUP, TimerHeaders.ROLLUP_SUBJECT));
+        }
+        long ttl = headers.ttlSecondsIn(config);
+        if (ttl != headers.ttlSeconds(TimerHeaders.TTL)) {
+            replaced.add(TimerHeaders.TTL + ":");
+            added.add(TimerHeaders.line(TimerHeaders.TTL, Long.toString(ttl)));
+        }
+        return added.isEmpty()
+                ? null
+                : RequestInfoHeader.withHeaders(
+                        message, headers.replace(replaced, added).toString(StandardCharsets.ISO_8859_1));
+    }
+
+    private static TimerHeaders headersOf(Message message) {
+        ByteBuf content = message.content();
+        return new TimerHeaders(UnsafeByteOperations.unsafeWrap(
+                ByteBufUtil.getBytes(content, content.readerIndex(), message.headerBytes())));
+    }
+
+    private static boolean isSchedule(TimerHeaders headers) {
+        return !headers.value(TimerHeaders.SCHEDULE).isEmpty();
+    }
+
+    /**
+     * Checks a completed message, and adds to its conditions what apply must check.
+     *
+     * @param stored the subject of the message after the transform of the stream
+     */
+    void check(Message message, Subject stored, PublishConditions.Builder conditions) throws ApiException {
+        TimerHeaders headers = headersOf(message);
+        ByteString subject = UnsafeByteOperations.unsafeWrap(stored.array());
+        Permissions user = Objects.requireNonNull(message.sender()).permissions();
+        conditions.clearTimers(); // only a stream that allows timers implies the feature level of this field
+        long ttl = headers.ttlSeconds(TimerHeaders.TTL);
+        if (ttl != 0) {
+            requireTtl(conditions);
+            refuseIf(ttl == TimerHeaders.INVALID, JetStreamError.MESSAGE_TTL_INVALID);
+        }
+        if (isSchedule(headers)) {
+            requireSchedules(conditions);
+            checkSchedule(new MessageSchedule(subject, headers), user, conditions);
+        }
+        checkCancellation(headers, subject, user, conditions);
+    }
+
+    private void checkSchedule(MessageSchedule schedule, Permissions user, PublishConditions.Builder conditions)
+            throws ApiException {
+        refuseIf(
+                schedule.firstNanos(TimerHeaders.nanosOf(Instant.now())) == 0, JetStreamError.SCHEDULE_PATTERN_INVALID);
+        if (schedule.hasTtl()) {
+            requireTtl(conditions);
+        }
+        refuseIf(!subjects.matches(schedule.target()), JetStreamError.SCHEDULE_TARGET_INVALID);
+        checkChannel(user, schedule.target());
+        if (!schedule.source().isEmpty()) {
+            refuseIf(!subjects.matches(schedule.source()), JetStreamError.SCHEDULE_SOURCE_INVALID);
+            checkChannel(user, schedule.source());
+        }
+        refuseIf(conditions.getRollup() != Rollup.SUBJECT, JetStreamError.SCHEDULE_ROLLUP_INVALID);
+    }
+
+    /** A client may use the headers of a produced message only to delete a schedule. */
+    private void checkCancellation(
+            TimerHeaders headers, ByteString subject, Permissions user, PublishConditions.Builder conditions)
+            throws ApiException {
+        ByteString scheduler = headers.value(TimerHeaders.SCHEDULER);
+        String next = headers.text(TimerHeaders.SCHEDULE_NEXT);
+        if (!scheduler.isEmpty() || !next.isEmpty()) {
+            refuseIf(
+                    !next.equals(TimerHeaders.PURGE)
+                            || !MessageSchedule.isStorable(scheduler)
+                            || scheduler.equals(subject),
+                    JetStreamError.SCHEDULER_INVALID);
+            requireSchedules(conditions);
+            checkChannel(user, scheduler);
+            conditions.getTimersBuilder().setCancelledSchedule(scheduler);
+        }
+    }
+
+    private void checkChannel(Permissions user, ByteString subject) throws ApiException {
+        refuseIf(!channelAccess.mayNameInSchedule(user, subject.toStringUtf8()), JetStreamError.CHANNEL_NOT_PERMITTED);
+    }
+
+    private void requireTtl(PublishConditions.Builder conditions) throws ApiException {
+        refuseIf(!config.getAllowMsgTtl(), JetStreamError.MESSAGE_TTL_DISABLED);
+        conditions.getTimersBuilder().setNeedsTtl(true);
+    }
+
+    private void requireSchedules(PublishConditions.Builder conditions) throws ApiException {
+        refuseIf(!config.getAllowMsgSchedules(), JetStreamError.SCHEDULES_DISABLED);
+        conditions.getTimersBuilder().setNeedsSchedules(true);
+    }
+}
