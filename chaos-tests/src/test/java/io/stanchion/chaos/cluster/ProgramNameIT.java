@@ -91,7 +91,7 @@ class ProgramNameIT {
                 .containsSubsequence(
                         "[INF] STREAM: Starting nats-streaming-server[orders] version 0.1.0",
                         "[INF] Starting nats-server",
-                        "[INF]   Version:  2.10.29",
+                        "[INF]   Version:  2.15.3",
                         "[INF] STREAM: Recovering the state...",
                         "[INF] STREAM: No recovered state",
                         "[INF] STREAM: Message store is MEMORY",
@@ -359,7 +359,7 @@ class ProgramNameIT {
 
         Started version = start(REFERENCE, "-v");
         assertThat(version.status()).isZero();
-        assertThat(version.out()).hasContent("nats-streaming-server version 0.1.0, nats-server: v2.10.29");
+        assertThat(version.out()).hasContent("nats-streaming-server version 0.1.0, nats-server: v2.15.3");
 
         Path config = Files.writeString(directory.resolve("fine.conf"), "port: 4222");
         Started checked = start(REFERENCE, "-c", config.toString(), "-t");

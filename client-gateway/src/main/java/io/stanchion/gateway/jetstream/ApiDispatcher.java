@@ -140,8 +140,14 @@ final class ApiDispatcher {
             case CONSUMER_NAMES, CONSUMER_LIST -> ListApi.consumers(call);
             case CONSUMER_DELETE -> ConsumerApi.delete(call);
             case STREAM_SNAPSHOT, STREAM_RESTORE -> throw new ApiException(JetStreamError.NOT_SUPPORTED_IN_CLUSTER);
-            case STREAM_PEER_REMOVE, META_STEP_DOWN, SERVER_REMOVE ->
-                throw new ApiException(JetStreamError.CLUSTER_REQUIRED);
+            case STREAM_PEER_REMOVE,
+                    STREAM_PEER_EVACUATE,
+                    STREAM_CANCEL_MOVE,
+                    CONSUMER_PEER_REMOVE,
+                    CONSUMER_PEER_EVACUATE,
+                    SERVER_EVACUATE,
+                    META_STEP_DOWN,
+                    SERVER_REMOVE -> throw new ApiException(JetStreamError.CLUSTER_REQUIRED);
             case CONSUMER_PAUSE, CONSUMER_UNPIN, CONSUMER_RESET ->
                 throw new ApiException(
                         JetStreamError.NOT_SUPPORTED, call.endpoint().path());

@@ -22,7 +22,7 @@ final class ClusterApi {
         call.query(Query.newBuilder().setAccountInfo(AccountQuery.getDefaultInstance()), reply -> {
             ApiCounters counters = context.counters();
             long others = counters.requests() - 1; // nats-server counts a request when it has answered it
-            AccountInfoJson.Api api = new AccountInfoJson.Api(NatsHeaderCursor.API_LEVEL, others, counters.errors());
+            AccountInfoJson.Api api = new AccountInfoJson.Api(call.apiLevel().number(), others, counters.errors());
             call.respond(AccountInfoJson.of(reply.getAccount(), limitsOf(context.service()), context.domain(), api));
         });
     }

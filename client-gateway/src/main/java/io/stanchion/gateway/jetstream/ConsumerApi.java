@@ -128,7 +128,7 @@ final class ConsumerApi {
     private static void respondWithInfo(ApiCall call, ConsumerQuery.Builder query) {
         call.query(
                 Query.newBuilder().setConsumerInfo(query),
-                reply -> call.respond(ConsumerInfoJson.of(reply.getConsumers(0), reply.getCluster())));
+                reply -> call.respond(ConsumerInfoJson.of(reply.getConsumers(0), reply.getCluster(), call.apiLevel())));
     }
 
     static void delete(ApiCall call) throws ApiException {

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.jetstream;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.ConsumerInfo;
 import io.stanchion.proto.jetstream.SequenceInfo;
@@ -32,12 +33,12 @@ public record ConsumerInfoJson(
     }
 
     /** As in nats-server, a single node reports no cluster. */
-    public static ConsumerInfoJson of(ConsumerInfo info, ClusterInfo cluster) {
+    public static ConsumerInfoJson of(ConsumerInfo info, ClusterInfo cluster, ApiLevel level) {
         return new ConsumerInfoJson(
                 info.getStream(),
                 info.getName(),
                 JsonTimes.format(info.getCreatedNanos()),
-                ConsumerConfigJson.of(info.getConfig()),
+                ConsumerConfigJson.of(VersionMetadata.addTo(info.getConfig(), level)),
                 Sequences.of(info.getDelivered()),
                 Sequences.of(info.getAckFloor()),
                 info.getNumAckPending(),

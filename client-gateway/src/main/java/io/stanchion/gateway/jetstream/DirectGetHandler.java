@@ -39,7 +39,7 @@ final class DirectGetHandler {
         if (replyTo == null) {
             return;
         }
-        if (NatsHeaderCursor.requireLaterApi(request)) {
+        if (NatsHeaderCursor.requireLaterApi(request, context.apiLevel())) {
             responses.sendStatus(replyTo, ApiResponseSender.API_LEVEL_REQUIRED);
             return;
         }

@@ -9,6 +9,7 @@ import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.PrefetchedDeliveries;
 import io.stanchion.gateway.service.StreamLog;
+import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.command.JetStreamSettings;
@@ -44,6 +45,10 @@ public record JetStreamContext(
 
     PublisherIds publishers() {
         return resources.publishers(account);
+    }
+
+    ApiLevel apiLevel() {
+        return ApiLevel.of(isUpgraded.getAsBoolean());
     }
 
     ChannelAuthorizer channelAccess() {

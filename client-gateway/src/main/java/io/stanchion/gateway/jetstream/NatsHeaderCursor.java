@@ -5,13 +5,11 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.wire.ApiLevel;
 import java.nio.charset.StandardCharsets;
 
 /** Steps through the headers of a message whose names begin with {@code Nats-}. As in nats-server, names are case-sensitive. Not thread-safe. */
 public final class NatsHeaderCursor {
-    /** The level of the JetStream API: that of nats-server 2.10. */
-    static final int API_LEVEL = 0;
-
     public static final int BYTES_MAX = 65_535;
 
     private static final String LINE_START = "\r\nNats-";
@@ -35,14 +33,15 @@ public final class NatsHeaderCursor {
     }
 
     /** Whether the request asks for an API level that this server does not have. */
-    static boolean requireLaterApi(Message request) {
+    static boolean requireLaterApi(Message request, ApiLevel level) {
         if (request.headerBytes() == 0) {
             return false;
         }
         NatsHeaderCursor headers = new NatsHeaderCursor(request);
         while (headers.next()) {
-            if (headers.name().equals("Required-Api-Level")) {
-                return parseNumber(headers.text()) != API_LEVEL;
+            if (headers.name().equals("Required-Api-Level") && !headers.value().isEmpty()) {
+                long required = parseNumber(headers.text());
+                return required < 0 || required > level.number();
             }
         }
         return false;

@@ -42,7 +42,7 @@ final class PullRequestHandler {
         }
         if (dot < 0 || dot != path.lastIndexOf('.')) {
             responses.sendNoResponders(inbox, request.subject());
-        } else if (NatsHeaderCursor.requireLaterApi(request)) {
+        } else if (NatsHeaderCursor.requireLaterApi(request, context.apiLevel())) {
             responses.sendStatus(inbox, ApiResponseSender.API_LEVEL_REQUIRED);
         } else {
             pull(

@@ -6,7 +6,7 @@ import io.stanchion.proto.jetstream.ReplicaInfo;
 import java.util.List;
 
 /** The Raft group, in the information about a stream or a consumer. */
-public record RaftGroupInfoJson(String name, String leader, List<Replica> replicas) {
+public record RaftGroupInfoJson(String name, String leader, String leaderSince, List<Replica> replicas) {
     public record Replica(
             @JsonInclude String name,
             @JsonInclude boolean current,
@@ -29,6 +29,7 @@ public record RaftGroupInfoJson(String name, String leader, List<Replica> replic
         return new RaftGroupInfoJson(
                 cluster.getName(),
                 cluster.getLeader(),
+                cluster.getLeaderSinceNanos() == 0 ? "" : JsonTimes.format(cluster.getLeaderSinceNanos()),
                 cluster.getReplicasList().stream().map(Replica::of).toList());
     }
 }

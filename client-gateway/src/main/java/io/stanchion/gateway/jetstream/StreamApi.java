@@ -98,7 +98,8 @@ final class StreamApi {
         return StreamInfoJson.of(
                 info,
                 cluster.getReplicasCount() == 0 ? null : cluster,
-                call.context().domain());
+                call.context().domain(),
+                call.apiLevel());
     }
 
     /** The reply of the log does not say how far the origins are copied. */
@@ -123,7 +124,7 @@ final class StreamApi {
                             query.getOffset(),
                             query.getLimit(),
                             info.getState().getSubjectsCount()),
-                    StreamInfoJson.of(info, reply.getCluster(), call.context().domain()));
+                    StreamInfoJson.of(info, reply.getCluster(), call.context().domain(), call.apiLevel()));
         });
     }
 }

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.jetstream;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.SourceInfo;
 import io.stanchion.proto.jetstream.StreamInfo;
@@ -73,9 +74,9 @@ public record StreamInfoJson(
         }
     }
 
-    public static StreamInfoJson of(StreamInfo info, @Nullable ClusterInfo cluster, String domain) {
+    public static StreamInfoJson of(StreamInfo info, @Nullable ClusterInfo cluster, String domain, ApiLevel level) {
         return new StreamInfoJson(
-                StreamConfigJson.of(info.getConfig()),
+                StreamConfigJson.of(VersionMetadata.addTo(info.getConfig(), level)),
                 JsonTimes.format(info.getCreatedNanos()),
                 State.of(info.getState()),
                 domain,

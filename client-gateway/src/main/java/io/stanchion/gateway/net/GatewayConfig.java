@@ -4,6 +4,7 @@ import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.gateway.wire.ApiLevel;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +47,7 @@ public record GatewayConfig(
                 "",
                 "",
                 "",
-                "2.10.29",
+                ApiLevel.LATEST.version(),
                 0,
                 CONNECTIONS_MAX,
                 0,

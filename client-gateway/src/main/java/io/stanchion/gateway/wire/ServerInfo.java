@@ -49,19 +49,23 @@ public record ServerInfo(
     public record BoundAccount(String account, boolean system) {}
 
     public ServerInfo withConnectUrls(List<String> urls) {
-        return with(List.copyOf(urls), lameDuck);
+        return with(version, List.copyOf(urls), lameDuck);
+    }
+
+    public ServerInfo withVersion(String announced) {
+        return with(announced, connectUrls, lameDuck);
     }
 
     /** A copy for a server that is about to stop. */
     public ServerInfo asLameDuck() {
-        return with(connectUrls, true);
+        return with(version, connectUrls, true);
     }
 
-    private ServerInfo with(List<String> urls, boolean isLameDuck) {
+    private ServerInfo with(String announced, List<String> urls, boolean isLameDuck) {
         return new ServerInfo(
                 serverId,
                 serverName,
-                version,
+                announced,
                 host,
                 port,
                 payloadMaxBytes,
@@ -114,6 +118,9 @@ public record ServerInfo(
         json.writeStringField("host", host);
         json.writeNumberField("port", port);
         json.writeBooleanField("headers", true);
+        if (version.equals(ApiLevel.LATEST.version())) {
+            json.writeNumberField("api_lvl", ApiLevel.LATEST.number());
+        }
         if (jetStreamDomain != null) {
             json.writeBooleanField("jetstream", true);
             Json.writeIfSet(json, "domain", jetStreamDomain);

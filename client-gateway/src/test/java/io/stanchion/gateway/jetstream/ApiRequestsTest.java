@@ -46,11 +46,24 @@ class ApiRequestsTest {
                                 + "'retention':'limits','max_consumers':-1,'max_msgs':-1,'max_bytes':-1,'max_age':0,'max_msgs_per_subject':-1,"
                                 + "'max_msg_size':-1,'discard':'old','storage':'file','num_replicas':1,'duplicate_window':120000000000,"
                                 + "'compression':'none','allow_direct':false,'mirror_direct':false,'sealed':false,'deny_delete':false,"
-                                + "'deny_purge':false,'allow_rollup_hdrs':false,'allow_msg_ttl':false,'consumer_limits':{},'metadata':{'a':'1','b':''}},"
+                                + "'deny_purge':false,'allow_rollup_hdrs':false,'allow_msg_ttl':false,'consumer_limits':{},'metadata':{'a':'1','b':'',"
+                                + "'_nats.level':'5','_nats.req.level':'0','_nats.ver':'2.15.3'}},"
                                 + "'created':'1970-01-01T00:00:01.500Z','state':{'messages':0,'bytes':0,'first_seq':0,"
                                 + "'first_ts':'0001-01-01T00:00:00Z','last_seq':0,'last_ts':'0001-01-01T00:00:00Z','consumer_count':0},"
                                 + "'domain':'hub','ts':'','did_create':true}");
         assertThat(js.resources.takenBytes()).isZero();
+    }
+
+    @Test
+    void shouldHaveApiLevelZeroDuringAnUpgrade() {
+        js.isUpgraded = false;
+        js.send(ROOT, "$JS.API.INFO", INBOX, "Nats-Required-Api-Level: 1", "");
+        assertThat(js.answer()).contains("10185");
+
+        js.ask("$JS.API.STREAM.CREATE.S", "{'name':'S'}");
+        js.applied(StreamReply.newBuilder());
+        js.replied(LeaderReply.newBuilder());
+        assertThat(js.answer()).contains("did_create").doesNotContain("_nats.");
     }
 
     @Test
@@ -136,7 +149,7 @@ class ApiRequestsTest {
 
     @Test
     void shouldRefuseARequestForALaterApiLevel() {
-        js.send(ROOT, "$JS.API.INFO", INBOX, "Nats-Required-Api-Level: 1", "");
+        js.send(ROOT, "$JS.API.INFO", INBOX, "Nats-Required-Api-Level: 6", "");
 
         assertThat(js.answer()).contains("'code':412,'err_code':10185");
     }

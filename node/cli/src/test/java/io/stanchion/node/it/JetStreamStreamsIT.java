@@ -263,4 +263,16 @@ class JetStreamStreamsIT {
         assertThat(bare.headerBlock()).isEmpty();
         assertThat(bare.body()).isEqualTo("1");
     }
+
+    @JetStreamCheck
+    void shouldAnnounceItsApiLevel(JetStreamClient js) throws IOException, InterruptedException {
+        String version = js.library().getServerInfo().getVersion();
+        assertThat(version).startsWith("2.15.");
+        js.request("$JS.API.INFO", "", "Nats-Required-Api-Level: 5").json().has("'api':{'level':5}");
+        js.request("$JS.API.INFO", "", "Nats-Required-Api-Level: 6").json().fails(412, 10185);
+        String metadata = "'config':{'metadata':{'_nats.ver':'" + version + "','_nats.level':'5','_nats.req.level':";
+        js.createStream("'allow_msg_ttl':true").has(metadata + "'1'}}");
+        js.updateStream("'allow_msg_ttl':true,'allow_msg_schedules':true").has(metadata + "'2'}}");
+        js.createConsumer().has(metadata + "'0'}}");
+    }
 }

@@ -10,6 +10,6 @@ class ProgramNameTest {
     void shouldBeStanchionUnlessItIsStartedUnderTheOldName() {
         assertThat(ProgramName.of("stanchion").versions()).startsWith("Stanchion version " + ProgramName.VERSION + ",");
         assertThat(ProgramName.of("nats-streaming-server").versions())
-                .isEqualTo("nats-streaming-server version " + ProgramName.VERSION + ", nats-server: v2.10.29");
+                .isEqualTo("nats-streaming-server version " + ProgramName.VERSION + ", nats-server: v2.15.3");
     }
 }

@@ -2,6 +2,7 @@ package io.stanchion.node.admin;
 
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.MessageCounters;
+import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.AccountUsage;
 import io.stanchion.proto.jetstream.ClusterInfo;
@@ -24,6 +25,9 @@ public interface JetStreamView {
 
     /** The domain in the configuration of this node; empty for none. Does not block. */
     String domain();
+
+    /** What the cluster offers to clients. Does not block. */
+    ApiLevel apiLevel();
 
     /** The limits in force. They come from the leader. */
     JetStreamLimits limits();

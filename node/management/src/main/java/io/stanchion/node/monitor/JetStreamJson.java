@@ -52,7 +52,7 @@ final class JetStreamJson {
             long haAssets,
             Api api) {}
 
-    record Api(long total, long errors) {}
+    record Api(int level, long total, long errors) {}
 
     /** @param peer the node ID of the leader */
     record Meta(

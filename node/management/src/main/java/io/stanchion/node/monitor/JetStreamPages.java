@@ -166,7 +166,7 @@ public final class JetStreamPages {
                 unsigned(sum(usages, AccountUsage::getReservedStorage)),
                 accounts.size(),
                 node.peers().isEmpty() ? 0 : sum(usages, usage -> usage.getStreams() + (long) usage.getConsumers()),
-                new Api(requests.total(), requests.errors()));
+                new Api(view.apiLevel().number(), requests.total(), requests.errors()));
     }
 
     private static <T> long sum(List<T> items, ToLongFunction<T> value) {
@@ -237,12 +237,12 @@ public final class JetStreamPages {
                 unsigned(limits.getMaxStorage()),
                 0,
                 0,
-                new Api(requests.total(), requests.errors()));
+                new Api(view.apiLevel().number(), requests.total(), requests.errors()));
     }
 
     private JsonNode detail(
             StoredStream stream, List<StreamConsumerSnapshot> consumers, ClusterInfo cluster, Options options) {
-        ObjectNode info = ApiJson.tree(StreamInfoJson.of(stream.info(), cluster, ""));
+        ObjectNode info = ApiJson.tree(StreamInfoJson.of(stream.info(), cluster, "", view.apiLevel()));
         info.remove(options.config ? List.of("ts") : List.of("ts", "config"));
         ObjectNode detail = info.objectNode().put("name", stream.name()).setAll(info);
         boolean namesGroups = options.raft && !node.peers().isEmpty();
@@ -263,7 +263,7 @@ public final class JetStreamPages {
 
     /** A deliver subject is an inbox, which restricted users must not learn. */
     private JsonNode detail(StreamConsumerSnapshot consumer, ClusterInfo cluster, Options options) {
-        ObjectNode info = ApiJson.tree(ConsumerInfoJson.of(consumer.info(), cluster));
+        ObjectNode info = ApiJson.tree(ConsumerInfoJson.of(consumer.info(), cluster, view.apiLevel()));
         ObjectNode config = info.withObjectProperty("config");
         if (!options.config) {
             info.remove("config");

@@ -7,6 +7,7 @@ import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.MessageCounters;
+import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.node.calls.LeaderCallForwarder;
 import io.stanchion.node.calls.LeaderCallServer;
 import io.stanchion.node.config.JetStreamConfig;
@@ -52,6 +53,9 @@ public final class JetStreamNode implements AutoCloseable {
 
     /** The source of {@link #inForce}. Owned by the timer thread. */
     private ReplicatedSettings replicated = ReplicatedSettings.NONE;
+
+    /** Owned by the timer thread. */
+    private boolean isLatestAnnounced;
 
     private volatile ChannelExposure exposure = JetStreamLimits.OFF.exposure();
 
@@ -114,6 +118,7 @@ public final class JetStreamNode implements AutoCloseable {
 
     /** The services start later, when the replicated settings allow it. */
     public void start(ScheduledExecutorService timers) {
+        parts.gateway().announce(ApiLevel.DURING_UPGRADE);
         Account system = parts.accounts().system();
         var unusedListener = parts.accounts().listen(account -> {
             if (!account.equals(system)) { // it may import the API of a nats-server
@@ -126,6 +131,11 @@ public final class JetStreamNode implements AutoCloseable {
     private void poll() {
         offerSettings();
         ReplicatedSettings present = parts.machine().view().settings();
+        // After the settings are read, so that a new cluster never serves JetStream with the lower level.
+        if (!isLatestAnnounced && parts.machine().featureLevel() >= FeatureLevel.NATS_2_15) {
+            isLatestAnnounced = true;
+            parts.gateway().announce(ApiLevel.LATEST);
+        }
         if (present.equals(replicated)
                 || present.equals(ReplicatedSettings.NONE)) { // a replica has none while it installs a checkpoint
             return;
@@ -173,6 +183,7 @@ public final class JetStreamNode implements AutoCloseable {
     /** Called on the apply thread, before the term proposes its settings. */
     public void onLeaderReady(long term) {
         offerSettings();
+        group.onLeaderReady();
         queries.onLeaderReady();
         server.onLeaderReady(term);
         copier.onLeaderReady();

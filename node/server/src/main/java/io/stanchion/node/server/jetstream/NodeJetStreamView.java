@@ -2,6 +2,7 @@ package io.stanchion.node.server.jetstream;
 
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.MessageCounters;
+import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.node.admin.JetStreamView;
 import io.stanchion.node.admin.JetStreamView.ApiRequests;
 import io.stanchion.node.admin.StoredStream;
@@ -14,6 +15,7 @@ import io.stanchion.raftsm.model.FilterMatches;
 import io.stanchion.raftsm.model.WorkBudget;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
 import io.stanchion.raftsm.store.StreamDescriptor;
 import io.stanchion.raftsm.store.StreamReader;
@@ -36,6 +38,11 @@ public record NodeJetStreamView(
     @Override
     public String domain() {
         return node == null ? "" : node.domain();
+    }
+
+    @Override
+    public ApiLevel apiLevel() {
+        return ApiLevel.of(machine.featureLevel() >= FeatureLevel.NATS_2_15);
     }
 
     @Override

@@ -29,11 +29,18 @@ final class RaftGroupInfo {
     private final JetStreamParts parts;
     private final RaftNode raft;
 
+    /** When this node last became the leader. */
+    private volatile long leaderSinceNanos;
+
     /** @param clusterName empty for a single node */
     RaftGroupInfo(String clusterName, JetStreamParts parts) {
         this.clusterName = clusterName;
         this.parts = parts;
         this.raft = parts.raft();
+    }
+
+    void onLeaderReady() {
+        leaderSinceNanos = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
     }
 
     /** At least one. */
@@ -51,7 +58,8 @@ final class RaftGroupInfo {
                 info.addReplicas(describe(member.nodeId(), followers.get(member.nodeId())));
             }
         }
-        return info.build();
+        return info.setLeaderSinceNanos(leader.equals(raft.nodeId()) && nodeCount() > 1 ? leaderSinceNanos : 0)
+                .build();
     }
 
     private ReplicaInfo describe(String nodeId, @Nullable Candidate follower) {

@@ -1,0 +1,45 @@
+package io.stanchion.gateway.jetstream;
+
+import io.stanchion.gateway.wire.ApiLevel;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.MetadataEntry;
+import io.stanchion.proto.jetstream.StreamConfig;
+import java.util.List;
+
+/**
+ * Adds the metadata {@code _nats.*} to the configuration in a response: the version and the API level of the server, and the level that the
+ * configuration needs. They are never stored, so they do not make two configurations differ.
+ */
+final class VersionMetadata {
+    private VersionMetadata() {}
+
+    static StreamConfig addTo(StreamConfig config, ApiLevel level) {
+        return config.toBuilder()
+                .addAllMetadata(entries(level, requiredBy(config)))
+                .build();
+    }
+
+    static ConsumerConfig addTo(ConsumerConfig config, ApiLevel level) {
+        return config.toBuilder().addAllMetadata(entries(level, 0)).build();
+    }
+
+    private static int requiredBy(StreamConfig config) {
+        if (config.getAllowMsgSchedules()) {
+            return 2;
+        }
+        return config.getAllowMsgTtl() ? 1 : 0;
+    }
+
+    private static List<MetadataEntry> entries(ApiLevel level, int required) {
+        return level == ApiLevel.DURING_UPGRADE
+                ? List.of()
+                : List.of(
+                        entry("_nats.level", Integer.toString(level.number())),
+                        entry("_nats.req.level", Integer.toString(required)),
+                        entry("_nats.ver", level.version()));
+    }
+
+    private static MetadataEntry entry(String key, String value) {
+        return MetadataEntry.newBuilder().setKey(key).setValue(value).build();
+    }
+}
