@@ -144,7 +144,7 @@ public final class StreamRecordCursor {
         if (readFields(records.start(), end())) {
             return true;
         }
-        LargeMessageReference large = LargeMessageReference.tryParse(bytes.substring(records.start(), end()));
+        LargeMessageReference large = parseLarge();
         if (large == null || !readFields(end() - large.reply().size(), end())) {
             return false;
         }
@@ -224,6 +224,15 @@ public final class StreamRecordCursor {
     /** A slice of the run. */
     public ByteString headers() {
         return bytes.substring(headersStart, headersStart + headersBytes);
+    }
+
+    /** A slice of the run; empty for a large message. */
+    public ByteString inlineData() {
+        return parseLarge() != null ? ByteString.EMPTY : bytes.substring(dataStart, dataStart + dataBytes);
+    }
+
+    private @Nullable LargeMessageReference parseLarge() {
+        return LargeMessageReference.tryParse(bytes.substring(records.start(), end()));
     }
 
     public int headersBytes() {

@@ -31,6 +31,11 @@ public enum Action {
     STREAM_DELIVER,
     /** A JetStream ack. It is a request if it asks for an answer. */
     STREAM_ACK,
+    /** The PubAck of this and the next has the last sequence, and the number of messages as its note. */
+    ATOMIC_BATCH,
+    FAST_BATCH,
+    /** Adds 1 to a counter. The PubAck has the value as its note. */
+    INCREMENT,
     /** In this and the next three, the channel is a key, the message is its value, and the sequence is its revision. */
     KV_GET,
     KV_PUT,

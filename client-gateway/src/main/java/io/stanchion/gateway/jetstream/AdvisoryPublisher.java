@@ -39,6 +39,7 @@ final class AdvisoryPublisher {
             long streamSeq,
             long ackTime,
             long deliveries,
+            String batch,
             String reason,
             String leader,
             List<?> replicas,
@@ -55,6 +56,7 @@ final class AdvisoryPublisher {
             case STREAM_UPDATED -> Format.of("STREAM.UPDATED", "stream_action", "modify");
             case STREAM_DELETED -> Format.of("STREAM.DELETED", "stream_action", "delete");
             case STREAM_LEADER_ELECTED -> Format.of("STREAM.LEADER_ELECTED", "stream_leader_elected", "");
+            case BATCH_ABANDONED -> Format.of("STREAM.BATCH_ABANDONED", "stream_batch_abandoned", "");
             case CONSUMER_CREATED -> Format.of("CONSUMER.CREATED", "consumer_action", "create");
             case CONSUMER_DELETED -> Format.of("CONSUMER.DELETED", "consumer_action", "delete");
             case CONSUMER_LEADER_ELECTED -> Format.of("CONSUMER.LEADER_ELECTED", "consumer_leader_elected", "");
@@ -98,6 +100,7 @@ final class AdvisoryPublisher {
                         advisory.getStreamSeq(),
                         advisory.getAckNanos(),
                         advisory.getDeliveries(),
+                        advisory.getBatch(),
                         advisory.getReason(),
                         cluster.leader(),
                         cluster.replicas(),

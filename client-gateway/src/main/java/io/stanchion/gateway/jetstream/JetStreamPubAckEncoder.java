@@ -8,13 +8,14 @@ import java.util.Arrays;
 /** Encodes the PubAcks of one stream. Immutable. */
 final class JetStreamPubAckEncoder {
     private final String stream;
+    private final String domainField;
     private final byte[] head;
     private final byte[] storedTail;
     private final byte[] duplicateTail;
 
     /** @param domain empty for none */
     JetStreamPubAckEncoder(String stream, String domain) {
-        String domainField = domain.isEmpty() ? "" : ",\"domain\":" + Json.quote(domain);
+        this.domainField = domain.isEmpty() ? "" : ",\"domain\":" + Json.quote(domain);
         this.stream = "\"stream\":" + Json.quote(stream) + ",\"seq\":";
         this.head = bytes("{" + this.stream);
         this.storedTail = bytes(domainField + "}");
@@ -25,8 +26,27 @@ final class JetStreamPubAckEncoder {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    byte[] stored(long sequence) {
-        return encode(sequence, storedTail);
+    /** @param counterValue empty for none */
+    byte[] stored(long sequence, String counterValue) {
+        return encode(
+                sequence, counterValue.isEmpty() ? storedTail : bytes(domainField + valueField(counterValue) + "}"));
+    }
+
+    byte[] batchStored(long lastSequence, String counterValue, String batch, long count) {
+        return encode(lastSequence, batchTail(valueField(counterValue), batch, count));
+    }
+
+    /** For a batch of one message. */
+    byte[] batchDuplicate(long sequence, String batch) {
+        return encode(sequence, batchTail(",\"duplicate\":true", batch, 1));
+    }
+
+    private byte[] batchTail(String fields, String batch, long count) {
+        return bytes(domainField + fields + ",\"batch\":" + Json.quote(batch) + ",\"count\":" + count + "}");
+    }
+
+    private static String valueField(String counterValue) {
+        return counterValue.isEmpty() ? "" : ",\"val\":\"" + counterValue + "\"";
     }
 
     byte[] duplicate(long sequence) {

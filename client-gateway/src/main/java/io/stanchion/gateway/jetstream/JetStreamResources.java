@@ -18,6 +18,7 @@ public final class JetStreamResources implements AutoCloseable {
     static final ConcurrencyLimits THREADS = new ConcurrencyLimits(2, 1, 1);
 
     private final MemoryPlan plan;
+    private final PublishBatchLimits batchLimits;
     private final FairExecutor worker;
     private final ClientMemoryQuota memory;
     private final ApiCommandLimiter commands = new ApiCommandLimiter();
@@ -25,14 +26,16 @@ public final class JetStreamResources implements AutoCloseable {
     private final MessageCounters traffic = new MessageCounters();
     private final AtomicInteger delayedAckBatches = new AtomicInteger();
 
-    public JetStreamResources(MemoryPlan plan) {
+    public JetStreamResources(MemoryPlan plan, PublishBatchLimits batchLimits) {
         this(
                 new FairExecutor(Threads.numberedDaemons("jetstream-api"), THREADS),
                 plan,
-                plan.bytes(MemoryPool.JETSTREAM_REQUESTS));
+                plan.bytes(MemoryPool.JETSTREAM_REQUESTS),
+                batchLimits);
     }
 
-    JetStreamResources(FairExecutor worker, MemoryPlan plan, long memoryBytes) {
+    JetStreamResources(FairExecutor worker, MemoryPlan plan, long memoryBytes, PublishBatchLimits batchLimits) {
+        this.batchLimits = batchLimits;
         this.plan = plan;
         this.worker = worker;
         this.memory = ClientMemoryQuota.forQueuedItems(memoryBytes);
@@ -41,6 +44,10 @@ public final class JetStreamResources implements AutoCloseable {
     /** The tasks of a user run in order. The queue has no limit of its own, because each task holds a {@link #newCharge charge}. */
     void execute(String account, Object user, Runnable task) {
         worker.execute(account, user, task);
+    }
+
+    PublishBatchLimits batchLimits() {
+        return batchLimits;
     }
 
     MemoryPlan plan() {

@@ -55,6 +55,8 @@ public final class JetStreamService implements AutoCloseable {
                 refusals,
                 responses,
                 context.publishers(),
+                new AtomicBatches(context, advisories),
+                new FastBatches(context, responses),
                 context.resources().traffic(),
                 context.channelAccess(),
                 context.resources().plan());

@@ -17,15 +17,16 @@ import io.stanchion.proto.Varints;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.PublishProto;
 import io.stanchion.proto.stream.StreamCommand;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A message that waits for its PubAck. Tens of thousands may wait, so its bytes are released as soon as the record is written. Owned by the log,
- * one thread at a time.
+ * one thread at a time. The messages of batches are subclasses, which answer differently.
  */
-final class PendingStreamPublication implements StreamPublication, Runnable {
+class PendingStreamPublication implements StreamPublication, Runnable {
     private static final byte[] NOTHING = {};
 
     /** The tags and lengths of the conditions in the log entry, and their numbers. */
@@ -82,7 +83,7 @@ final class PendingStreamPublication implements StreamPublication, Runnable {
     }
 
     /** The only copy of the payload before the one into the log entry. */
-    private static byte[] recordOf(Message message, Subject subject, int dataBytes) {
+    static byte[] recordOf(Message message, Subject subject, int dataBytes) {
         ByteBuf content = message.content();
         int headerBytes = message.headerBytes();
         byte[] record = new byte[StreamRecordCursor.length(subject.length(), headerBytes, dataBytes)];
@@ -124,7 +125,7 @@ final class PendingStreamPublication implements StreamPublication, Runnable {
     }
 
     private int linkBytes() {
-        return recordBytes + overheadBytes + LinkRequestAdmission.REQUEST_BYTES;
+        return recordBytes() + overheadBytes + LinkRequestAdmission.REQUEST_BYTES;
     }
 
     @Override
@@ -135,6 +136,11 @@ final class PendingStreamPublication implements StreamPublication, Runnable {
     @Override
     public PublishConditions.@Nullable Builder conditions() {
         return conditions;
+    }
+
+    @Override
+    public @Nullable PublishProto atomicBatch() {
+        return null;
     }
 
     @Override
@@ -173,7 +179,7 @@ final class PendingStreamPublication implements StreamPublication, Runnable {
         releaseContent();
     }
 
-    private void releaseContent() {
+    final void releaseContent() {
         record = NOTHING;
         if (largeData != null) {
             largeData.release();
@@ -183,11 +189,31 @@ final class PendingStreamPublication implements StreamPublication, Runnable {
 
     @Override
     public void onStored(long sequence) {
+        onCounted(sequence, "");
+    }
+
+    @Override
+    public void onCounted(long sequence, String value) {
         stream.context().traffic().onStored(System.nanoTime() - arrivedNanos);
-        if (ackTo != null) {
-            stream.context().responses().send(ackTo, stream.acks().stored(sequence));
-        }
+        answerStored(sequence, value);
         end();
+    }
+
+    /** @param counterValue empty unless the stream has counters */
+    void answerStored(long sequence, String counterValue) {
+        if (ackTo != null) {
+            answer(stream.acks().stored(sequence, counterValue));
+        }
+    }
+
+    final void answer(byte[] pubAck) {
+        if (ackTo != null) {
+            stream.context().responses().send(ackTo, pubAck);
+        }
+    }
+
+    final @Nullable ReplyAddress ackTo() {
+        return ackTo;
     }
 
     @Override
@@ -236,7 +262,8 @@ final class PendingStreamPublication implements StreamPublication, Runnable {
         }
     }
 
-    private void end() {
+    /** Called once, after the outcome. */
+    void end() {
         if (link != null) {
             link.addPendingBytes(-linkBytes());
         }

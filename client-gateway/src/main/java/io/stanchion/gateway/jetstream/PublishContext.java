@@ -19,6 +19,8 @@ record PublishContext(
         FencedRefusalSender refusals,
         ApiResponseSender responses,
         PublisherIds publishers,
+        AtomicBatches atomicBatches,
+        FastBatches fastBatches,
         MessageCounters traffic,
         ChannelAuthorizer channelAccess,
         MemoryPlan memory) {}

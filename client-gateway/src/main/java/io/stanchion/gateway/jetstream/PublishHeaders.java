@@ -3,6 +3,7 @@ package io.stanchion.gateway.jetstream;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.TimerConditions;
 import java.util.Locale;
@@ -15,9 +16,9 @@ final class PublishHeaders {
     /**
      * Returns null if the headers ask for nothing.
      *
-     * @throws ApiException if they ask for what no stream allows
+     * @throws ApiException if they ask for what the stream does not allow
      */
-    static PublishConditions.@Nullable Builder read(Message message, String stream) throws ApiException {
+    static PublishConditions.@Nullable Builder read(Message message, StreamConfig stream) throws ApiException {
         ApiException.refuseIf(message.headerBytes() > NatsHeaderCursor.BYTES_MAX, JetStreamError.HEADERS_TOO_LARGE);
         PublishConditions.Builder conditions = PublishConditions.newBuilder();
         NatsHeaderCursor headers = new NatsHeaderCursor(message);
@@ -32,12 +33,14 @@ final class PublishHeaders {
     }
 
     /** Returns false if the header is no condition. */
-    private static boolean read(NatsHeaderCursor header, String stream, PublishConditions.Builder conditions)
+    private static boolean read(NatsHeaderCursor header, StreamConfig stream, PublishConditions.Builder conditions)
             throws ApiException {
         switch (header.name()) {
             case "Msg-Id" -> conditions.setMessageId(header.value());
             case "Expected-Stream" -> {
-                return conditions.setWrongStream(!header.text().equals(stream)).getWrongStream();
+                return conditions
+                        .setWrongStream(!header.text().equals(stream.getName()))
+                        .getWrongStream();
             }
             case "Expected-Last-Sequence" ->
                 conditions.setExpectedLastSequence(NatsHeaderCursor.parseNumber(header.text()));
@@ -51,8 +54,14 @@ final class PublishHeaders {
             case "Rollup" -> conditions.setRollup(rollupOf(header.text()));
             case "TTL", "Schedule", "Scheduler", "Schedule-Next" ->
                 conditions.setTimers(TimerConditions.getDefaultInstance()); // for TimerHeaderValidator
-            case "Batch-Id" -> throw new ApiException(JetStreamError.ATOMIC_PUBLISH_DISABLED);
-            case "Incr" -> throw new ApiException(JetStreamError.COUNTERS_DISABLED);
+            case "Batch-Id" -> {
+                ApiException.refuseIf(!stream.getAllowAtomic(), JetStreamError.ATOMIC_PUBLISH_DISABLED);
+                return false;
+            }
+            case "Incr" -> {
+                ApiException.refuseIf(!stream.getAllowMsgCounter(), JetStreamError.COUNTERS_DISABLED);
+                return false;
+            }
             default -> {
                 return false;
             }

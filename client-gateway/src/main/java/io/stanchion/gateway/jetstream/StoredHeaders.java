@@ -12,7 +12,7 @@ public final class StoredHeaders {
     private static final ByteString END_OF_HEADERS = ByteString.copyFromUtf8("\r\n\r\n");
 
     /** The headers that are only true in the stream that has stored them. */
-    private static final Pattern OF_ORIGIN = Pattern.compile("\r\nNats-(?:Stream-Source:|Expected-)[^\r\n]*");
+    private static final Pattern OF_ORIGIN = Pattern.compile("\r\nNats-(?:Stream-Source:|Expected-|Batch-)[^\r\n]*");
 
     private StoredHeaders() {}
 
@@ -45,6 +45,13 @@ public final class StoredHeaders {
                 .concat(ByteString.copyFromUtf8("Nats-Stream-Source: " + origin + " " + sequence + " "
                         + transform.getSrc() + " " + destination + " "))
                 .concat(subject)
+                .concat(END_OF_HEADERS);
+    }
+
+    /** Marks the last message of an atomic batch. */
+    static ByteString withCommit(ByteString stored) {
+        return withoutEnd(stored)
+                .concat(ByteString.copyFromUtf8("Nats-Batch-Commit: 1"))
                 .concat(END_OF_HEADERS);
     }
 

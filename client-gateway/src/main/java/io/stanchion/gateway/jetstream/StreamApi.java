@@ -54,8 +54,18 @@ final class StreamApi {
     }
 
     private static StreamConfig.Builder configOf(ApiCall call) throws ApiException {
-        return StreamTimerRules.available(
-                StreamConfigJson.read(call.body()), call.context().service());
+        StreamConfig.Builder config = StreamConfigJson.read(call.body());
+        JetStreamContext service = call.context().service();
+        if (config.getAllowAtomic() || config.getAllowBatched()) {
+            service.requireUpgraded(config.getAllowAtomic() ? "allow_atomic" : "allow_batched");
+        }
+        if (config.getAllowMsgCounter()) {
+            service.requireUpgraded("allow_msg_counter");
+        }
+        if (config.getPersistMode() != StreamConfig.PersistMode.DEFAULT) {
+            service.requireUpgraded("persist_mode");
+        }
+        return StreamTimerRules.available(config, service);
     }
 
     private static void checkChannels(ApiCall call, StreamConfig config) throws ApiException {

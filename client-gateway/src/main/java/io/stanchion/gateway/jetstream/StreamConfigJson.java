@@ -42,6 +42,10 @@ record StreamConfigJson(
         @JsonInclude boolean allowDirect,
         @JsonInclude boolean mirrorDirect,
         boolean discardNewPerSubject,
+        boolean allowMsgCounter,
+        boolean allowAtomic,
+        boolean allowBatched,
+        String persistMode,
         @JsonInclude boolean sealed,
         @JsonInclude boolean denyDelete,
         @JsonInclude boolean denyPurge,
@@ -53,14 +57,9 @@ record StreamConfigJson(
         Map<String, String> metadata) {
 
     /** The fields of later versions. */
-    record LaterFields(
-            boolean pedantic, boolean allowAtomic, boolean allowBatched, boolean allowMsgCounter, String persistMode) {
+    record LaterFields(boolean pedantic) {
         void refuse() throws ApiException {
             refuseIf(pedantic, NOT_SUPPORTED, "pedantic");
-            refuseIf(allowAtomic, NOT_SUPPORTED, "allow_atomic");
-            refuseIf(allowBatched, NOT_SUPPORTED, "allow_batched");
-            refuseIf(allowMsgCounter, NOT_SUPPORTED, "allow_msg_counter");
-            refuseIf(!persistMode.isEmpty() && !persistMode.equals("default"), NOT_SUPPORTED, "persist_mode");
         }
     }
 
@@ -173,6 +172,11 @@ record StreamConfigJson(
                 .setAllowDirect(allowDirect)
                 .setMirrorDirect(mirrorDirect)
                 .setDiscardNewPerSubject(discardNewPerSubject)
+                .setAllowMsgCounter(allowMsgCounter)
+                .setAllowAtomic(allowAtomic)
+                .setAllowBatched(allowBatched)
+                .setPersistMode(ConfigFieldConverter.constant(
+                        "persist_mode", persistMode, StreamConfig.PersistMode.values(), ""))
                 .setAllowMsgTtl(allowMsgTtl)
                 .setSubjectDeleteMarkerTtlNanos(subjectDeleteMarkerTtl)
                 .setAllowMsgSchedules(allowMsgSchedules)
@@ -237,6 +241,10 @@ record StreamConfigJson(
                 config.getAllowDirect(),
                 config.getMirrorDirect(),
                 config.getDiscardNewPerSubject(),
+                config.getAllowMsgCounter(),
+                config.getAllowAtomic(),
+                config.getAllowBatched(),
+                config.getPersistMode() == StreamConfig.PersistMode.ASYNC ? "async" : "",
                 config.getSealed(),
                 config.getDenyDelete(),
                 config.getDenyPurge(),

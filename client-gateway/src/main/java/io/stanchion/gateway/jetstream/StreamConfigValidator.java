@@ -100,6 +100,7 @@ final class StreamConfigValidator {
                 JetStreamFieldRules.bytes(config.getMetadataList()) > JetStreamFieldRules.METADATA_BYTES_MAX,
                 "stream metadata exceeds maximum size of " + JetStreamFieldRules.METADATA_BYTES_MAX + " bytes");
         completeLimits(config);
+        checkPublishModes(config);
         completeDurations(config);
         checkPolicies(config);
         StreamTimerRules.complete(config);
@@ -170,6 +171,32 @@ final class StreamConfigValidator {
     /** @param limit 0 for none */
     private static long atMost(long value, long limit) {
         return limit > 0 ? Math.min(value, limit) : value;
+    }
+
+    /** The rules for the asynchronous mode keep a configuration valid for nats-server. */
+    private static void checkPublishModes(StreamConfig.Builder config) throws ApiException {
+        if (config.getAllowMsgCounter()) {
+            invalidIf(config.getDiscard() == StreamConfig.Discard.NEW, "counter stream cannot use discard new");
+            invalidIf(
+                    config.getAllowMsgTtl() || config.getSubjectDeleteMarkerTtlNanos() > 0,
+                    "counter stream cannot use message TTLs");
+            invalidIf(config.getAllowMsgSchedules(), "counter stream cannot use message schedules");
+            invalidIf(
+                    config.getRetention() != StreamConfig.Retention.LIMITS,
+                    "counter stream can only use limits retention");
+        }
+        if (config.getPersistMode() == StreamConfig.PersistMode.ASYNC) {
+            invalidIf(
+                    config.getStorage() != StreamConfig.Storage.FILE,
+                    "async persist mode is only supported on file storage");
+            invalidIf(config.getNumReplicas() > 1, "async persist mode is not supported on replicated streams");
+            invalidIf(config.getAllowAtomic(), "async persist mode is not supported with atomic batch publish");
+        }
+        if (config.hasMirror()) {
+            refuseIf(config.getAllowMsgCounter(), JetStreamError.MIRROR_WITH_COUNTERS);
+            refuseIf(config.getAllowAtomic(), JetStreamError.MIRROR_WITH_ATOMIC);
+            refuseIf(config.getAllowBatched(), JetStreamError.MIRROR_WITH_FAST);
+        }
     }
 
     private static void checkPolicies(StreamConfig.Builder config) throws ApiException {

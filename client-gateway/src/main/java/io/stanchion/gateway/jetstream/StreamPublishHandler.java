@@ -27,7 +27,7 @@ final class StreamPublishHandler implements Subscriber {
     private final StreamCommand command;
     private final String fullName;
     private final JetStreamPubAckEncoder acks;
-    private volatile boolean noAck;
+    private volatile StreamConfig config;
     private volatile StreamSubjectTransform transform =
             StreamSubjectTransform.of(SubjectTransform.getDefaultInstance());
     private volatile boolean hasChangedSubjects;
@@ -43,6 +43,7 @@ final class StreamPublishHandler implements Subscriber {
         this.timers = new TimerHeaderValidator(StreamConfig.getDefaultInstance(), context.channelAccess());
         this.fullName = context.account() + "/" + name;
         this.acks = new JetStreamPubAckEncoder(name, context.domain());
+        this.config = StreamConfig.newBuilder().setName(name).build();
     }
 
     /** To be called by one thread at a time, before the subscriptions change. */
@@ -52,7 +53,7 @@ final class StreamPublishHandler implements Subscriber {
             hasChangedSubjects = true;
         }
         subjects = config.getSubjectsList();
-        noAck = config.getNoAck();
+        this.config = config;
         transform = StreamSubjectTransform.of(config.getSubjectTransform());
     }
 
@@ -87,46 +88,61 @@ final class StreamPublishHandler implements Subscriber {
         if (hasChangedSubjects && isRepeated(message)) {
             return true;
         }
+        Subject fastBatch = RequestInfoHeader.fastBatchReplyOf(message);
         Message rewritten = message.headerBytes() == 0 ? null : tryRewriteHeaders(message);
         if (rewritten != null) {
             try {
-                store(rewritten);
+                store(rewritten, fastBatch);
             } finally {
                 rewritten.content().release();
             }
         } else {
-            store(message);
+            store(message, fastBatch);
         }
         return true;
     }
 
-    private void store(Message message) {
+    /** @param fastBatch the reply subject that the client has named, if it is that of a fast batch */
+    private void store(Message message, @Nullable Subject fastBatch) {
         context.traffic().onPublish(message.content().readableBytes());
-        ReplyAddress ackTo = noAck ? null : ReplyAddress.of(message);
+        ReplyAddress ackTo = config.getNoAck() ? null : ReplyAddress.of(message);
         try {
             PublishingClient sender = message.sender();
             ApiException.refuseIf(
                     sender != null && !context.channelAccess().mayPublish(sender.permissions(), command.getName()),
                     JetStreamError.CHANNEL_NOT_PERMITTED);
-            PublishConditions.Builder conditions =
-                    message.headerBytes() == 0 ? null : PublishHeaders.read(message, command.getName());
-            if (conditions != null && conditions.hasTimers()) {
-                timers.check(message, transform(message.subject()), conditions);
+            AtomicBatches.Headers atomic =
+                    message.headerBytes() > 0 && config.getAllowAtomic() ? AtomicBatches.Headers.read(message) : null;
+            if (fastBatch != null) {
+                ApiException.refuseIf(!config.getAllowBatched(), JetStreamError.FAST_DISABLED);
+                context.fastBatches().onMessage(this, message, FastBatchControl.parse(fastBatch), ackTo);
+            } else if (atomic != null) {
+                context.atomicBatches().onMessage(this, message, atomic, ackTo);
+            } else {
+                new PendingStreamPublication(this, message, ackTo, check(message)).submit();
             }
-            int dataBytes = message.content().readableBytes() - message.headerBytes();
-            ApiException.refuseIf(
-                    dataBytes > LargeMessageReference.INLINE_BYTES_MAX
-                            && (dataBytes > LargeMessageReference.DATA_BYTES_MAX
-                                    || !context.memory()
-                                            .largeMessageProblem(dataBytes)
-                                            .isEmpty()),
-                    JetStreamError.MESSAGE_TOO_LARGE);
-            new PendingStreamPublication(this, message, ackTo, conditions).submit();
         } catch (ApiException e) {
             if (ackTo != null) {
                 context.responses().send(ackTo, acks.refused(e.error()));
             }
         }
+    }
+
+    /** Checks what needs no state. Returns what the headers ask of the stream; null if nothing. */
+    PublishConditions.@Nullable Builder check(Message message) throws ApiException {
+        PublishConditions.Builder conditions = message.headerBytes() == 0 ? null : PublishHeaders.read(message, config);
+        if (conditions != null && conditions.hasTimers()) {
+            timers.check(message, transform(message.subject()), conditions);
+        }
+        int dataBytes = message.content().readableBytes() - message.headerBytes();
+        ApiException.refuseIf(
+                dataBytes > LargeMessageReference.INLINE_BYTES_MAX
+                        && (dataBytes > LargeMessageReference.DATA_BYTES_MAX
+                                || !context.memory()
+                                        .largeMessageProblem(dataBytes)
+                                        .isEmpty()),
+                JetStreamError.MESSAGE_TOO_LARGE);
+        return conditions;
     }
 
     /** Returns a copy with the headers that are stored, whose content must be released; null if the headers stay as they are. */

@@ -24,7 +24,12 @@ final class VersionMetadata {
     }
 
     private static int requiredBy(StreamConfig config) {
-        if (config.getAllowMsgSchedules()) {
+        if (config.getAllowBatched()) {
+            return 4;
+        } else if (config.getAllowMsgSchedules()
+                || config.getAllowAtomic()
+                || config.getAllowMsgCounter()
+                || config.getPersistMode() == StreamConfig.PersistMode.ASYNC) {
             return 2;
         }
         return config.getAllowMsgTtl() ? 1 : 0;

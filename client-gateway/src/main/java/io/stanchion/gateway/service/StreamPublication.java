@@ -3,19 +3,33 @@ package io.stanchion.gateway.service;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.PublishProto;
 import io.stanchion.proto.stream.StreamCommand;
 import org.jspecify.annotations.Nullable;
 
 /** A message for a JetStream stream, see {@link StreamRecordCursor}. Exactly one of the callbacks is called, on any thread; it must not block. */
 public interface StreamPublication extends AppendableMessage {
+    /** An atomic batch is one command, and must fit into a log entry. */
+    int ATOMIC_BYTES_MAX = 4_000_000;
+
     /** The command that stores the message, without an action. */
     StreamCommand command();
 
     /** What the headers of the message ask for; null if nothing. The log sets the index. */
     PublishConditions.@Nullable Builder conditions();
 
+    /**
+     * The atomic batch that this message commits; null for other messages. The batch is stored in place of the record, and has the size
+     * {@link #recordBytes}. The callbacks get the sequence of its first message, and the value of its last one.
+     */
+    @Nullable
+    PublishProto atomicBatch();
+
     /** The message is stored by a majority. */
     void onStored(long sequence);
+
+    /** As {@link #onStored}, in a stream of counters. */
+    void onCounted(long sequence, String value);
 
     /** The stream has stored a message with the same ID before, under this sequence. */
     void onDuplicate(long sequence);

@@ -93,7 +93,7 @@ class ApiRequestsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            STREAM.CREATE.S     | {'name':'S','allow_atomic':true}                                  | allow_atomic is not supported
+            STREAM.CREATE.S     | {'name':'S','persist_mode':'never'}                               | unknown persist_mode
             STREAM.UPDATE.S     | {'name':'S','subject_delete_marker_ttl':1}                        | marker TTL must be at least 1 second
             STREAM.CREATE.S     | {'name':'S','mirror':{'name':'O','external':{'api':'x'}}}         | another account or domain is not supported
             STREAM.CREATE.S     | {'name':'S','subjects':['a',null]}                                | invalid JSON: wrong value of field subjects

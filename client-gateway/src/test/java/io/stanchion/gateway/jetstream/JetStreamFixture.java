@@ -48,7 +48,8 @@ final class JetStreamFixture implements StreamLog, LeaderRpcClient {
     final JetStreamResources resources = new JetStreamResources(
             new FairExecutor(Runnable::run, JetStreamResources.THREADS, () -> 0),
             MemoryPlan.ofWholeHeap(),
-            MEMORY_BYTES);
+            MEMORY_BYTES,
+            PublishBatchLimits.DEFAULTS);
     final JetStreamService service;
     final List<CommandProto> commands = new ArrayList<>();
     final List<StreamPublication> publications = new ArrayList<>();

@@ -8,15 +8,17 @@ import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.Stream;
+import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import java.util.List;
 
 /**
  * Stores a run of messages in a stream. Duplicates and messages that must be refused are cut out of the run; the others are stored.
+ * Of an atomic batch, all are stored or none.
  *
  * @param publisher who is charged for the memory of a large message
+ * @param records those of {@code run}, or the reference to a large message
  */
-record StreamAppend(
-        String account, String name, BudgetOwner publisher, ByteString records, List<PublishConditions> conditions)
+record StreamAppend(String account, String name, BudgetOwner publisher, PublishProto run, ByteString records)
         implements Command, AppendLarge.Message {
     static String check(PublishProto proto) {
         int count = StreamRecordCursor.count(proto.getRecords());
@@ -44,13 +46,18 @@ record StreamAppend(
             return StreamReplies.SEALED;
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
+        JetStreamLimits limits = state.settings().jetStream();
+        List<PublishConditions> conditions = run.getConditionsList();
         return StreamReplies.of(
-                stream.publish(records, conditions, state.settings().jetStream(), out), out);
+                run.getAtomic()
+                        ? stream.publishAtomically(records, conditions, limits, out)
+                        : stream.publish(records, conditions, limits, out),
+                out);
     }
 
     @Override
     public Command with(ByteString other) {
-        return new StreamAppend(account, name, publisher, other, conditions);
+        return new StreamAppend(account, name, publisher, run, other);
     }
 
     @Override

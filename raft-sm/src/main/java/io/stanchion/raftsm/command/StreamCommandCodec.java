@@ -58,8 +58,7 @@ final class StreamCommandCodec {
                         proto,
                         run.hasCopy()
                                 ? new CopyMessages(account, name, run, run.getRecords())
-                                : new StreamAppend(
-                                        account, name, ownerOf(command), run.getRecords(), run.getConditionsList()));
+                                : new StreamAppend(account, name, ownerOf(command), run, run.getRecords()));
             }
             case CREATE -> new CreateStream(account, command.getCreate(), ownerOf(command));
             case UPDATE -> new UpdateStream(account, command.getUpdate());

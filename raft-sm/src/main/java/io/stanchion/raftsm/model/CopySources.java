@@ -28,6 +28,9 @@ public final class CopySources {
     /** In a mirror, each message may be a run of its own. */
     private static final int STEP_MESSAGES_MAX = 2_048;
 
+    /** Apply rewrites the sources of a counter for each message. */
+    private static final int STEP_COUNTERS_MAX = 256;
+
     private final Streams streams;
     private final Stream stream;
     private List<CopySource> origins = new ArrayList<>();
@@ -118,7 +121,7 @@ public final class CopySources {
         if (origin.source.hasOptStartTimeNanos() && origin.firstCopied(from) == 0) {
             first = Math.max(first, content.firstSince(origin.source.getOptStartTimeNanos()));
         }
-        int messagesMax = origin.position.hasError() ? 1 : STEP_MESSAGES_MAX;
+        int messagesMax = origin.position.hasError() ? 1 : stream.hasCounters() ? STEP_COUNTERS_MAX : STEP_MESSAGES_MAX;
         FilterMatches found =
                 content.matches(origin.filter, first, content.last(), messagesMax, WorkBudget.step(origin.filter));
         CopyProto command = CopyProto.newBuilder()

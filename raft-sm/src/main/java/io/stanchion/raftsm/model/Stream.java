@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamConfig.Retention;
@@ -38,6 +39,10 @@ public sealed class Stream permits ChannelBackedStream {
     private final String account;
     private final long createdNanos;
     private final MessageDeduplicationIndex ids;
+
+    /** See {@link FastBatchOrder}. */
+    private final MessageDeduplicationIndex fastBatches;
+
     private final BudgetCharge charge;
     private final CopySources origins;
 
@@ -66,6 +71,7 @@ public sealed class Stream permits ChannelBackedStream {
         config = stored.getConfig();
         content = new StreamContent(streams.index(), stored.getContent());
         ids = new MessageDeduplicationIndex(streams.index(), streams::newId, stored.getMessageIds());
+        fastBatches = new MessageDeduplicationIndex(streams.index(), streams::newId, stored.getFastBatches());
         origins = new CopySources(streams, this, config, stored.getOrigins());
         sweepFirst = stored.getSweepFirst();
         sweepLast = stored.getSweepLast();
@@ -84,6 +90,9 @@ public sealed class Stream permits ChannelBackedStream {
                 .setSweepFirst(sweepFirst)
                 .setSweepLast(sweepLast);
         origins.addTo(row);
+        if (fastBatches.bytes() > 0) {
+            row.setFastBatches(fastBatches.toRow());
+        }
         return row.build();
     }
 
@@ -97,6 +106,10 @@ public sealed class Stream permits ChannelBackedStream {
 
     public StreamConfig config() {
         return config;
+    }
+
+    final boolean hasCounters() {
+        return config.getAllowMsgCounter();
     }
 
     /** Whether a message on this subject is for this stream. */
@@ -133,6 +146,10 @@ public sealed class Stream permits ChannelBackedStream {
 
     public CopySources origins() {
         return origins;
+    }
+
+    MessageDeduplicationIndex fastBatches() {
+        return fastBatches;
     }
 
     MessageDeduplicationIndex ids() {
@@ -224,6 +241,16 @@ public sealed class Stream permits ChannelBackedStream {
     public StreamReply publish(
             ByteString records, List<PublishConditions> conditions, JetStreamLimits limits, EffectCollector out) {
         return publish(records, limits, out, publication -> publication.apply(conditions));
+    }
+
+    /** Stores all records, or replies with the error of the first one that is refused. */
+    public final StreamReply publishAtomically(
+            ByteString records, List<PublishConditions> conditions, JetStreamLimits limits, EffectCollector out) {
+        return config.getAllowAtomic()
+                ? publish(records, limits, out, publication -> publication.applyAtomically(conditions))
+                : StreamReply.newBuilder()
+                        .setError(JetStreamError.ATOMIC_PUBLISH_DISABLED.toProto())
+                        .build();
     }
 
     final StreamReply publish(
@@ -394,7 +421,8 @@ public sealed class Stream permits ChannelBackedStream {
     }
 
     void expireIds(EffectCollector out) {
-        if (ids.expire(config.getDuplicateWindowNanos(), out.timeNanos())) {
+        boolean hadBatches = fastBatches.expire(FastBatchOrder.WINDOW_NANOS, out.timeNanos());
+        if (ids.expire(config.getDuplicateWindowNanos(), out.timeNanos()) || hadBatches) {
             count();
             channel.changed();
         }
@@ -444,6 +472,7 @@ public sealed class Stream permits ChannelBackedStream {
     void delete() {
         streams.index().drop(content.space);
         ids.dropAll();
+        fastBatches.dropAll();
         streams.quota().replace(account, counted, null);
         charge.close();
     }
@@ -483,7 +512,10 @@ public sealed class Stream permits ChannelBackedStream {
 
     final void count() {
         StorageQuota.Share share = new StorageQuota.Share(
-                config.getStorage(), content.bytes, Math.max(0, config.getMaxBytes()), ids.bytes());
+                config.getStorage(),
+                content.bytes,
+                Math.max(0, config.getMaxBytes()),
+                ids.bytes() + fastBatches.bytes());
         streams.quota().replace(account, counted, share);
         counted = share;
     }

@@ -42,7 +42,6 @@ sealed class StreamAppender permits ChannelStreamAppender {
     private final StorageQuota.Room room;
     private final EffectCollector out;
     private final ByteString records;
-    private final StreamRecordCursor record;
     private final Map<ByteString, LongPredicate> needed = new LinkedHashMap<>();
 
     /** For asking the consumers. It is not taken from the work for the limits. */
@@ -57,15 +56,29 @@ sealed class StreamAppender permits ChannelStreamAppender {
 
     private boolean isStopped;
 
+    /** Null until a message of a fast batch needs it. */
+    private @Nullable FastBatchOrder fastBatches;
+
+    private final List<String> counterValues = new ArrayList<>();
+
     /** Whether the server has made the messages. Then they may exceed {@code max_msg_size}, and the caller provides the work. */
     private boolean isGenerated;
 
     // The present message
+    private StreamRecordCursor record;
     private ByteString subject = ByteString.EMPTY;
     private int start;
     private int size;
     private long sequence;
     private long timeNanos;
+
+    /** What is stored in its place; null unless the stream has counters. */
+    private CounterMessage.@Nullable Result sum;
+
+    /** Decides about the present message. */
+    private interface Step {
+        void run(int index, PublishConditions conditions);
+    }
 
     StreamAppender(
             Stream stream,
@@ -97,6 +110,58 @@ sealed class StreamAppender permits ChannelStreamAppender {
 
     StreamReply apply(List<PublishConditions> conditions) {
         long firstSequence = editor.content().last + 1;
+        forEach(conditions, this::publish);
+        return finish(firstSequence);
+    }
+
+    /** Checks all messages before it stores the first one, so nothing has to be undone. */
+    final StreamReply applyAtomically(List<PublishConditions> conditions) {
+        long firstSequence = editor.content().last + 1;
+        AtomicBatchCheck batch = new AtomicBatchCheck(config, editor, room);
+        forEach(conditions, (index, own) -> {
+            ApiError error = checkInBatch(batch, own);
+            if (error != null) {
+                addException(index, 0, error);
+                isStopped = true;
+            }
+        });
+        if (isStopped) {
+            return StreamReply.newBuilder()
+                    .setError(exceptions.get(0).getError())
+                    .build();
+        }
+        record = new StreamRecordCursor(records);
+        start = 0;
+        forEach(conditions, (index, own) -> {
+            grantWork();
+            editor.closeRunIfLarge();
+            stream.enforceTotals(editor);
+            counterValues.clear();
+            replaceBy(batch.sumAt(index));
+            accept(own, stream.ids().candidate(own.getMessageId()), isNeeded());
+        });
+        return finish(firstSequence);
+    }
+
+    private @Nullable ApiError checkInBatch(AtomicBatchCheck batch, PublishConditions conditions) {
+        editor.work().grant(WorkBudget.ROW);
+        Candidate id = stream.ids().candidate(conditions.getMessageId());
+        ApiError error = checkMessage(conditions);
+        if (error == null
+                && !id.isEmpty()
+                && stream.ids().find(id, config.getDuplicateWindowNanos(), out.timeNanos()) != 0) {
+            error = JetStreamError.ATOMIC_DUPLICATE.toProto();
+        }
+        if (error == null && config.getAllowMsgCounter()) {
+            error = addToCounter(batch.counter(subject));
+        }
+        error = error != null ? error : batch.checkConflicts(subject, conditions);
+        error = error != null ? error : checkConditions(conditions);
+        error = error != null || id.isEmpty() ? error : checkRoomForId();
+        return error != null ? error : batch.add(subject, size, conditions.getRollup(), sum);
+    }
+
+    private void forEach(List<PublishConditions> conditions, Step step) {
         int next = 0;
         for (int index = 0; !isStopped && record.next(); index++) {
             boolean hasConditions =
@@ -104,22 +169,29 @@ sealed class StreamAppender permits ChannelStreamAppender {
             if (!record.hasSubject(subject)) {
                 subject = record.subject();
             }
-            size = sizeOfMessage();
+            size = sizeOf(record);
             CopyProto mirrored = config.hasMirror() ? copy : null;
             sequence = mirrored == null ? editor.content().last + 1 : mirrored.getSequences(index);
             timeNanos = mirrored == null ? out.timeNanos() : mirrored.getTimesNanos(index);
-            publish(index, hasConditions ? conditions.get(next++) : UNCONDITIONAL);
+            step.run(index, hasConditions ? conditions.get(next++) : UNCONDITIONAL);
             start = record.end();
+        }
+    }
+
+    private StreamReply finish(long firstSequence) {
+        if (fastBatches != null) {
+            fastBatches.finish();
         }
         if (!toRepublish.isEmpty()) {
             stream.republish(toRepublish);
         }
         StreamReply.Builder reply = StreamReply.newBuilder().setFirstSequence(firstSequence);
         exceptions.forEach(reply::addExceptions);
+        counterValues.forEach(reply::addCounterValues);
         return reply.build();
     }
 
-    private int sizeOfMessage() {
+    private int sizeOf(StreamRecordCursor record) {
         int content = subject.size() + record.headersBytes() + record.dataBytes();
         if (config.getStorage() == StreamConfig.Storage.MEMORY) {
             return MEMORY_OVERHEAD_BYTES + content;
@@ -130,22 +202,59 @@ sealed class StreamAppender permits ChannelStreamAppender {
     /** A duplicate is recognized before the expectations are checked, so that a retry is safe. */
     private void publish(int index, PublishConditions conditions) {
         if (!isGenerated) {
-            editor.work()
-                    .grant(WORK_PER_MESSAGE
-                            + (editor.content().timers.isEmpty() ? 0L : TimerRegistration.WORK_PER_MESSAGE));
+            grantWork();
         }
         Candidate id = stream.ids().candidate(conditions.getMessageId());
         ApiError error = isGenerated ? null : checkMessage(conditions);
+        if (error == null && conditions.hasBatchPosition()) {
+            error = fastBatches().mayStore(conditions.getBatchPosition())
+                    ? checkRoomForId()
+                    : JetStreamError.FAST_BATCH_INTERRUPTED.toProto();
+        }
         long duplicateOf = error != null || id.isEmpty()
                 ? 0
                 : stream.ids().find(id, config.getDuplicateWindowNanos(), out.timeNanos());
         if (error == null && duplicateOf == 0) {
             error = checkAndStore(conditions, id);
         }
+        if (error == null && conditions.hasBatchPosition()) {
+            fastBatches().onPassed(conditions.getBatchPosition());
+        }
         if (error != null || duplicateOf != 0) {
             addException(index, duplicateOf, error);
             isStopped = error != null && copy != null;
         }
+    }
+
+    private void grantWork() {
+        editor.work()
+                .grant(WORK_PER_MESSAGE
+                        + (editor.content().timers.isEmpty() ? 0L : TimerRegistration.WORK_PER_MESSAGE));
+    }
+
+    private FastBatchOrder fastBatches() {
+        if (fastBatches == null) {
+            fastBatches = new FastBatchOrder(stream, out.timeNanos());
+        }
+        return fastBatches;
+    }
+
+    private @Nullable ApiError addToCounter(CounterMessage.State previous) {
+        CounterMessage message = new CounterMessage(record);
+        CounterMessage.Result result = copy == null ? message.addTo(previous) : message.addCopyTo(previous);
+        if (result.error() != null) {
+            return result.error();
+        }
+        replaceBy(result);
+        StreamRecordCursor stored = result.read();
+        return config.getMaxMsgSize() > 0 && stored.headersBytes() + stored.dataBytes() > config.getMaxMsgSize()
+                ? JetStreamError.MESSAGE_TOO_LARGE.toProto()
+                : null;
+    }
+
+    private void replaceBy(CounterMessage.@Nullable Result result) {
+        sum = result;
+        size = result == null ? size : sizeOf(result.read());
     }
 
     private @Nullable ApiError checkMessage(PublishConditions conditions) {
@@ -160,12 +269,13 @@ sealed class StreamAppender permits ChannelStreamAppender {
         if (config.getMaxMsgsPerSubject() > 0 || rollup != Rollup.NONE || conditions.hasExpectedLastSubjectSequence()) {
             stream.enforceTotals(editor);
         }
-        ApiError error = checkExpectations(conditions);
-        if (error == null && conditions.hasTimers()) {
-            error = new TimerRegistration(stream, editor).check(conditions.getTimers());
+        ApiError error = null;
+        if (config.getAllowMsgCounter()) {
+            stream.enforceTotals(editor);
+            error = addToCounter(editor.counter(subject));
         }
-        if (error == null && rollup != Rollup.NONE && (!config.getAllowRollup() || config.getDenyPurge())) {
-            error = JetStreamError.ROLLUP_NOT_PERMITTED.toProto();
+        if (error == null) {
+            error = checkConditions(conditions);
         }
         boolean isNeeded = isNeeded();
         if (error == null) {
@@ -175,8 +285,30 @@ sealed class StreamAppender permits ChannelStreamAppender {
             error = checkDiscardNew(rollup);
         }
         if (error == null) {
-            store(isNeeded ? rollup : Rollup.NONE, isNeeded);
-            stream.ids().onStored(id, editor.content().last, config.getDuplicateWindowNanos(), out.timeNanos());
+            accept(conditions, id, isNeeded);
+        }
+        return error;
+    }
+
+    /** Stores a message that has passed all checks. */
+    private void accept(PublishConditions conditions, Candidate id, boolean isNeeded) {
+        if (sum != null) {
+            counterValues.add(sum.state().value());
+            editor.closeRunIfLarge();
+        }
+        store(isNeeded ? conditions.getRollup() : Rollup.NONE, isNeeded);
+        stream.ids().onStored(id, editor.content().last, config.getDuplicateWindowNanos(), out.timeNanos());
+    }
+
+    private @Nullable ApiError checkConditions(PublishConditions conditions) {
+        ApiError error = checkExpectations(conditions);
+        if (error == null && conditions.hasTimers()) {
+            error = new TimerRegistration(stream, editor).check(conditions.getTimers());
+        }
+        if (error == null
+                && conditions.getRollup() != Rollup.NONE
+                && (!config.getAllowRollup() || config.getDenyPurge())) {
+            error = JetStreamError.ROLLUP_NOT_PERMITTED.toProto();
         }
         return error;
     }
@@ -223,12 +355,20 @@ sealed class StreamAppender permits ChannelStreamAppender {
         return stream.neededOf(about);
     }
 
+    private @Nullable ApiError checkRoomForId() {
+        if (room.idBytes() > 0) {
+            return null;
+        }
+        if (exceptions.isEmpty()) {
+            out.add(new TrimUnfinished()); // a tick drops the expired IDs of the other streams
+        }
+        return room.error();
+    }
+
     private @Nullable ApiError checkRoom(Candidate id, boolean isNeeded) {
-        if (!id.isEmpty() && room.idBytes() <= 0) {
-            if (exceptions.isEmpty()) {
-                out.add(new TrimUnfinished()); // a tick drops the expired IDs of the other streams
-            }
-            return room.error();
+        ApiError error = id.isEmpty() ? null : checkRoomForId();
+        if (error != null) {
+            return error;
         }
         if (isNeeded && isBeyondRoom()) {
             stream.enforceTotals(editor);
@@ -263,14 +403,21 @@ sealed class StreamAppender permits ChannelStreamAppender {
     /** A message that no consumer needs takes a sequence like any other, and is removed at once. */
     void store(Rollup rollup, boolean isNeeded) {
         if (isNeeded && config.hasRepublish()) {
-            toRepublish.add(new MessagesToRepublish.Message(
-                    sequence, timeNanos, lastOfSubject(""), records.substring(start, record.end())));
+            toRepublish.add(new MessagesToRepublish.Message(sequence, timeNanos, lastOfSubject(""), presentRecord()));
         }
         if (rollup == Rollup.ALL) {
             editor.clear();
         }
         editor.continueAt(sequence, timeNanos);
-        SubjectRow row = editor.append(subject, editor.subject(subject), size, records, start, record.end());
+        SubjectRow row = sum == null
+                ? editor.append(subject, editor.subject(subject), size, records, start, record.end())
+                : editor.append(
+                        subject,
+                        editor.subject(subject),
+                        size,
+                        sum.record(),
+                        0,
+                        sum.record().size());
         subject = row.subject; // the next message is likely to have it too, and the same object is found fastest
         if (!asking.isLeft() && config.getRetention() == StreamConfig.Retention.INTEREST) {
             stream.sweepLater(row.last, row.last);
@@ -287,7 +434,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
 
     /** The present message with its length. */
     final ByteString presentRecord() {
-        return records.substring(start, record.end());
+        return sum == null ? records.substring(start, record.end()) : sum.record();
     }
 
     private void limitSubject(SubjectRow row, long messagesMax) {

@@ -29,6 +29,8 @@ public final class StreamConfigMapper {
             Map.entry("retention", StreamConfig::getRetentionValue),
             Map.entry("discard", StreamConfig::getDiscardValue),
             Map.entry("storage", StreamConfig::getStorageValue),
+            Map.entry("allow_atomic", StreamConfig::getAllowAtomic),
+            Map.entry("allow_msg_counter", StreamConfig::getAllowMsgCounter),
             Map.entry("sealed", StreamConfig::getSealed),
             Map.entry("max_msgs_per_subject", StreamConfig::getMaxMsgsPerSubject),
             Map.entry("allow_msg_ttl", StreamConfig::getAllowMsgTtl),

@@ -2,6 +2,7 @@ package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.raftsm.delivery.state.MessageSet;
 import io.stanchion.raftsm.delivery.state.StreamChange;
 import io.stanchion.raftsm.delivery.state.StreamChange.Cause;
@@ -26,10 +27,14 @@ final class StreamContentEditor {
     /** Fewer messages are removed one by one, because a range delete slows down the reads of the store for a while. */
     private static final int DROPPED_MESSAGES_MIN = 256;
 
+    /** A reader loads whole runs. Only atomic batches and counters can make a run much larger than a usual log entry. */
+    private static final int RUN_BYTES_MAX = 512 << 10;
+
     private final Stream stream;
     private final StreamRowCache index;
     private final WorkBudget work;
     private final Cause cause;
+    private final boolean hasCounters;
     private final EffectCollector out;
     private StreamContent content;
 
@@ -62,8 +67,8 @@ final class StreamContentEditor {
     /** Collects the records of a run. Usually they are one slice of the command. */
     private static final class OpenRun {
         private final RunManifest directory;
-        private final ByteString source;
         private final List<ByteString> slices = new ArrayList<>(1);
+        private ByteString source;
         private int start;
         private int end;
 
@@ -74,9 +79,11 @@ final class StreamContentEditor {
             end = start;
         }
 
-        private void add(int recordStart, int recordEnd) {
-            if (recordStart != end) {
+        @SuppressWarnings("ReferenceEquality") // comparing the content would take long
+        private void add(ByteString records, int recordStart, int recordEnd) {
+            if (records != source || recordStart != end) {
                 slices.add(source.substring(start, end));
+                source = records;
                 start = recordStart;
             }
             end = recordEnd;
@@ -95,6 +102,7 @@ final class StreamContentEditor {
         this.stream = stream;
         this.work = work;
         this.cause = cause;
+        hasCounters = stream.hasCounters();
         this.out = out;
         content = stream.content();
         index = content.index;
@@ -139,7 +147,7 @@ final class StreamContentEditor {
      * Stores a message under the next sequence, and returns the row of its subject.
      *
      * @param row the result of {@link #subject} for this subject
-     * @param records has the message at {@code start..end}, with its length. The same for all calls
+     * @param records has the message at {@code start..end}, with its length
      */
     SubjectRow append(ByteString subject, @Nullable SubjectRow row, int size, ByteString records, int start, int end) {
         SubjectRow target = row == null ? addSubject(subject) : row;
@@ -150,12 +158,15 @@ final class StreamContentEditor {
             index.add(run.directory);
             open = run;
         }
-        run.add(start, end);
+        run.add(records, start, end);
         if (run.directory.append(target.subject, size)) {
             content.postings.add(target, run.directory.first());
         }
         content.last++;
         content.bytes += size;
+        if (hasCounters) {
+            addCounter(new StreamRecordCursor(records.substring(start, end)));
+        }
         if (content.messages++ == 0) {
             moveFirstTo(run.directory);
         }
@@ -166,6 +177,26 @@ final class StreamContentEditor {
             new TimerRegistration(stream, this).onAppended(target, records.substring(start, end), timestampNanos);
         }
         return target;
+    }
+
+    /** The row follows from the stored message, however that has come into the stream. The message pays for removing a row like its own. */
+    private void addCounter(StreamRecordCursor record) {
+        record.next();
+        CounterRow row = new CounterRow(content.space, content.last, new CounterMessage(record).state());
+        index.add(row);
+        work.grant(row.removalCost());
+    }
+
+    /** The present state of the counter of a subject. */
+    CounterMessage.State counter(ByteString subject) {
+        SubjectRow row = subject(subject);
+        return row == null ? CounterMessage.State.ZERO : CounterRow.of(content, row.last).state;
+    }
+
+    void closeRunIfLarge() {
+        if (open != null && open.directory.writtenBytes() >= RUN_BYTES_MAX) {
+            closeRun();
+        }
     }
 
     private SubjectRow addSubject(ByteString slice) {
@@ -205,6 +236,11 @@ final class StreamContentEditor {
         }
         content.messages--;
         content.bytes -= run.sizeAt(sequence);
+        if (hasCounters) {
+            CounterRow counter = CounterRow.of(content, sequence);
+            work.spend(counter.removalCost());
+            index.remove(counter);
+        }
 
         removalOf(run).offsets.set(run.offsetOf(sequence));
         boolean hasLeftRun = run.remove(sequence);

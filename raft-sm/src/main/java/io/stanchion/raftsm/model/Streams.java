@@ -278,6 +278,10 @@ public final class Streams {
     private static @Nullable ApiError checkUpdate(StreamConfig present, StreamConfig wanted) {
         if (present.getStorage() != wanted.getStorage()) {
             return JetStreamError.STORAGE_NOT_UPDATABLE.toProto();
+        } else if (present.getAllowMsgCounter() != wanted.getAllowMsgCounter()) {
+            return JetStreamError.COUNTER_NOT_UPDATABLE.toProto();
+        } else if (present.getPersistModeValue() != wanted.getPersistModeValue()) {
+            return JetStreamError.PERSIST_MODE_NOT_UPDATABLE.toProto();
         } else if ((present.getRetention() == Retention.WORKQUEUE) != (wanted.getRetention() == Retention.WORKQUEUE)) {
             return JetStreamError.RETENTION_NOT_UPDATABLE.toProto();
         } else if (wanted.hasMirror() && !wanted.getMirror().equals(present.getMirror())) {

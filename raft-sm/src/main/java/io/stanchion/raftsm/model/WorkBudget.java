@@ -29,7 +29,7 @@ public final class WorkBudget {
     private static final int FILTER_BYTES = 16;
 
     /** Reading a subject from the index, or rewriting a run, costs as much as looking at a message for this many bytes. */
-    private static final int STORED_BYTES_PER_MESSAGE = 64;
+    static final int STORED_BYTES_PER_MESSAGE = 64;
 
     /** Decoding a subject of a run, and matching it with a filter. */
     private static final int WALKED_SUBJECT = 16;

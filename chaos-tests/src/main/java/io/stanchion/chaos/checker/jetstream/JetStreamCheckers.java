@@ -13,6 +13,7 @@ public final class JetStreamCheckers {
             new StreamContents(),
             new StreamSequences(),
             new Deduplication(),
+            new Batches(),
             new SkippedMessages(),
             new Redeliveries(),
             new OrderedConsumers(),

@@ -54,7 +54,7 @@ public final class JetStreamWorkload {
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
 
-    /** After this many requests, one more publishes to the next of these channels. */
+    /** After this many requests, one more publishes to the next of these channels, and another sends a batch or an increment. */
     private static final int BRIDGE_EVERY = 5;
 
     private static final List<String> BRIDGE_CYCLE =
@@ -189,6 +189,7 @@ public final class JetStreamWorkload {
     }
 
     private void requestAll() {
+        BatchPublisher batches = new BatchPublisher(connection, loadOptions, plan.number(), recorder);
         StreamPublisher logPublisher = publisherOf(Streams.LOG);
         List<Runnable> cycle = List.of(
                 logPublisher::publishWithId,
@@ -207,6 +208,7 @@ public final class JetStreamWorkload {
             if (i % BRIDGE_EVERY == 0) {
                 String channel = BRIDGE_CYCLE.get(i / BRIDGE_EVERY % BRIDGE_CYCLE.size());
                 threads.execute(publisherOf(channel)::publishWithoutId);
+                threads.execute(batches::publishNext);
             }
             if (i % TIMED_EVERY == 0) {
                 timed.forEach(publisher -> threads.execute(publisher::publishWithTimer));

@@ -9,6 +9,7 @@ import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StreamConfiguration;
 import io.stanchion.chaos.workload.BridgePlan;
+import io.stanchion.chaos.workload.MessageStamp;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +18,14 @@ import java.util.List;
 public final class Streams {
     /** Keeps all its messages. Each writer has a subject of its own. */
     public static final String LOG = "LOG";
+
+    /** For atomic and fast batches, each of {@link #BATCH_MESSAGES}. */
+    public static final String BATCHES = "BATCHES";
+
+    public static final int BATCH_MESSAGES = 4;
+
+    /** Has one counter. */
+    public static final String COUNTER = "COUNTER";
 
     /** A work queue. */
     public static final String JOBS = "JOBS";
@@ -41,6 +50,17 @@ public final class Streams {
 
     static String subjectOf(String channel, int writer) {
         return BridgePlan.SUBJECTS.contains(channel) ? channel : channel + "." + writer;
+    }
+
+    /** @param sequence in the batch */
+    public static MessageStamp stampInBatch(int writer, long batch, int sequence) {
+        return new MessageStamp(writer, batch * BATCH_MESSAGES + sequence, BATCHES);
+    }
+
+    static void createForBatches(JetStreamManagement management) throws IOException, JetStreamApiException {
+        management.addStream(
+                stream(BATCHES).allowAtomicPublish(true).allowBatched(true).build());
+        management.addStream(stream(COUNTER).allowMessageCounter(true).build());
     }
 
     /** Succeeds also if another client has created them. */

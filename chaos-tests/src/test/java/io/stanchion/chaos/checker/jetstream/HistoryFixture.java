@@ -166,7 +166,7 @@ final class HistoryFixture {
                 1, messages.stream().mapToLong(StoredMessage::sequence).max().orElse(0), messages);
     }
 
-    private void request(
+    void request(
             double from,
             double to,
             Action action,

@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,15 @@ public final class RequestInfoHeader {
 
     private static final String ACCOUNT_FIELD = "\"acc\":\"";
     private static final int ACCOUNT_LENGTH_MAX = 256;
+    private static final String REPLY_FIELD = "\"reply\":\"";
+    private static final Pattern NEEDS_ESCAPING = Pattern.compile("[\"\\\\\\p{Cntrl}]");
+    private static final Subject FAST_BATCH_SUFFIX = Subject.of(".$FI");
+    private static final Subject IMPORT_REPLY = Subject.of(ImportReplyRouter.PREFIX);
+    private static final Subject ROUTED_REPLY = Subject.of("_GR_.");
+
+    /** A stream refuses a message with more. */
+    private static final int SEARCHED_BYTES_MAX = 64 << 10;
+
     private static final String INFO = "Nats-Request-Info: ";
     private static final String VERSION = "NATS/1.0";
     private static final String LINE_END = "\r\n";
@@ -26,8 +36,39 @@ public final class RequestInfoHeader {
 
     /** If the client has sent a header with that name, it is dropped, because the client could impersonate another client. */
     static Message add(Message request, String client) {
-        String value = new String(client.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+        Subject reply = fastBatchReplyOf(request);
+        String info = reply == null
+                ? client
+                : client.substring(0, client.length() - 1) + (client.equals("{}") ? "" : ",") + REPLY_FIELD
+                        + NEEDS_ESCAPING.matcher(reply.toString()).replaceAll("_") + "\"}";
+        String value = new String(info.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
         return withHeaders(request, otherLines(request) + INFO + value + LINE_END + LINE_END);
+    }
+
+    /**
+     * The reply subject that the client has named, if the message is in a fast batch of JetStream; otherwise null. That subject controls the batch.
+     * An import replaces it, and so passes it on in this header. Nothing may be sent to the result, because a client can forge it.
+     */
+    public static @Nullable Subject fastBatchReplyOf(Message message) {
+        Subject reply = message.reply();
+        if (reply == null || isOfFastBatch(reply)) {
+            return reply;
+        } else if (message.headerBytes() == 0 || !(reply.startsWith(IMPORT_REPLY) || reply.startsWith(ROUTED_REPLY))) {
+            return null;
+        }
+        ByteBuf content = message.content();
+        String headers = content.toString(
+                content.readerIndex(), Math.min(message.headerBytes(), SEARCHED_BYTES_MAX), StandardCharsets.UTF_8);
+        int lineAt = headers.lastIndexOf(LINE_END + INFO);
+        int fieldAt = lineAt < 0 ? -1 : headers.indexOf(REPLY_FIELD, lineAt);
+        int end = fieldAt < 0 ? -1 : headers.indexOf('"', fieldAt + REPLY_FIELD.length());
+        Subject original = end < 0 ? null : Subject.of(headers.substring(fieldAt + REPLY_FIELD.length(), end));
+        return original != null && isOfFastBatch(original) ? original : null;
+    }
+
+    private static boolean isOfFastBatch(Subject reply) {
+        int start = reply.length() - FAST_BATCH_SUFFIX.length();
+        return start > 0 && FAST_BATCH_SUFFIX.isAt(reply.array(), start, FAST_BATCH_SUFFIX.length());
     }
 
     /** Whether the message has come through an import, which has added the header. */

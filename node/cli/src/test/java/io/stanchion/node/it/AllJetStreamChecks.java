@@ -8,6 +8,9 @@ abstract class AllJetStreamChecks {
     class Acks extends JetStreamAcksIT {}
 
     @Nested
+    class Batches extends JetStreamBatchesIT {}
+
+    @Nested
     class Buckets extends JetStreamBucketsIT {}
 
     @Nested

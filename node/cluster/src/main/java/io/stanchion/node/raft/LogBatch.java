@@ -9,6 +9,7 @@ import io.stanchion.proto.Refusals;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.Refusal;
+import io.stanchion.proto.stream.PublishProto;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -80,6 +81,12 @@ final class LogBatch {
 
     private void add(StreamPublication publication, @Nullable LargeMessageUpload upload) {
         connections.putIfAbsent(publication.publisher(), 0L);
+        PublishProto atomic = publication.atomicBatch();
+        if (atomic != null) {
+            openStreamRuns.remove(publication.channel());
+            parts.add(AtomicAppend.of(publication, atomic));
+            return;
+        }
         StreamAppendBuilder open = openStreamRuns.get(publication.channel());
         if (upload == null && open != null && open.tryAdd(publication)) {
             return;

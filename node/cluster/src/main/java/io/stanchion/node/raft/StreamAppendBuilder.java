@@ -84,12 +84,20 @@ final class StreamAppendBuilder extends AppendCommandBuilder<StreamPublication> 
         }
     }
 
+    static void answerStored(StreamPublication publication, long sequence, StreamReply result) {
+        if (result.getCounterValuesCount() == 0) {
+            publication.onStored(sequence);
+        } else {
+            publication.onCounted(sequence, result.getCounterValues((int) (sequence - result.getFirstSequence())));
+        }
+    }
+
     private void answer(StreamReply result) {
         long sequence = result.getFirstSequence();
         int next = 0;
         for (UnstoredRecords unstored : result.getExceptionsList()) {
             while (next < unstored.getIndex()) {
-                publications.get(next++).onStored(sequence++);
+                answerStored(publications.get(next++), sequence++, result);
             }
             for (int i = 0; i < unstored.getCount(); i++) {
                 StreamPublication publication = publications.get(next++);
@@ -101,7 +109,7 @@ final class StreamAppendBuilder extends AppendCommandBuilder<StreamPublication> 
             }
         }
         while (next < publications.size()) {
-            publications.get(next++).onStored(sequence++);
+            answerStored(publications.get(next++), sequence++, result);
         }
     }
 }

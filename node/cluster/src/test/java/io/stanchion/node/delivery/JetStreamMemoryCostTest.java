@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.gateway.jetstream.JetStreamContext;
 import io.stanchion.gateway.jetstream.JetStreamResources;
 import io.stanchion.gateway.jetstream.JetStreamService;
+import io.stanchion.gateway.jetstream.PublishBatchLimits;
 import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.RunRecordCursor;
@@ -56,7 +57,8 @@ final class JetStreamMemoryCostTest {
     private static final String ACCOUNT = "$G";
 
     private final LeaderFixture leader = new LeaderFixture();
-    private final JetStreamResources resources = new JetStreamResources(MemoryPlan.ofWholeHeap());
+    private final JetStreamResources resources =
+            new JetStreamResources(MemoryPlan.ofWholeHeap(), PublishBatchLimits.DEFAULTS);
     private final JetStreamService gateway = new JetStreamService(new JetStreamContext(
             ACCOUNT,
             leader.router,

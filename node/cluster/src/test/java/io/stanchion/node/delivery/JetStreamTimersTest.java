@@ -4,6 +4,7 @@ import static io.stanchion.node.delivery.LeaderFixture.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.jetstream.JetStreamResources;
+import io.stanchion.gateway.jetstream.PublishBatchLimits;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BeginTermProto;
@@ -26,7 +27,8 @@ class JetStreamTimersTest {
     @Test
     void shouldHandleAQueuedAckBeforeATimerThatIsDueLater(@TempDir Path directory) throws IOException {
         try (Store store = Store.open(directory, StoreSettings.defaults(), Encryption.off(), leader.faults::add);
-                JetStreamResources resources = new JetStreamResources(MemoryPlan.ofWholeHeap())) {
+                JetStreamResources resources =
+                        new JetStreamResources(MemoryPlan.ofWholeHeap(), PublishBatchLimits.DEFAULTS)) {
             deliveries.serveJetStream(new JetStreamDeliveryContext(
                     account -> leader.router, store.streams(), (account, advisory) -> {}, resources.traffic()));
             createConsumer(store, 50 * MILLI);

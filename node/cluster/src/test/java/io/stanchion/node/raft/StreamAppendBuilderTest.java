@@ -35,6 +35,7 @@ class StreamAppendBuilderTest {
         private final ByteString record;
         private PublishConditions.Builder conditions;
         private long linkEpoch;
+        private PublishProto atomicBatch;
 
         Published(String stream, String data) {
             this.stream = stream;
@@ -89,6 +90,16 @@ class StreamAppendBuilderTest {
         }
 
         @Override
+        public PublishProto atomicBatch() {
+            return atomicBatch;
+        }
+
+        @Override
+        public void onCounted(long sequence, String value) {
+            answers.add(data + " " + sequence + " = " + value);
+        }
+
+        @Override
         public void onDuplicate(long sequence) {
             answers.add(data + " duplicate of " + sequence);
         }
@@ -113,6 +124,31 @@ class StreamAppendBuilderTest {
     private List<CommandProto> sealed() throws IOException {
         batch.seal("a", 1, 1, 0, false);
         return Batch.parseFrom(batch.sealed()).getCommandsList();
+    }
+
+    @Test
+    void shouldKeepAnAtomicBatchInOrderAndPassOnTheValuesOfCounters() throws IOException {
+        Published commit = new Published("S", "c");
+        commit.atomicBatch = PublishProto.newBuilder().setAtomic(true).build();
+        add(new Published("S", "a"), new Published("S", "b"), commit, new Published("S", "d"));
+        assertThat(sealed())
+                .extracting(command -> command.getStream().getPublish().getAtomic())
+                .containsExactly(false, true, false);
+
+        BatchReply.Builder reply = BatchReply.newBuilder();
+        reply.addRepliesBuilder()
+                .getStreamBuilder()
+                .setFirstSequence(5)
+                .addCounterValues("50")
+                .addExceptionsBuilder()
+                .setCount(1)
+                .setDuplicateOf(2);
+        reply.addRepliesBuilder().getStreamBuilder().setFirstSequence(6).addCounterValues("80");
+        reply.addRepliesBuilder().getStreamBuilder().setFirstSequence(9).addCounterValues("90");
+        batch.answered(reply.build());
+        batch.complete();
+
+        assertThat(answers).containsExactly("a duplicate of 2", "b 5 = 50", "c 6 = 80", "d 9 = 90");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.stanchion.node.config;
 
+import io.stanchion.gateway.jetstream.PublishBatchLimits;
 import io.stanchion.proto.command.JetStreamSettings;
 import java.util.Map;
 
@@ -16,6 +17,7 @@ import java.util.Map;
 public record JetStreamConfig(
         JetStreamSettings settings,
         boolean allowsStepDown,
+        PublishBatchLimits batchLimits,
         boolean hasStrictPermissions,
         Map<String, String> defaultDomains,
         String natsServerStore,

@@ -2,6 +2,7 @@ package io.stanchion.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.gateway.jetstream.PublishBatchLimits;
 import io.stanchion.proto.AccountLimits;
 import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.command.JetStreamSettings;
@@ -65,6 +66,14 @@ class JetStreamConfigTest {
 
         assertThat(config.streaming().directory()).isEqualTo(directory);
         assertThat(config.report().warnings()).singleElement().asString().contains("store_dir: no effect here");
+    }
+
+    @Test
+    void shouldReadTheLimitsOfBatches() throws Exception {
+        NodeConfig config = file.load(
+                "jetstream { limits { batch { max_inflight_per_stream: 1, max_inflight_total: 2, max_msgs: 3, timeout: 4s } } }");
+
+        assertThat(config.jetStream().batchLimits()).isEqualTo(new PublishBatchLimits(1, 2, 3, 4_000));
     }
 
     @Test

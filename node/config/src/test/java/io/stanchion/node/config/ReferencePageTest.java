@@ -38,6 +38,7 @@ class ReferencePageTest {
             Map.entry("`websocket`", Section.WEBSOCKET),
             Map.entry("Keys of `jetstream`", Section.JETSTREAM),
             Map.entry("Keys of `limits` in `jetstream`", Section.JETSTREAM_LIMITS),
+            Map.entry("Keys of `batch` in `limits`", Section.JETSTREAM_BATCH),
             Map.entry("Keys of `leafnodes`", Section.LEAFNODES),
             Map.entry("Keys of `gateway`", Section.GATEWAY),
             Map.entry("Keys of `cluster` for routes", Section.ROUTES),

@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.jetstream.PublishBatchLimits;
 import io.stanchion.gateway.security.User;
 import io.stanchion.node.config.JetStreamConfig;
 import io.stanchion.node.config.ProgramName;
@@ -83,6 +84,19 @@ final class JetStreamBlock {
     static final Setting<Duration> DUPLICATE_WINDOW = limit(
             "duplicate_window", ValueTypes.duration(Duration.ZERO), Duration.ZERO, "of each stream, 0 for no limit");
 
+    static final Setting<Integer> BATCHES_PER_STREAM =
+            batchLimit("max_inflight_per_stream", 0, "open batches of a user in a stream, 0 for the defaults");
+    static final Setting<Integer> BATCHES =
+            batchLimit("max_inflight_total", 0, "open batches of a user, 0 for the defaults");
+    static final Setting<Integer> BATCH_MESSAGES =
+            batchLimit("max_msgs", PublishBatchLimits.DEFAULTS.messagesMax(), "messages of an atomic batch");
+    static final Setting<Duration> BATCH_TIMEOUT = Setting.of(
+            Section.JETSTREAM_BATCH,
+            "timeout",
+            ValueTypes.duration(Duration.ZERO),
+            Duration.ofMillis(PublishBatchLimits.DEFAULTS.timeoutMillis()),
+            "a batch without a message for this time is abandoned");
+
     static final List<Setting<?>> ALL = List.of(
             ENABLED,
             STORE_DIR,
@@ -95,7 +109,11 @@ final class JetStreamBlock {
             STRICT_PERMISSIONS,
             MAX_ACK_PENDING,
             MAX_REQUEST_BATCH,
-            DUPLICATE_WINDOW);
+            DUPLICATE_WINDOW,
+            BATCHES_PER_STREAM,
+            BATCHES,
+            BATCH_MESSAGES,
+            BATCH_TIMEOUT);
 
     /** Whether no directory is configured. */
     private static final Setting<Boolean> IS_STORE_IMPLICIT =
@@ -121,6 +139,10 @@ final class JetStreamBlock {
 
     private static <T> Setting<T> limit(String names, ValueType<T> type, T preset, String about) {
         return Setting.of(Section.JETSTREAM_LIMITS, ReloadScope.LEADER, names, type, preset, about);
+    }
+
+    private static Setting<Integer> batchLimit(String name, int preset, String about) {
+        return Setting.of(Section.JETSTREAM_BATCH, name, ValueTypes.count(0, Integer.MAX_VALUE), preset, about);
     }
 
     static boolean isOn(SettingValues values) {
@@ -311,7 +333,14 @@ final class JetStreamBlock {
     static JetStreamConfig build(SettingValues values) {
         Map<String, String> defaultDomains = values.get(DefaultDomainSettings.DOMAINS);
         if (!isOn(values)) {
-            return new JetStreamConfig(JetStreamSettings.getDefaultInstance(), false, false, defaultDomains, "", false);
+            return new JetStreamConfig(
+                    JetStreamSettings.getDefaultInstance(),
+                    false,
+                    PublishBatchLimits.DEFAULTS,
+                    false,
+                    defaultDomains,
+                    "",
+                    false);
         }
         JetStreamSettings.Builder settings = JetStreamSettings.newBuilder()
                 .setEnabled(true)
@@ -327,9 +356,15 @@ final class JetStreamBlock {
         if (hasGlobalAccountOnly(values)) {
             settings.addAccounts(AccountLimits.UNLIMITED.toBuilder().setAccount(Account.GLOBAL));
         }
+        PublishBatchLimits batches = new PublishBatchLimits(
+                values.get(BATCHES_PER_STREAM),
+                values.get(BATCHES),
+                values.get(BATCH_MESSAGES),
+                values.get(BATCH_TIMEOUT).toMillis());
         return new JetStreamConfig(
                 settings.build(),
                 values.get(ALLOW_STEP_DOWN),
+                batches,
                 values.get(STRICT_PERMISSIONS),
                 defaultDomains,
                 values.get(NATS_SERVER_STORE),

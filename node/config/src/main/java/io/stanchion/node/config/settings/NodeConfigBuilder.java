@@ -345,6 +345,9 @@ final class NodeConfigBuilder {
             addSection(Section.JETSTREAM, "  ", lines);
             lines.add("  limits {");
             addSection(Section.JETSTREAM_LIMITS, "    ", lines);
+            lines.add("    batch {");
+            addSection(Section.JETSTREAM_BATCH, "      ", lines);
+            lines.add("    }");
             lines.add("  }");
             lines.add("}");
         }

@@ -29,6 +29,7 @@ public record Setting<T>(
         WEBSOCKET("websocket"),
         JETSTREAM("jetstream"),
         JETSTREAM_LIMITS("jetstream.limits"),
+        JETSTREAM_BATCH("jetstream.limits.batch"),
         LEAFNODES("leafnodes"),
         GATEWAY("gateway"),
         ROUTES("cluster"),

@@ -353,6 +353,8 @@ public final class SettingDefinitions {
             Map.of(),
             Section.JETSTREAM,
             Map.of("limits", Section.JETSTREAM_LIMITS),
+            Section.JETSTREAM_LIMITS,
+            Map.of("batch", Section.JETSTREAM_BATCH),
             Section.STREAMING,
             Map.of(
                     "store_limits",

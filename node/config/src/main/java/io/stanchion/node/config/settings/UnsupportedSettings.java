@@ -141,7 +141,6 @@ public final class UnsupportedSettings {
                 any,
                 oneGroup);
         warn(Section.JETSTREAM_LIMITS, "max_ha_assets", any, oneGroup);
-        warn(Section.JETSTREAM_LIMITS, "batch", any, "no effect here: atomic batches are not supported");
     }
 
     private static void otherProtocols() {

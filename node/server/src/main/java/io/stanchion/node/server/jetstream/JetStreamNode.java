@@ -62,7 +62,8 @@ public final class JetStreamNode implements AutoCloseable {
     /** Builds all components without starting them. */
     public JetStreamNode(NodeConfig config, JetStreamParts parts) {
         this.parts = parts;
-        this.resources = new JetStreamResources(config.memory());
+        this.resources =
+                new JetStreamResources(config.memory(), config.jetStream().batchLimits());
         this.configured = new ConfiguredJetStream(config.jetStream(), this::onJwtChanged);
         this.catalog = new StreamCatalog(configured::isEnabledIn, this::newService);
         this.group = new RaftGroupInfo(

@@ -1,0 +1,149 @@
+package io.stanchion.gateway.jetstream;
+
+import static io.stanchion.gateway.jetstream.JetStreamFixture.INBOX;
+import static io.stanchion.gateway.jetstream.JetStreamFixture.ROOT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.Refusals;
+import io.stanchion.proto.StreamRecordCursor;
+import io.stanchion.proto.command.Refusal;
+import io.stanchion.proto.jetstream.StreamConfig;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The limits of batches, and the outcomes that a real log rarely has. */
+class PublishBatchesTest {
+    private static final PublishingClient ANN = JetStreamFixture.user("ann", ">", ">");
+    private static final String COMMIT = "\r\nNats-Batch-Commit: 1";
+
+    private final JetStreamFixture js = new JetStreamFixture();
+
+    @BeforeEach
+    void createStream() {
+        js.service.onStream(StreamConfig.newBuilder()
+                .setName("S")
+                .addSubjects("s")
+                .setAllowAtomic(true)
+                .setAllowBatched(true)
+                .build());
+        for (String subject : List.of(INBOX + ".>", "_R_.x", "$JS.EVENT.ADVISORY.STREAM.BATCH_ABANDONED.S")) {
+            js.router.subscribe(
+                    Subject.of(subject),
+                    null,
+                    SubscriptionScope.CLUSTER,
+                    message -> js.answers.add(
+                            message.content().toString(StandardCharsets.UTF_8).replace('"', '\'')));
+        }
+    }
+
+    private void atomic(PublishingClient user, String id, int sequence, String moreHeaders, int bytes) {
+        js.send(
+                user,
+                "s",
+                INBOX,
+                "Nats-Batch-Id: " + id + "\r\nNats-Batch-Sequence: " + sequence + moreHeaders,
+                "x".repeat(bytes));
+    }
+
+    private void fast(String control) {
+        js.send(ROOT, "s", INBOX + ".b." + control + ".$FI", "", "x");
+    }
+
+    private void passTimeout() {
+        for (int i = 0; i < 30 && !js.timers.isEmpty(); i++) {
+            js.timers.remove().run();
+        }
+    }
+
+    @Test
+    void shouldAbandonAnIdleBatchAndReturnItsMemory() {
+        atomic(ROOT, "b", 1, "", 1_000);
+        passTimeout();
+
+        assertThat(js.answer()).contains("stream_batch_abandoned", "'batch':'b','reason':'timeout'");
+        assertThat(js.resources.takenBytes()).isZero();
+        assertThat(js.timers).isEmpty();
+    }
+
+    @Test
+    void shouldRefuseTheModesUntilAllNodesAreUpgraded() {
+        js.isUpgraded = false;
+        for (String field : List.of(
+                "allow_atomic':true", "allow_batched':true", "allow_msg_counter':true", "persist_mode':'async'")) {
+            js.ask("$JS.API.STREAM.CREATE.T", "{'name':'T','" + field + "}");
+            assertThat(js.answer()).contains(field.substring(0, field.indexOf(':') - 1));
+        }
+        assertThat(js.commands).isEmpty();
+    }
+
+    @Test
+    void shouldKeepTheBatchesOfUsersApart() {
+        IntStream.rangeClosed(0, 50).forEach(i -> atomic(ANN, "b" + i, 1, "", 1));
+        assertThat(js.answer()).contains("10210");
+        atomic(ROOT, "b0", 2, COMMIT, 1);
+        assertThat(js.answer()).contains("10176");
+
+        atomic(ROOT, "b0", 1, COMMIT, 1);
+        atomic(ANN, "b0", 2, COMMIT, 1);
+        assertThat(js.publications)
+                .extracting(
+                        commit -> StreamRecordCursor.count(commit.atomicBatch().getRecords()))
+                .containsExactly(1, 2);
+    }
+
+    @Test
+    void shouldChargeAUserUntilTheLogHasAnswered() {
+        IntStream.range(0, 10).forEach(i -> atomic(ANN, "b" + i, 1, COMMIT, 1_000_000));
+        assertThat(js.answer()).contains("no memory for this atomic batch");
+        atomic(ROOT, "b", 1, COMMIT, 100_000);
+        assertThat(js.publications).hasSize(5);
+
+        js.publications.forEach(commit -> commit.onRefused(Refusals.of(Refusal.Code.NO_LEADER)));
+        assertThat(js.resources.takenBytes()).isZero();
+    }
+
+    @Test
+    void shouldCountOnlyTheMessagesBeforeARefusalThatOvertakesThem() {
+        List.of("2.fail.1.0", "2.fail.2.1", "2.fail.3.1").forEach(this::fast);
+        js.publications.get(1).onRefused(Refusals.of(Refusal.Code.OVERLOADED));
+        fast("2.fail.4.1");
+        passTimeout();
+        js.publications.get(0).onStored(7);
+        js.publications.get(2).onError(JetStreamError.FAST_BATCH_INTERRUPTED.toProto());
+
+        assertThat(js.publications)
+                .extracting(part -> part.conditions().getBatchPosition().getFollowsUnanswered())
+                .containsExactly(false, true, true);
+        assertThat(js.answers)
+                .containsExactly(
+                        "{'type':'ack','seq':0,'msgs':2}",
+                        "{'type':'err','seq':2,'error':{'code':429,'err_code':10167,'description':'too many requests'}}",
+                        "{'stream':'S','seq':7,'domain':'hub','batch':'b','count':1}");
+        assertThat(js.resources.takenBytes()).isZero();
+    }
+
+    @Test
+    void shouldAcknowledgeNothingThatStillWaitsForTheLog() {
+        List.of("1.ok.1.0", "1.ok.2.1").forEach(this::fast);
+        js.publications.get(1).onRefused(Refusals.of(Refusal.Code.OVERLOADED));
+        fast("1.ok.5.4");
+        assertThat(js.answer()).isEqualTo("{'type':'ack','seq':0,'msgs':1}");
+
+        js.publications.get(0).onStored(1);
+        assertThat(js.answer()).isEqualTo("{'type':'ack','seq':5,'msgs':1}");
+    }
+
+    @Test
+    void shouldFindTheControlSubjectBehindAnImport() {
+        js.send(ROOT, "s", "_R_.x", "Nats-Request-Info: {\"acc\":\"B\",\"reply\":\"inbox.b.7.ok.1.0.$FI\"}", "x");
+
+        assertThat(js.answers).containsExactly("{'type':'ack','seq':0,'msgs':7}");
+    }
+}
