@@ -149,6 +149,8 @@ public enum JetStreamError {
 
     // Messages
     NO_MESSAGE_FOUND(10037, 0, 404, "no message found"),
+    NO_RESULTS(10037, 60, 404, "no results"),
+    TOO_MANY_RESULTS(10003, 61, 413, "too many results"),
     SEQUENCE_NOT_FOUND(10043, 0, 400, "sequence {} not found"),
     MESSAGE_TOO_LARGE(10054, 0, 400, "message size exceeds maximum allowed"),
     DELETE_NO_MESSAGE(10057, 0, 500, "no message found"),
@@ -201,7 +203,6 @@ public enum JetStreamError {
     WORKQUEUE_PULL_REQUIRES_ACK(
             10084, 0, 400, "consumer in pull mode requires explicit ack policy on workqueue stream"),
     PULL_WITH_RATE_LIMIT(10086, 0, 400, "consumer in pull mode can not have rate limit set"),
-    NEGATIVE_MAX_WAITING(10087, 0, 400, "consumer max waiting needs to be positive"),
     PULL_WITH_HEARTBEAT(10088, 0, 400, "consumer idle heartbeat requires a push based consumer"),
     PULL_WITH_FLOW_CONTROL(10089, 0, 400, "consumer flow control requires a push based consumer"),
     INVALID_DELIVER_POLICY(10094, 0, 400, "{}"),
@@ -215,7 +216,6 @@ public enum JetStreamError {
     CONSUMER_DESCRIPTION_TOO_LONG(10107, 0, 400, "consumer description is too long, maximum allowed is {}"),
     FLOW_CONTROL_WITHOUT_HEARTBEAT(10108, 0, 400, "consumer with flow control also needs heartbeats"),
     INVALID_DELIVER_SUBJECT(10112, 0, 400, "invalid push consumer deliver subject"),
-    NEGATIVE_MAX_BATCH(10114, 0, 400, "consumer max request batch needs to be > 0"),
     MAX_EXPIRES_TOO_SHORT(10115, 0, 400, "consumer max request expires needs to be >= 1ms"),
     BACKOFF_EXCEEDS_MAX_DELIVER(10116, 0, 400, "max deliver is required to be > length of backoff values"),
     MAX_ACK_PENDING_EXCEEDED(10121, 0, 400, "consumer max ack pending exceeds system limit of {}"),
@@ -234,6 +234,20 @@ public enum JetStreamError {
     CONSUMER_EXISTS(10148, 0, 400, "consumer already exists"),
     CONSUMER_DOES_NOT_EXIST(10149, 0, 400, "consumer does not exist"),
     INACTIVE_THRESHOLD_EXCEEDED(10153, 0, 400, "consumer inactive threshold exceeds system limit of {}"),
+    PEDANTIC(10157, 0, 400, "pedantic mode: {}"),
+    PRIORITY_POLICY_WITHOUT_GROUP(
+            10159, 0, 400, "Setting PriorityPolicy requires at least one PriorityGroup to be set"),
+    UNKNOWN_PRIORITY_GROUP(10160, 0, 400, "Provided priority group does not exist for this consumer"),
+    EMPTY_GROUP_NAME(10161, 0, 400, "Group name cannot be an empty string"),
+    INVALID_GROUP_NAME(
+            10162,
+            0,
+            400,
+            "Valid priority group name must match A-Z, a-z, 0-9, -_/=)+ and may not exceed 16 characters"),
+    PUSH_WITH_PRIORITY_GROUP(10178, 0, 400, "priority groups can not be used with push consumers"),
+    PRIORITY_GROUP_WITHOUT_POLICY(10196, 0, 400, "consumer can not have priority groups when policy is none"),
+    PRIORITY_TIMEOUT_WITHOUT_POLICY(10197, 0, 400, "PinnedTTL cannot be set when PriorityPolicy is none"),
+    INVALID_RESET(10204, 0, 400, "invalid reset: {}"),
     NEGATIVE_ACK_WAIT(10183, 0, 400, "consumer ack wait needs to be positive"),
     NEGATIVE_BACKOFF(10184, 0, 400, "consumer backoff needs to be positive");
 

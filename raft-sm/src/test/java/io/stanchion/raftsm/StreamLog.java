@@ -10,10 +10,13 @@ import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.RaiseFeatureLevelProto;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
+import io.stanchion.proto.jetstream.PauseConsumerProto;
 import io.stanchion.proto.jetstream.PutConsumerProto;
+import io.stanchion.proto.jetstream.ResetConsumerProto;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.PublishProto;
 import io.stanchion.proto.stream.StreamCommand;
@@ -22,6 +25,7 @@ import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.StreamContent;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -85,6 +89,24 @@ public final class StreamLog {
                         .setAccount(ACCOUNT)
                         .setStream(STREAM)
                         .setName(name))
+                .build();
+    }
+
+    public static CommandProto pause(String name, long untilNanos) {
+        return command(StreamCommand.newBuilder()
+                .setPauseConsumer(PauseConsumerProto.newBuilder().setName(name).setUntilNanos(untilNanos)));
+    }
+
+    public static CommandProto reset(String name, long sequence) {
+        return command(StreamCommand.newBuilder()
+                .setResetConsumer(ResetConsumerProto.newBuilder().setName(name).setSequence(sequence)));
+    }
+
+    public static CommandProto upgrade() {
+        return CommandProto.newBuilder()
+                .setRaiseFeatureLevel(RaiseFeatureLevelProto.newBuilder()
+                        .setLevel(FeatureLevel.known())
+                        .setVersion(FeatureLevel.versionOf(FeatureLevel.known())))
                 .build();
     }
 

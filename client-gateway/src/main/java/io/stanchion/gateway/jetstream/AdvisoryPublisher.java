@@ -1,5 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Nuid;
@@ -8,6 +9,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.proto.jetstream.Advisory;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Publishes the advisories of one account as JSON. Thread-safe. */
 final class AdvisoryPublisher {
@@ -43,6 +45,14 @@ final class AdvisoryPublisher {
             String reason,
             String leader,
             List<?> replicas,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Boolean paused,
+
+            String pauseUntil,
+            String account,
+            String group,
+            String pinnedId,
             String domain) {}
 
     AdvisoryPublisher(JetStreamContext context, String domain) {
@@ -63,6 +73,9 @@ final class AdvisoryPublisher {
             case MAX_DELIVERIES -> Format.of("CONSUMER.MAX_DELIVERIES", "max_deliver", "");
             case MESSAGE_NAKED -> Format.of("CONSUMER.MSG_NAKED", "nak", "");
             case MESSAGE_TERMINATED -> Format.of("CONSUMER.MSG_TERMINATED", "terminated", "");
+            case CONSUMER_PAUSED, CONSUMER_RESUMED -> Format.of("CONSUMER.PAUSE", "consumer_pause", "");
+            case CLIENT_PINNED -> Format.of("CONSUMER.PINNED", "consumer_group_pinned", "");
+            case CLIENT_UNPINNED -> Format.of("CONSUMER.UNPINNED", "consumer_group_unpinned", "");
             case ACK_SAMPLED ->
                 new Format("$JS.EVENT.METRIC.CONSUMER.ACK.", "io.nats.jetstream.metric.v1.consumer_ack", "");
             case UNRECOGNIZED -> throw new IllegalArgumentException("an advisory of an unknown kind");
@@ -88,6 +101,8 @@ final class AdvisoryPublisher {
 
     private byte[] json(Advisory advisory, Format format) {
         RaftGroupInfoJson cluster = RaftGroupInfoJson.of(advisory.getCluster());
+        boolean isPaused = advisory.getKind() == Advisory.Kind.CONSUMER_PAUSED;
+        boolean isOfPause = isPaused || advisory.getKind() == Advisory.Kind.CONSUMER_RESUMED;
         return ApiJson.write(
                 format.type,
                 new AdvisoryJson(
@@ -104,6 +119,11 @@ final class AdvisoryPublisher {
                         advisory.getReason(),
                         cluster.leader(),
                         cluster.replicas(),
+                        isOfPause ? isPaused : null,
+                        isOfPause ? JsonTimes.format(advisory.getPauseUntilNanos()) : "",
+                        advisory.getGroup().isEmpty() ? "" : context.account(),
+                        advisory.getGroup(),
+                        advisory.getPinId(),
                         domain));
     }
 }

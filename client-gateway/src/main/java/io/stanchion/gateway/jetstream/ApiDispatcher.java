@@ -116,8 +116,13 @@ final class ApiDispatcher {
             case ACCOUNT_INFO, STREAM_NAMES, STREAM_LIST, STREAM_INFO -> true;
             case STREAM_CREATE -> true; // its configuration decides
             case MESSAGE_GET, CONSUMER_NAMES, CONSUMER_LIST -> access.mayRead(user, call.stream());
-            case CONSUMER_CREATE, DURABLE_CREATE, CONSUMER_INFO, CONSUMER_DELETE ->
-                access.mayConsume(user, call.stream(), call.consumer());
+            case CONSUMER_CREATE,
+                    DURABLE_CREATE,
+                    CONSUMER_INFO,
+                    CONSUMER_DELETE,
+                    CONSUMER_PAUSE,
+                    CONSUMER_UNPIN,
+                    CONSUMER_RESET -> access.mayConsume(user, call.stream(), call.consumer());
             default -> access.mayManage(user, call.stream());
         };
     }
@@ -148,9 +153,9 @@ final class ApiDispatcher {
                     SERVER_EVACUATE,
                     META_STEP_DOWN,
                     SERVER_REMOVE -> throw new ApiException(JetStreamError.CLUSTER_REQUIRED);
-            case CONSUMER_PAUSE, CONSUMER_UNPIN, CONSUMER_RESET ->
-                throw new ApiException(
-                        JetStreamError.NOT_SUPPORTED, call.endpoint().path());
+            case CONSUMER_PAUSE -> ConsumerControlApi.pause(call);
+            case CONSUMER_UNPIN -> ConsumerControlApi.unpin(call);
+            case CONSUMER_RESET -> ConsumerControlApi.reset(call);
         }
     }
 

@@ -25,6 +25,9 @@ enum ApiEndpoint {
     CONSUMER_NAMES("CONSUMER.NAMES", 1, "consumer_names"),
     CONSUMER_LIST("CONSUMER.LIST", 1, "consumer_list"),
     CONSUMER_DELETE("CONSUMER.DELETE", 2, "consumer_delete"),
+    CONSUMER_PAUSE("CONSUMER.PAUSE", 2, "consumer_pause"),
+    CONSUMER_UNPIN("CONSUMER.UNPIN", 2, "consumer_unpin"),
+    CONSUMER_RESET("CONSUMER.RESET", 2, "consumer_reset"),
     CONSUMER_STEP_DOWN("CONSUMER.LEADER.STEPDOWN", 2, "consumer_leader_stepdown"),
 
     // These are always refused.
@@ -37,10 +40,7 @@ enum ApiEndpoint {
     CONSUMER_PEER_EVACUATE("CONSUMER.PEER.EVACUATE", 2, "consumer_evacuate_peer"),
     SERVER_EVACUATE("SERVER.EVACUATE", 0, "meta_server_evacuate"),
     META_STEP_DOWN("META.LEADER.STEPDOWN", 0, "meta_leader_stepdown"),
-    SERVER_REMOVE("SERVER.REMOVE", 0, "meta_server_remove"),
-    CONSUMER_PAUSE("CONSUMER.PAUSE", 2, "consumer_pause"),
-    CONSUMER_UNPIN("CONSUMER.UNPIN", 2, "consumer_unpin"),
-    CONSUMER_RESET("CONSUMER.RESET", 2, "consumer_reset");
+    SERVER_REMOVE("SERVER.REMOVE", 0, "meta_server_remove");
 
     /** The stream, the consumer, and the filter with all its tokens. */
     private static final int ARGUMENTS_MAX = 3;

@@ -28,7 +28,6 @@ final class ConsumerApi {
 
     static void put(ApiCall call) throws ApiException {
         PutRequest request = ApiJson.read(call.body(), PutRequest.class);
-        refuseIf(request.pedantic, JetStreamError.NOT_SUPPORTED, "pedantic");
         refuseIf(!request.streamName.equals(call.stream()), JetStreamError.STREAM_NAME_MISMATCH);
         // Otherwise the permission to create ephemeral consumers would be enough to change any durable.
         refuseIf(call.consumer().isEmpty() && request.action.equals("update"), JetStreamError.CONSUMER_DOES_NOT_EXIST);
@@ -36,9 +35,16 @@ final class ConsumerApi {
             throw new ApiException(JetStreamError.CONSUMER_CONFIG_REQUIRED);
         }
         JetStreamContext service = call.context().service();
+        if (request.pedantic) {
+            service.requireUpgraded("pedantic");
+            PedanticRules.checkConsumer(request.config, service.settings().get());
+        }
         ConsumerConfig config = ConsumerConfigValidator.complete(
                 withSubjectNames(call, request.config.toProto()),
                 service.settings().get());
+        if (config.getPauseUntilNanos() != 0 || config.getPriorityGroupsCount() > 0) {
+            service.requireUpgraded("a consumer with pause_until or priority_groups");
+        }
         // Without a name in the subject, the body can have one.
         refuseIf(
                 !service.channelAccess().mayConsume(call.channelPermissions(), call.stream(), config.getName()),
@@ -57,6 +63,7 @@ final class ConsumerApi {
                                         : config.getName())
                         .setConfig(config)
                         .setAction(actionOf(request.action))
+                        .setPedantic(request.pedantic)
                         .setRequester(recipient.toRequester())
                         .setSource(call.source())
                         .setRestrictedUser(call.restrictedUser(config.getName())));

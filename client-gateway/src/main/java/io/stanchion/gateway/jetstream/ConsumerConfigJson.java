@@ -9,7 +9,7 @@ import io.stanchion.proto.jetstream.ConsumerConfig;
 import java.util.List;
 import java.util.Map;
 
-/** The configuration of a consumer. The components after {@code metadata} are only read, to refuse what this server does not support. */
+/** The configuration of a consumer. The components after {@code priorityTimeout} are only read, to refuse what this server does not support. */
 record ConsumerConfigJson(
         String durableName,
         String name,
@@ -49,6 +49,7 @@ record ConsumerConfigJson(
     private static final String DELIVER = "DELIVER_";
     private static final String ACK = "ACK_";
     private static final String REPLAY = "REPLAY_";
+    private static final String PRIORITY = "PRIORITY_";
 
     /** The result is not validated, and has no defaults. */
     public ConsumerConfig.Builder toProto() throws ApiException {
@@ -84,6 +85,11 @@ record ConsumerConfigJson(
                 .setDeliverGroup(deliverGroup)
                 .setInactiveThresholdNanos(inactiveThreshold)
                 .setNumReplicas(numReplicas)
+                .setPauseUntilNanos(pauseUntil.isEmpty() ? 0 : JsonTimes.parse("pause_until", pauseUntil))
+                .addAllPriorityGroups(priorityGroups)
+                .setPriorityPolicy(ConfigFieldConverter.constant(
+                        "priority_policy", priorityPolicy, ConsumerConfig.PriorityPolicy.values(), PRIORITY))
+                .setPriorityTimeoutNanos(priorityTimeout)
                 .setMemStorage(memStorage)
                 .addAllMetadata(ConfigFieldConverter.entries(metadata));
         return optStartTime.isEmpty()
@@ -91,13 +97,7 @@ record ConsumerConfigJson(
                 : config.setOptStartTimeNanos(JsonTimes.parse("opt_start_time", optStartTime));
     }
 
-    /** The {@code nats} command always sends {@code pause_until}, with the zero time. */
     private void refuseUnsupported() throws ApiException {
-        refuseIf(
-                !pauseUntil.isEmpty() && JsonTimes.parse("pause_until", pauseUntil) != 0, NOT_SUPPORTED, "pause_until");
-        refuseIf(!priorityGroups.isEmpty(), NOT_SUPPORTED, "priority_groups");
-        refuseIf(!priorityPolicy.isEmpty() && !priorityPolicy.equals("none"), NOT_SUPPORTED, "priority_policy");
-        refuseIf(priorityTimeout != 0, NOT_SUPPORTED, "priority_timeout");
         refuseIf(direct, NOT_SUPPORTED, "a direct consumer");
         refuseIf(sourcing, NOT_SUPPORTED, "sourcing");
     }
@@ -133,10 +133,12 @@ record ConsumerConfigJson(
                 config.getNumReplicas(),
                 config.getMemStorage(),
                 ConfigFieldConverter.metadata(config.getMetadataList()),
-                "",
-                List.of(),
-                "",
-                0,
+                config.getPauseUntilNanos() == 0 ? "" : JsonTimes.format(config.getPauseUntilNanos()),
+                config.getPriorityGroupsList(),
+                config.getPriorityGroupsCount() == 0
+                        ? ""
+                        : ConfigFieldConverter.word(config.getPriorityPolicy(), PRIORITY),
+                config.getPriorityTimeoutNanos(),
                 false,
                 false);
     }

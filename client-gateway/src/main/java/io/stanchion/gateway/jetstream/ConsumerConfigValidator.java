@@ -8,6 +8,7 @@ import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.ConsumerConfig.AckPolicy;
 import io.stanchion.proto.jetstream.ConsumerConfig.DeliverPolicy;
+import io.stanchion.proto.jetstream.ConsumerConfig.PriorityPolicy;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -18,11 +19,17 @@ import java.util.regex.Pattern;
  * on the stream or the account.
  */
 final class ConsumerConfigValidator {
-    private static final long ACK_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
+    static final long ACK_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long HEARTBEAT_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long EXPIRES_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
     private static final int MAX_WAITING = 512;
     private static final int BACKOFFS_MAX = 1024;
+    private static final long PRIORITY_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    /** The leader searches the groups for each pull. */
+    private static final int GROUPS_MAX = 64;
+
+    private static final Pattern GROUP_NAME = Pattern.compile("[A-Za-z0-9/_=-]{1,16}");
     private static final Pattern PERCENTAGE = Pattern.compile("\\d{1,9}%?");
 
     private ConsumerConfigValidator() {}
@@ -41,6 +48,9 @@ final class ConsumerConfigValidator {
         completeRedelivery(config);
         config.setMaxAckPending(Math.max(-1, config.getMaxAckPending()))
                 .setMaxBytes(Math.max(0, config.getMaxBytes()))
+                .setMaxWaiting(Math.max(0, config.getMaxWaiting()))
+                .setMaxBatch(Math.max(0, config.getMaxBatch()))
+                .setMaxExpiresNanos(Math.max(0, config.getMaxExpiresNanos()))
                 .setIdleHeartbeatNanos(JetStreamFieldRules.duration(config.getIdleHeartbeatNanos()))
                 .setInactiveThresholdNanos(JetStreamFieldRules.duration(config.getInactiveThresholdNanos()));
         if (config.getDeliverSubject().isEmpty()) {
@@ -50,6 +60,7 @@ final class ConsumerConfigValidator {
         }
         checkFilters(config);
         checkStart(config);
+        completePriority(config);
         refuseIf(
                 !config.getSampleFreq().isEmpty()
                         && !PERCENTAGE.matcher(config.getSampleFreq()).matches(),
@@ -95,10 +106,8 @@ final class ConsumerConfigValidator {
     /** @param batchMax the limit of the server; 0 for none */
     private static void completePull(ConsumerConfig.Builder config, long batchMax) throws ApiException {
         refuseIf(config.getRateLimitBps() > 0, JetStreamError.PULL_WITH_RATE_LIMIT);
-        refuseIf(config.getMaxWaiting() < 0, JetStreamError.NEGATIVE_MAX_WAITING);
         refuseIf(config.getIdleHeartbeatNanos() > 0, JetStreamError.PULL_WITH_HEARTBEAT);
         refuseIf(config.getFlowControl(), JetStreamError.PULL_WITH_FLOW_CONTROL);
-        refuseIf(config.getMaxBatch() < 0, JetStreamError.NEGATIVE_MAX_BATCH);
         refuseIf(
                 config.getMaxExpiresNanos() != 0 && config.getMaxExpiresNanos() < EXPIRES_NANOS_MIN,
                 JetStreamError.MAX_EXPIRES_TOO_SHORT);
@@ -128,6 +137,31 @@ final class ConsumerConfigValidator {
         refuseIf(config.getFlowControl() && heartbeat == 0, JetStreamError.FLOW_CONTROL_WITHOUT_HEARTBEAT);
     }
 
+    private static void completePriority(ConsumerConfig.Builder config) throws ApiException {
+        long timeout = JetStreamFieldRules.duration(config.getPriorityTimeoutNanos());
+        boolean isPinning = config.getPriorityPolicy() == PriorityPolicy.PRIORITY_PINNED_CLIENT;
+        config.setPriorityTimeoutNanos(timeout == 0 && isPinning ? PRIORITY_TIMEOUT_NANOS : timeout);
+        if (config.getPriorityPolicy() == PriorityPolicy.PRIORITY_NONE) {
+            refuseIf(config.getPriorityGroupsCount() > 0, JetStreamError.PRIORITY_GROUP_WITHOUT_POLICY);
+            refuseIf(timeout > 0, JetStreamError.PRIORITY_TIMEOUT_WITHOUT_POLICY);
+            return;
+        }
+        refuseIf(!config.getDeliverSubject().isEmpty(), JetStreamError.PUSH_WITH_PRIORITY_GROUP);
+        refuseIf(config.getPriorityGroupsCount() == 0, JetStreamError.PRIORITY_POLICY_WITHOUT_GROUP);
+        refuseIf(
+                config.getPriorityGroupsCount() > GROUPS_MAX,
+                JetStreamError.CONSUMER_CREATE_FAILED,
+                "consumer has too many priority groups, maximum allowed is " + GROUPS_MAX);
+        for (String group : config.getPriorityGroupsList()) {
+            checkGroupName(group);
+        }
+    }
+
+    static void checkGroupName(String group) throws ApiException {
+        refuseIf(group.isEmpty(), JetStreamError.EMPTY_GROUP_NAME);
+        refuseIf(!GROUP_NAME.matcher(group).matches(), JetStreamError.INVALID_GROUP_NAME);
+    }
+
     private static void checkFilters(ConsumerConfig.Builder config) throws ApiException {
         boolean hasSingle = !config.getFilterSubject().isEmpty();
         refuseIf(hasSingle && config.getFilterSubjectsCount() > 0, JetStreamError.BOTH_FILTER_FIELDS);
@@ -141,7 +175,7 @@ final class ConsumerConfigValidator {
                 !filters.stream().allMatch(JetStreamFieldRules::isPattern),
                 JetStreamError.INVALID_CONFIG,
                 "invalid subject");
-        refuseIf(!JetStreamFieldRules.findOverlap(filters).isEmpty(), JetStreamError.FILTERS_OVERLAP);
+        refuseIf(JetStreamFieldRules.isAnyCovered(filters), JetStreamError.FILTERS_OVERLAP);
     }
 
     private static void checkStart(ConsumerConfig.Builder config) throws ApiException {

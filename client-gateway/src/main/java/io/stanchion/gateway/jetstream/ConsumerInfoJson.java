@@ -5,6 +5,7 @@ import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.ConsumerInfo;
 import io.stanchion.proto.jetstream.SequenceInfo;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The configuration and the state of a consumer. */
@@ -21,7 +22,19 @@ public record ConsumerInfoJson(
         @JsonInclude long numPending,
         @Nullable RaftGroupInfoJson cluster,
         boolean pushBound,
-        String ts) {
+        boolean paused,
+        long pauseRemaining,
+        String ts,
+        List<GroupState> priorityGroups) {
+    record GroupState(String group, String pinnedClientId, String pinnedTs) {
+        /** As in nats-server, the first group stands for all. */
+        static List<GroupState> of(ConsumerInfo info) {
+            return info.getConfig().getPriorityGroupsList().stream()
+                    .limit(1)
+                    .map(group -> new GroupState(group, info.getPinId(), JsonTimes.format(info.getPinnedNanos())))
+                    .toList();
+        }
+    }
 
     record Sequences(
             @JsonInclude long consumerSeq, @JsonInclude long streamSeq, String lastActive) {
@@ -47,6 +60,9 @@ public record ConsumerInfoJson(
                 info.getNumPending(),
                 cluster.getReplicasCount() == 0 ? null : RaftGroupInfoJson.of(cluster),
                 info.getPushBound(),
-                JsonTimes.now());
+                info.getPauseRemainingNanos() > 0,
+                info.getPauseRemainingNanos(),
+                JsonTimes.now(),
+                GroupState.of(info));
     }
 }

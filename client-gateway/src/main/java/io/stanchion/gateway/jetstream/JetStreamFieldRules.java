@@ -23,6 +23,9 @@ final class JetStreamFieldRules {
 
     private static final int ALL_SUBJECTS_BYTES_MAX = 64 << 10;
 
+    /** Limits the time of {@link #isAnyCovered}. */
+    private static final long COMPARED_BYTES_MAX = 16_000_000;
+
     static final String SUBJECTS_LIMIT =
             "maximum allowed is " + SUBJECTS_MAX + " with " + ALL_SUBJECTS_BYTES_MAX + " bytes in total";
 
@@ -76,6 +79,29 @@ final class JetStreamFieldRules {
         ApiException.refuseIf(
                 earlier.isExhausted(), JetStreamError.INVALID_CONFIG, "too many subjects with wildcards, use fewer");
         return List.of();
+    }
+
+    /** Whether one of these patterns matches all subjects of another. {@code a.*} and {@code *.b} only overlap. */
+    static boolean isAnyCovered(List<String> patterns) throws ApiException {
+        if (findOverlap(patterns).isEmpty()) {
+            return false;
+        }
+        List<Subject> all = patterns.stream().distinct().map(Subject::of).toList();
+        long comparedBytes = 0;
+        for (Subject wider :
+                all.stream().filter(pattern -> !pattern.isLiteral()).toList()) {
+            for (Subject other : all) {
+                if (wider.covers(other) && !wider.equals(other)) {
+                    return true;
+                }
+                comparedBytes += wider.length() + other.length();
+            }
+            ApiException.refuseIf(
+                    comparedBytes > COMPARED_BYTES_MAX,
+                    JetStreamError.INVALID_CONFIG,
+                    "too many overlapping filters with wildcards, use fewer");
+        }
+        return all.size() < patterns.size();
     }
 
     static int bytes(String text) {

@@ -5,17 +5,14 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.gateway.wire.Json;
 import io.stanchion.proto.JetStreamError;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /** Checks the types of the fields of a small JSON request. It needs no mapper, so an event loop may use it. Immutable. */
@@ -27,9 +24,6 @@ final class JsonFieldTypeValidator {
 
     static final String TRUNCATED = "unexpected EOF";
     private static final String NOT_UNICODE = "a string is not valid Unicode";
-
-    private static final Set<JsonNode> ZERO_VALUES =
-            Set.of(LongNode.valueOf(0), BooleanNode.FALSE, TextNode.valueOf(""), TextNode.valueOf(JsonTimes.ZERO));
 
     private final JsonNode fields;
 
@@ -63,8 +57,13 @@ final class JsonFieldTypeValidator {
     }
 
     static JsonFieldTypeValidator read(byte[] json) throws ApiException {
-        if (json.length > BYTES_MAX) {
-            throw new ApiException(JetStreamError.INVALID_JSON, "the request has more than " + BYTES_MAX + " bytes");
+        return read(json, BYTES_MAX);
+    }
+
+    /** An event loop must not read more than {@link #BYTES_MAX}. */
+    static JsonFieldTypeValidator read(byte[] json, int bytesMax) throws ApiException {
+        if (json.length > bytesMax) {
+            throw new ApiException(JetStreamError.INVALID_JSON, "the request has more than " + bytesMax + " bytes");
         }
         ApiException.refuseIf(
                 !UnsafeByteOperations.unsafeWrap(json).isValidUtf8(), JetStreamError.INVALID_JSON, NOT_UNICODE);
@@ -125,6 +124,18 @@ final class JsonFieldTypeValidator {
         return get(name, JsonNode::isTextual).asText();
     }
 
+    List<String> texts(String name) throws ApiException {
+        List<String> texts = new ArrayList<>();
+        for (JsonNode element : get(name, JsonNode::isArray)) {
+            if (!element.isTextual()) {
+                throw wrongValue(name);
+            }
+            requireUnicode(element.textValue());
+            texts.add(element.textValue());
+        }
+        return texts;
+    }
+
     private JsonNode get(String name, Predicate<JsonNode> hasType) throws ApiException {
         JsonNode value = fields.path(name);
         if (!value.isMissingNode() && !hasType.test(value)) {
@@ -135,13 +146,5 @@ final class JsonFieldTypeValidator {
 
     private static ApiException wrongValue(String name) {
         return new ApiException(JetStreamError.INVALID_JSON, "wrong value of field " + name);
-    }
-
-    /** Refuses the request if one of these fields has a value other than its zero value. */
-    void refuseUnsupported(List<String> names) throws ApiException {
-        for (String name : names) {
-            JsonNode value = fields.get(name);
-            ApiException.refuseIf(value != null && !ZERO_VALUES.contains(value), JetStreamError.NOT_SUPPORTED, name);
-        }
     }
 }

@@ -22,7 +22,7 @@ final class MessageApi {
     static void get(ApiCall call) throws ApiException {
         ApiException.refuseIf(JsonFieldTypeValidator.isEmpty(call.body()), JetStreamError.BAD_REQUEST);
         MessageSelection selection = MessageSelection.of(JsonFieldTypeValidator.read(call.body()));
-        ApiException.refuseIf(selection.isEmpty(), JetStreamError.BAD_REQUEST);
+        ApiException.refuseIf(selection.isEmpty() || selection.query().hasBatch(), JetStreamError.BAD_REQUEST);
         call.query(Query.newBuilder().setMessage(selection.query()), reply -> {
             StoredMessage message = reply.getMessage();
             call.respond(new Found(new MessageJson(

@@ -57,7 +57,7 @@ public final class NatsHeaderCursor {
         return bodyOf(message, JsonFieldTypeValidator.BYTES_MAX + 1);
     }
 
-    private static byte[] bodyOf(Message message, int bytesMax) {
+    static byte[] bodyOf(Message message, int bytesMax) {
         ByteBuf content = message.content();
         int bytes = Math.min(content.readableBytes() - message.headerBytes(), bytesMax);
         return ByteBufUtil.getBytes(content, content.readerIndex() + message.headerBytes(), bytes);

@@ -10,7 +10,6 @@ import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;
 import io.stanchion.proto.jetstream.PullRequest;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Objects;
 
 /**
@@ -18,8 +17,6 @@ import java.util.Objects;
  * Runs on the thread that brings the request. Thread-safe.
  */
 final class PullRequestHandler {
-    private static final List<String> OF_PRIORITY_GROUPS =
-            List.of("group", "id", "min_pending", "min_ack_pending", "priority");
     private static final String BAD_REQUEST = "400 Bad Request - ";
 
     /** Clients know the beginning of this text as a temporary condition. */
@@ -97,15 +94,20 @@ final class PullRequestHandler {
     private static PullRequest.Builder read(byte[] body) throws ApiException {
         PullRequest.Builder pull = PullRequest.newBuilder();
         if (!JsonFieldTypeValidator.isJson(body)) {
-            return pull.setBatch(
-                    Math.max(1, NatsHeaderCursor.parseNumber(new String(body, StandardCharsets.ISO_8859_1).strip())));
+            return pull.setPlain(true)
+                    .setBatch(Math.max(
+                            1, NatsHeaderCursor.parseNumber(new String(body, StandardCharsets.ISO_8859_1).strip())));
         }
         JsonFieldTypeValidator options = JsonFieldTypeValidator.read(body);
-        options.refuseUnsupported(OF_PRIORITY_GROUPS);
         return pull.setBatch(Math.max(1, options.number("batch")))
                 .setMaxBytes(Math.max(0, options.number("max_bytes")))
                 .setExpiresNanos(JetStreamFieldRules.duration(options.number("expires")))
                 .setNoWait(options.flag("no_wait"))
+                .setGroup(options.text("group"))
+                .setPinId(options.text("id"))
+                .setMinPending(options.number("min_pending"))
+                .setMinAckPending(options.number("min_ack_pending"))
+                .setPriority(options.number("priority"))
                 .setIdleHeartbeatNanos(JetStreamFieldRules.duration(options.number("idle_heartbeat")));
     }
 

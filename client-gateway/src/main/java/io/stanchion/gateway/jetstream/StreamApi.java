@@ -20,6 +20,8 @@ final class StreamApi {
     private StreamApi() {}
 
     static void create(ApiCall call) throws ApiException {
+        PedanticRules.checkStream(
+                call.body(), call.context().service().settings().get());
         StreamConfig config = rules(call).forCreate(call.stream(), configOf(call));
         checkChannels(call, config);
         call.append(
@@ -33,6 +35,8 @@ final class StreamApi {
     }
 
     static void update(ApiCall call) throws ApiException {
+        PedanticRules.checkStream(
+                call.body(), call.context().service().settings().get());
         StreamConfig config = rules(call).forUpdate(call.stream(), configOf(call));
         checkChannels(call, config);
         call.append(

@@ -56,13 +56,6 @@ record StreamConfigJson(
         @Nullable ConsumerLimitsJson consumerLimits,
         Map<String, String> metadata) {
 
-    /** The fields of later versions. */
-    record LaterFields(boolean pedantic) {
-        void refuse() throws ApiException {
-            refuseIf(pedantic, NOT_SUPPORTED, "pedantic");
-        }
-    }
-
     record PlacementJson(String cluster, List<String> tags, String preferred) {
         Placement toProto() throws ApiException {
             refuseIf(
@@ -144,7 +137,6 @@ record StreamConfigJson(
     /** Reads a request. The result is not validated, and has no defaults. */
     static StreamConfig.Builder read(byte[] json) throws ApiException {
         StreamConfigJson config = ApiJson.read(json, StreamConfigJson.class);
-        ApiJson.read(json, LaterFields.class).refuse();
         return config.withObjects(config.scalars());
     }
 

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 final class StreamConfigValidator {
     private static final int REPLICAS_MAX = 5;
     private static final long DURATION_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long DUPLICATE_WINDOW_NANOS = TimeUnit.MINUTES.toNanos(2);
+    static final long DUPLICATE_WINDOW_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     /** Sequences must not overflow. */
     private static final long FIRST_SEQUENCE_MAX = 1L << 62;

@@ -86,9 +86,12 @@ final class StreamSourceValidator {
         for (SubjectTransform transform : StreamSources.transformsOf(source)) {
             checkTransform(transform.getSrc(), transform.getDest(), errors.filter, errors.transform);
         }
+        // The filters of a source may overlap in part. The first match decides the transform.
+        List<String> filters = StreamSources.filtersOf(source);
         refuseIf(
-                !JetStreamFieldRules.findOverlap(StreamSources.filtersOf(source))
-                        .isEmpty(),
+                errors.equals(OF_SOURCE)
+                        ? JetStreamFieldRules.isAnyCovered(filters)
+                        : !JetStreamFieldRules.findOverlap(filters).isEmpty(),
                 errors.overlap);
     }
 

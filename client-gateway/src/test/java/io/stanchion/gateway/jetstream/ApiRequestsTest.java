@@ -18,6 +18,7 @@ import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.ConsumerCommandReply;
 import io.stanchion.proto.jetstream.LeaderReply;
+import io.stanchion.proto.jetstream.MessageBatch;
 import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.proto.jetstream.ReplicaInfo;
 import io.stanchion.proto.jetstream.StoredMessage;
@@ -104,13 +105,12 @@ class ApiRequestsTest {
             STREAM.CREATE.S     | null                                                              | invalid JSON
             STREAM.CREATE.S     | {'name':'S','metadata':{'':'\\ud800'}}                            | not valid Unicode
             STREAM.PURGE.S      | {'filter':'\\ud800'}                                              | not valid Unicode
-            STREAM.MSG.GET.S    | {'seq':1,'batch':2}                                               | batch is not supported
+            STREAM.MSG.GET.S    | {'seq':1,'batch':2}                                               | bad request
             STREAM.PURGE.S      | {'keep':-1}                                                       | invalid JSON
             STREAM.LEADER.STEPDOWN.S | {'placement':{'tags':['a']}}                                 | a cluster or a tag is not supported
             CONSUMER.CREATE.S   | {'stream_name':'S','config':{'sourcing':true}}                    | sourcing is not supported
-            CONSUMER.PAUSE.S.C  | {}                                                                | CONSUMER.PAUSE is not supported
-            CONSUMER.CREATE.S   | {'stream_name':'S','config':{'priority_groups':['a']}}            | priority_groups is not supported
-            CONSUMER.CREATE.S   | {'stream_name':'S','config':{'pause_until':'2999-01-01T00:00:00Z'}} | pause_until is not supported
+            CONSUMER.PAUSE.S.C  | {'pause_until':'soon'}                                            | RFC 3339
+            CONSUMER.CREATE.S   | {'stream_name':'S','config':{'priority_groups':['a']}}            | 10196
             CONSUMER.CREATE.S   | {'stream_name':'S','config':{'name':'a b'}}                       | consumer name can not contain
             CONSUMER.CREATE.S   | {'stream_name':'S','config':{'deliver_subject':'a 1\\r\\nMSG'}}   | 10112
             CONSUMER.CREATE.S   | {'stream_name':'S','config':{'deliver_subject':'_STAN.pub.c.x'}}  | 10112
@@ -354,5 +354,43 @@ class ApiRequestsTest {
         }
 
         assertThat(js.answers).hasSize(4).allMatch(answer -> answer.contains("'success':true"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            CONSUMER.PAUSE.S.C | {}
+            CONSUMER.RESET.S.C | {}
+            CONSUMER.UNPIN.S.C | {'group':'a'}
+            CONSUMER.CREATE.S  | {'stream_name':'S','config':{},'pedantic':true}
+            CONSUMER.CREATE.S  | {'stream_name':'S','config':{'pause_until':'2100-01-01T00:00:00Z'}}
+            CONSUMER.CREATE.S  | {'stream_name':'S','config':{'priority_groups':['a'],'priority_policy':'overflow'}}
+            DIRECT.GET.S       | {'seq':1,'batch':2}
+            """)
+    void shouldKeepConsumerFeaturesFromOlderNodes(String subject, String body) {
+        js.isUpgraded = false;
+        js.ask("$JS.API." + subject, body);
+
+        assertThat(js.answer()).contains("finish the upgrade");
+        assertThat(js.commands).isEmpty();
+        assertThat(js.calls).isEmpty();
+        assertThat(js.resources.takenBytes()).isZero();
+    }
+
+    @Test
+    void shouldFailAMultiLastGetThatLosesAMessageBetweenItsPages() {
+        js.ask("$JS.API.DIRECT.GET.S", "{'multi_last':['>']}");
+        MessageBatch.Builder page = MessageBatch.newBuilder()
+                .setStreamId(7)
+                .setUpToSeq(9)
+                .addMessages(StoredMessage.newBuilder().setSequence(4));
+        js.replied(QueryReply.newBuilder().setBatch(page.setSelected(3)));
+        assertThat(js.calls.get(1).getRead().getMessage().getSeq()).isEqualTo(5);
+        assertThat(js.calls.get(1).getRead().getMessage().getBatch().getUpToSeq())
+                .isEqualTo(9);
+
+        js.replied(QueryReply.newBuilder().setBatch(page.setSelected(1)));
+
+        assertThat(js.answer()).contains("404 Message Not Found");
+        assertThat(js.resources.takenBytes()).isZero();
     }
 }

@@ -206,7 +206,7 @@ class ConsumerRequestsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"{'group':'g'}", "{'batch':'1'}", "{'batch':", "{'a\\r\\n':1,'b':x\r\n}", "[1]"})
+    @ValueSource(strings = {"{'group':1}", "{'batch':'1'}", "{'batch':", "{'a\\r\\n':1,'b':x\r\n}", "[1]"})
     void shouldRefuseABadPullWithOneStatusLine(String body) {
         js.ask(PULL, body);
 

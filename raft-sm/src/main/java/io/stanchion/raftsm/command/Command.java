@@ -47,6 +47,8 @@ public sealed interface Command
                 ImportDurable,
                 PutConsumer,
                 MoveConsumer,
+                PauseConsumer,
+                ResetConsumer,
                 DeleteConsumer {
 
     /**

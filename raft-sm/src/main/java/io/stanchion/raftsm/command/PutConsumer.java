@@ -39,6 +39,10 @@ record PutConsumer(PutConsumerProto proto) implements Command {
         JetStreamMembers members = JetStreamMembers.of(state, stream);
         ConsumerConfigRules rules =
                 new ConsumerConfigRules(stream, state.settings().jetStream(), members.all());
+        String adjusted = proto.getPedantic() ? rules.adjustmentOf(proto.getConfig()) : "";
+        if (!adjusted.isEmpty()) {
+            return refused(JetStreamError.PEDANTIC.with(adjusted));
+        }
         JetStreamMember known = members.get(proto.getName());
         ConsumerConfig config = rules.withDefaults(wantedFor(known));
         ConsumerName durable = SharedDurables.durableOf(stream, proto.getName());
@@ -80,16 +84,18 @@ record PutConsumer(PutConsumerProto proto) implements Command {
         return CommandResult.of(reply(ConsumerCommandReply.newBuilder().setCreated(known == null)), out);
     }
 
-    /** A durable stays durable when an update leaves out the durable name, as some clients do. */
+    /** A durable stays durable when an update leaves out the durable name, as some clients do. No update changes a pause. */
     private ConsumerConfig wantedFor(@Nullable JetStreamMember known) {
-        ConsumerConfig config = proto.getConfig();
-        return known != null
-                        && proto.getAction() == PutConsumerProto.Action.UPDATE
-                        && config.getDurableName().isEmpty()
-                ? config.toBuilder()
-                        .setDurableName(known.config().getDurableName())
-                        .build()
-                : config;
+        if (known == null) {
+            return proto.getConfig();
+        }
+        ConsumerConfig.Builder config =
+                proto.getConfig().toBuilder().setPauseUntilNanos(known.config().getPauseUntilNanos());
+        if (proto.getAction() == PutConsumerProto.Action.UPDATE
+                && config.getDurableName().isEmpty()) {
+            config.setDurableName(known.config().getDurableName());
+        }
+        return config.build();
     }
 
     /** nats-server compares before it fills in the default threshold of an ephemeral, so it never finds such a request equal. Clients rely on that. */

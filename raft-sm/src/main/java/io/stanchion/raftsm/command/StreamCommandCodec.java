@@ -17,6 +17,7 @@ final class StreamCommandCodec {
         }
         return switch (command.getActionCase()) {
             case PUBLISH -> check(command.getPublish());
+            case PAUSE_CONSUMER, RESET_CONSUMER -> "";
             case CREATE -> check(command.getName(), command.getCreate());
             case UPDATE -> check(command.getName(), command.getUpdate());
             case DELETE, PURGE, DELETE_MESSAGE, MOVE_CONSUMER -> "";
@@ -65,6 +66,8 @@ final class StreamCommandCodec {
             case DELETE -> new DeleteStream(account, name);
             case PURGE -> new PurgeStream(account, name, command.getPurge());
             case DELETE_MESSAGE -> new DeleteMessage(account, name, command.getDeleteMessage());
+            case PAUSE_CONSUMER -> new PauseConsumer(account, name, command.getPauseConsumer());
+            case RESET_CONSUMER -> new ResetConsumer(account, name, command.getResetConsumer());
             case MOVE_CONSUMER -> new MoveConsumer(account, name, command.getMoveConsumer());
             case ACTION_NOT_SET ->
                 throw new IllegalStateException("a command for a stream that this version does not know");

@@ -87,6 +87,19 @@ public final class ConsumerConfigRules {
         return filled.build();
     }
 
+    /** Why a pedantic request is refused: {@link #withDefaults} would take a value from a limit. Empty if it would not. */
+    public String adjustmentOf(ConsumerConfig config) {
+        ConsumerLimits limits = stream.getConsumerLimits();
+        if (config.getMaxAckPending() == 0 && limits.getMaxAckPending() > 0) {
+            return "max_ack_pending must be set if it's configured in stream limits";
+        } else if (config.getInactiveThresholdNanos() == 0 && limits.getInactiveThresholdNanos() > 0) {
+            return "inactive_threshold must be set if it's configured in stream limits";
+        }
+        return isUnlimited(config) && ackPendingLimit() != Long.MAX_VALUE
+                ? "max_ack_pending must be set to at most " + ackPendingLimit()
+                : "";
+    }
+
     private static boolean isUnlimited(ConsumerConfig config) {
         return config.getMaxAckPending() < 0 && config.getAckPolicy() != ConsumerConfig.AckPolicy.ACK_NONE;
     }

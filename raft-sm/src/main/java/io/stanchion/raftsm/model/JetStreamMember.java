@@ -58,7 +58,10 @@ public final class JetStreamMember extends StoredRow {
 
     static long costOf(JetStreamMemberRecord record, int featureLevel) {
         ConsumerConfig config = record.getConfig();
-        int parts = config.getFilterSubjectsCount() + config.getMetadataCount() + config.getBackoffNanosCount();
+        int parts = config.getFilterSubjectsCount()
+                + config.getMetadataCount()
+                + config.getBackoffNanosCount()
+                + config.getPriorityGroupsCount();
         long lists = 0;
         if (featureLevel < FeatureLevel.MANY_CONSUMERS) {
             lists = MemoryCost.PREPAID_LISTS_BYTES;
@@ -192,6 +195,7 @@ public final class JetStreamMember extends StoredRow {
                 stream.content().version(),
                 consumer.deliverableUntil(),
                 stream.channel().lastTimestampNanos(),
+                JetStreamMembers.of(stream).featureLevel(),
                 record,
                 pending().ranges());
         return new Effect.JetStreamMemberChanged(consumer.state(), state, isCreated);

@@ -15,6 +15,7 @@ import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.StreamChange;
 import io.stanchion.raftsm.effect.Effect;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -90,17 +91,27 @@ public final class JetStreamMembers implements StreamConsumers {
     /** @param wanted name, configuration and owner */
     public void create(JetStreamMemberRecord wanted, EffectCollector out) {
         long id = state.subscriptions().nextId();
-        ConsumerConfig config = wanted.getConfig();
+        add(
+                id,
+                wanted.toBuilder()
+                        .setConsumer(id)
+                        .setLastSent(startOf(wanted.getConfig()) - 1)
+                        .setCreatedNanos(out.timeNanos())
+                        .setLastAtCreation(stream.channel().last())
+                        .setProgress(initialProgress(wanted.getConfig(), out)),
+                out);
+    }
+
+    private static JetStreamProgress.Builder initialProgress(ConsumerConfig config, EffectCollector out) {
         boolean isReserving = out.isDelivering() && config.getAckPolicy() == ConsumerConfig.AckPolicy.ACK_NONE;
-        JetStreamMemberRecord record = wanted.toBuilder()
-                .setConsumer(id)
-                .setLastSent(startOf(config) - 1)
-                .setCreatedNanos(out.timeNanos())
-                .setLastAtCreation(stream.channel().last())
-                .setProgress(JetStreamProgress.newBuilder()
-                        .setReservedConsumerSeq(isReserving ? JetStreamMemberState.RESERVED_WITHOUT_ACKS : 0))
-                .build();
-        JetStreamMember created = restore(id, record, List.of());
+        return JetStreamProgress.newBuilder()
+                .setReservedConsumerSeq(isReserving ? JetStreamMemberState.RESERVED_WITHOUT_ACKS : 0);
+    }
+
+    private void add(long id, JetStreamMemberRecord.Builder record, EffectCollector out) {
+        record.setStaleAcksUntilNanos(
+                state.deletedConsumers().staleAcksUntilNanos(stream, record.getName(), out.timeNanos()));
+        JetStreamMember created = restore(id, record.build(), List.of());
         created.changed();
         if (out.isDelivering()) {
             out.add(created.toEffect(true));
@@ -109,14 +120,7 @@ public final class JetStreamMembers implements StreamConsumers {
 
     /** Adds a member to a durable of NATS Streaming. */
     void join(Consumer durable, JetStreamMemberRecord wanted, EffectCollector out) {
-        JetStreamMember created = restore(
-                state.subscriptions().nextId(),
-                wanted.toBuilder().setConsumer(durable.id()).build(),
-                List.of());
-        created.changed();
-        if (out.isDelivering()) {
-            out.add(created.toEffect(true));
-        }
+        add(state.subscriptions().nextId(), wanted.toBuilder().setConsumer(durable.id()), out);
     }
 
     /** Removes the JetStream member of a durable of NATS Streaming, if it has one. */
@@ -202,24 +206,57 @@ public final class JetStreamMembers implements StreamConsumers {
      */
     public void move(JetStreamMember former, long lastSent, EffectCollector out) {
         long id = state.subscriptions().nextId();
-        JetStreamMemberRecord record = former.recordAfterMove()
+        JetStreamMemberRecord.Builder record = former.recordAfterMove()
                 .setConsumer(id)
                 .setLastSent(lastSent)
                 .clearLastAtCreation()
                 .clearFilteredSince()
-                .clearFilterChanges()
-                .build();
+                .clearFilterChanges();
         removeForMove(former, out);
-        JetStreamMember moved = restore(id, record, List.of());
-        moved.changed();
-        if (out.isDelivering()) {
-            out.add(moved.toEffect(true));
-        }
+        add(id, record, out);
         stream.release(stream.channel().first(), lastSent, out);
+    }
+
+    /**
+     * Replaces an ordinary consumer with one that starts at this sequence, and numbers its deliveries from 1. Unlike a {@link #move}, it
+     * acknowledges nothing, so a work queue keeps the earlier messages. The leader gets one effect, and finds the former consumer by its name.
+     */
+    public void reset(JetStreamMember former, long sequence, EffectCollector out) {
+        long id = state.subscriptions().nextId();
+        long lastSent = Math.max(Math.min(sequence, START_MAX), stream.channel().first()) - 1;
+        JetStreamMemberRecord.Builder record = former.record().toBuilder()
+                .setConsumer(id)
+                .setLastSent(lastSent)
+                .setFilteredSince(lastSent)
+                .setProgress(initialProgress(former.config(), out)
+                        .setFilterChanges(former.record().getFilterChanges()));
+        if (former.config().getDeliverPolicy() == ConsumerConfig.DeliverPolicy.DELIVER_LAST_PER_SUBJECT) {
+            record.setLastAtCreation(stream.channel().last());
+        }
+        expectStaleAcks(former, out);
+        remove(former);
+        add(id, record, out);
+        releaseAll(out);
+    }
+
+    public void pause(JetStreamMember member, long untilNanos, EffectCollector out) {
+        update(
+                member,
+                member.record().toBuilder()
+                        .setConfig(member.config().toBuilder().setPauseUntilNanos(untilNanos))
+                        .build(),
+                out);
+    }
+
+    private void expectStaleAcks(JetStreamMember gone, EffectCollector out) {
+        if (featureLevel() >= FeatureLevel.NATS_2_15) {
+            state.deletedConsumers().add(gone, out.timeNanos());
+        }
     }
 
     /** The caller adds the successor in the same command, so the stream keeps its messages. */
     static void removeForMove(JetStreamMember member, EffectCollector out) {
+        of(member.stream()).expectStaleAcks(member, out);
         of(member.stream()).remove(member);
         if (out.isDelivering()) {
             out.add(new Effect.JetStreamMemberLeft(member.id(), true));
@@ -227,6 +264,10 @@ public final class JetStreamMembers implements StreamConsumers {
     }
 
     private void remove(JetStreamMember member, EffectCollector out) {
+        if (!member.config().getName().isEmpty()
+                || !member.config().getDurableName().isEmpty()) {
+            expectStaleAcks(member, out); // a generated name is not used again
+        }
         remove(member);
         if (out.isDelivering()) {
             out.add(new Effect.JetStreamMemberLeft(member.id(), false));

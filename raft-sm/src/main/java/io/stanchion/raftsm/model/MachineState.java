@@ -52,12 +52,14 @@ public final class MachineState {
     private final Streams streams;
     private final TreeMap<String, ProducerState> gateways = new TreeMap<>();
     private final DigestComparison comparison;
+    private final DeletedConsumers deletedConsumers;
     private final ChannelStreamBridge bridge = new ChannelStreamBridge(this);
 
     MachineState(RunIndex runs, IndexStore index) {
         this.runs = runs;
         changeLog = new DirtyRows(index);
         header = new MachineHeader(changeLog);
+        deletedConsumers = new DeletedConsumers(changeLog);
         inactivityTimers = new InactivityTimers(header);
         subscriptions = new Subscriptions(changeLog, header, inactivityTimers);
         streams = new Streams(changeLog, runs, header::newChannelId, header::featureLevel);
@@ -130,6 +132,7 @@ public final class MachineState {
         channels.all().forEach(channel -> addRows(channel, all));
         streams.ownChannels().forEach(channel -> addRows(channel, all));
         subscriptions.jetStreamMembers().forEach(member -> all.addAll(member.rows()));
+        all.addAll(deletedConsumers.rows());
         all.addAll(sessions.all());
         all.addAll(gateways.values());
         all.addAll(largeMessages().all());
@@ -186,6 +189,10 @@ public final class MachineState {
             known.changed();
         }
         return known;
+    }
+
+    DeletedConsumers deletedConsumers() {
+        return deletedConsumers;
     }
 
     public ServingNodeAssignments linkAssignments() {

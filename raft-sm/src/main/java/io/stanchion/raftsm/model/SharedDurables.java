@@ -100,6 +100,10 @@ public final class SharedDurables {
             field = "an inactive threshold";
         } else if (!config.getDeliverSubject().isEmpty()) {
             field = "a deliver subject";
+        } else if (config.getPauseUntilNanos() != 0) {
+            field = "a pause";
+        } else if (config.getPriorityGroupsCount() > 0) {
+            field = "priority groups";
         } else if (config.getAckPolicy() != ConsumerConfig.AckPolicy.ACK_EXPLICIT) {
             field = "another ack policy than explicit";
         } else if (config.getReplayPolicy() != ConsumerConfig.ReplayPolicy.REPLAY_INSTANT) {

@@ -2,6 +2,7 @@ package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.stanchion.proto.jetstream.DeletedConsumersRecord;
 import io.stanchion.proto.jetstream.JetStreamMemberRecord;
 import io.stanchion.proto.record.ChannelRecord;
 import io.stanchion.proto.record.ChunkedDataRecord;
@@ -99,6 +100,8 @@ final class StateLoader {
             case META -> {
                 if (key.equals(MachineHeader.KEY)) {
                     state.header().restore(MachineRecord.parseFrom(value));
+                } else if (key.startsWith(DeletedConsumers.KEY_PREFIX)) {
+                    state.deletedConsumers().restore(DeletedConsumersRecord.parseFrom(value));
                 } else if (ChunkedData.isKey(key)) {
                     state.largeMessages().restore(key, ChunkedDataRecord.parseFrom(value));
                 }

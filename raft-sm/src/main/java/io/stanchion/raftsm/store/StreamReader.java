@@ -5,6 +5,8 @@ import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.Wildcards;
 import io.stanchion.proto.jetstream.AccountUsage;
+import io.stanchion.proto.jetstream.MessageQuery;
+import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.proto.jetstream.StreamState;
@@ -258,6 +260,11 @@ public final class StreamReader {
         });
     }
 
+    /** One page of a query with a batch, from this sequence on, or an error. */
+    public QueryReply batch(long id, MessageQuery query, long from) {
+        return new MessageBatchReader(this, id, query, WorkBudget.until(isInterrupted)).read(from);
+    }
+
     /** The first sequence with this timestamp or a later one; after the last sequence if there is none, and 0 without the stream. */
     public long firstSince(long id, long timestampNanos) {
         return Objects.requireNonNullElse(read(id, content -> content.firstSince(timestampNanos)), 0L);
@@ -353,7 +360,8 @@ public final class StreamReader {
                 query(() -> state.streams().byId(id), stream -> stream.channel().subject()), ByteString.EMPTY);
     }
 
-    private @Nullable StoredMessage load(long id, long wanted) {
+    @Nullable
+    StoredMessage load(long id, long wanted) {
         List<StoredMessage> found = new ArrayList<>(1);
         messages.read(id, wanted, wanted, collector(found, () -> subjectOfChannel(id)));
         return found.isEmpty() ? null : found.get(0);

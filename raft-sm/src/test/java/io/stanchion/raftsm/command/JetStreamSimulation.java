@@ -8,6 +8,7 @@ import io.stanchion.proto.jetstream.ConsumerAck;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.ConsumerConfig.AckPolicy;
 import io.stanchion.proto.jetstream.ConsumerConfig.DeliverPolicy;
+import io.stanchion.proto.jetstream.ConsumerConfig.PriorityPolicy;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.PullRequest;
 import io.stanchion.proto.jetstream.StreamConfig;
@@ -19,6 +20,7 @@ import io.stanchion.raftsm.JetStreamLeader.Sent;
 import io.stanchion.raftsm.StreamLog;
 import io.stanchion.raftsm.model.StreamContent;
 import io.stanchion.raftsm.model.WorkBudget;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -39,8 +41,13 @@ final class JetStreamSimulation {
     private static final int STEPS = 250;
     private static final long ACK_WAIT_NANOS = 1_000_000_000L;
     private static final List<String> SUBJECTS = List.of("s.a", "s.a", "s.b", "s.c.x", "s.c.y", "s.rare");
-    private static final List<List<String>> FILTERS =
-            List.of(List.of(), List.of("s.a"), List.of("s.b", "s.rare"), List.of("s.c.*"), wildcards());
+    private static final List<List<String>> FILTERS = List.of(
+            List.of(),
+            List.of("s.a"),
+            List.of("s.b", "s.rare"),
+            List.of("s.c.*"),
+            List.of("s.c.*", "s.*.x"),
+            wildcards());
 
     private final SplittableRandom random;
     private final StreamLog log;
@@ -90,11 +97,15 @@ final class JetStreamSimulation {
         /** Whether the filter has changed during an unreported delivery. The next leader knows nothing of that one. */
         boolean hasUnknownDeliveries;
 
+        /** Acks may be stale. They can settle a delivered message, and the next leader ignores those beyond its position. */
+        boolean isReset;
+
         final Set<Long> received = new HashSet<>();
         final Set<Long> confirmed = new HashSet<>();
         final List<Long> unacknowledged = new ArrayList<>();
         long consumerSequence;
         long lastNew;
+        long pausedUntilNanos;
         long term;
 
         Client(String name, ConsumerConfig config, long start) {
@@ -119,6 +130,9 @@ final class JetStreamSimulation {
         log = new StreamLog(random.split());
         retention = pick(List.of(Retention.LIMITS, Retention.LIMITS, Retention.INTEREST, Retention.WORKQUEUE));
         leader = new JetStreamLeader(log, this::receive);
+        if (random.nextInt(4) > 0) {
+            leader.apply(StreamLog.upgrade());
+        }
         StreamConfig.Builder config = StreamLog.streamConfig().setRetention(retention);
         if (retention == Retention.LIMITS) {
             config.setMaxMsgs(pick(List.of(-1, -1, 40))).setMaxMsgsPerSubject(pick(List.of(-1, -1, 1, 5)));
@@ -149,6 +163,7 @@ final class JetStreamSimulation {
                 case 10, 11, 12, 13 -> report();
                 case 14 -> failOverSometimes();
                 case 15 -> withClient(this::changeFilterSometimes);
+                case 16 -> withClient(this::pauseOrResetSometimes);
                 default -> work();
             }
         }
@@ -221,6 +236,11 @@ final class JetStreamSimulation {
                     DeliverPolicy.DELIVER_LAST,
                     DeliverPolicy.DELIVER_LAST_PER_SUBJECT)));
         }
+        if (isUpgraded() && config.getDeliverSubject().isEmpty() && random.nextBoolean()) {
+            config.addPriorityGroups("g")
+                    .setPriorityPolicyValue(random.nextInt(1, 4))
+                    .setPriorityTimeoutNanos(ACK_WAIT_NANOS / 8);
+        }
         StreamContent content = log.content();
         long start = config.getDeliverPolicy() == DeliverPolicy.DELIVER_ALL ? 1 : content.last() + 1;
         Client client = new Client(name, config.build(), start);
@@ -253,6 +273,31 @@ final class JetStreamSimulation {
         }
     }
 
+    private boolean isUpgraded() {
+        return log.state().featureLevel() >= FeatureLevel.NATS_2_15;
+    }
+
+    private void pauseOrResetSometimes(Client client) {
+        int choice = isUpgraded() ? random.nextInt(4) : -1;
+        if (choice == 0) {
+            client.pausedUntilNanos = random.nextBoolean() ? 0 : log.nowNanos + random.nextLong(ACK_WAIT_NANOS);
+            leader.apply(StreamLog.pause(client.name, client.pausedUntilNanos));
+            leader.takeEffects();
+        } else if (choice == 1
+                && retention == Retention.LIMITS
+                && client.config.getDeliverPolicy() == DeliverPolicy.DELIVER_ALL) {
+            // The uncommitted acks of the former client are still sent to the next leader.
+            Client successor = new Client(
+                    client.name, client.config, random.nextLong(1, log.content().last() + 2));
+            successor.pausedUntilNanos = client.pausedUntilNanos;
+            successor.isReset = true;
+            client.isReset = true;
+            leader.apply(StreamLog.reset(client.name, successor.start));
+            leader.takeEffects();
+            clients.put(client.name, successor);
+        }
+    }
+
     private void withClient(Consumer<Client> action) {
         if (!clients.isEmpty()) {
             action.accept(pick(List.copyOf(clients.values())));
@@ -265,7 +310,12 @@ final class JetStreamSimulation {
                 .setBatch(pick(List.of(1, 5, 500)))
                 .setMaxBytes(pick(List.of(0, 0, 0, 200)))
                 .setNoWait(random.nextInt(4) == 0)
+                .setGroup("g")
+                .setPriority(random.nextInt(3))
                 .setExpiresNanos(random.nextLong(ACK_WAIT_NANOS));
+        if (client.config.getPriorityPolicy() == PriorityPolicy.PRIORITY_OVERFLOW) {
+            pull.setMinPending(pick(List.of(0, 0, 4))).setMinAckPending(pick(List.of(0, 0, 2)));
+        }
         leader.request(
                 client.name,
                 ConsumerRequest.newBuilder().setPull(pull),
@@ -299,7 +349,8 @@ final class JetStreamSimulation {
                 ConsumerRequest.newBuilder().addAcked(acks.sequence).addAcked(0),
                 reply -> {
                     uncommitted.remove(acks);
-                    boolean isUnknown = acks.client.hasUnknownDeliveries && reply.getDeliveredUntil() < acks.sequence;
+                    boolean isUnknown = (acks.client.hasUnknownDeliveries || acks.client.isReset)
+                            && reply.getDeliveredUntil() < acks.sequence;
                     if (!reply.getNoResponders() && !isUnknown) {
                         assertThat(reply.getDeliveredUntil())
                                 .as("the ack of a delivered message counts")
@@ -357,6 +408,7 @@ final class JetStreamSimulation {
         if (client == null) {
             return;
         }
+        assertThat(log.nowNanos).as("the time of %s", sent).isGreaterThanOrEqualTo(client.pausedUntilNanos);
         long sequence = sent.sequence();
         StreamLog.Stored message = log.published.get(sequence);
         assertThat(sent.subject()).isEqualTo(message.subject());
@@ -456,7 +508,7 @@ final class JetStreamSimulation {
         boolean isOwed = retention == Retention.LIMITS ? isStored : !deleted.contains(sequence);
         boolean isWanted = false;
         for (Client client : clients.values()) {
-            if (isStored && client.hasAcks() && client.reported.contains(sequence)) {
+            if (isStored && client.hasAcks() && !client.isReset && client.reported.contains(sequence)) {
                 assertThat(client.confirmed).as("the acks of %s", client.name).contains(sequence);
             }
             if (client.matches(message) && sequence >= client.owedFrom) {

@@ -61,6 +61,11 @@ public record ConsumerPlan(String name, String stream, int writer) {
         return writer == ANY_WRITER || writer == message.writer();
     }
 
+    /** Each pull of this consumer has a random priority, if the server knows priority groups. */
+    boolean isPrioritized() {
+        return equals(PULL.get(0));
+    }
+
     ConsumerConfiguration toConfiguration() {
         return ConsumerConfiguration.builder()
                 .durable(name)

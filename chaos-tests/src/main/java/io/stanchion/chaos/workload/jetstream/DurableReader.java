@@ -10,11 +10,15 @@ import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
 import io.nats.client.StreamContext;
+import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
+import io.nats.client.api.PriorityPolicy;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.Phase;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -33,8 +37,10 @@ final class DurableReader {
     private static final int IGNORED_PERCENT = 3;
     private static final int REJECTED_PERCENT = 3;
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final FetchConsumeOptions PULL =
-            FetchConsumeOptions.builder().maxMessages(16).expiresIn(1_000).build();
+    private static final String GROUP = "chaos";
+    private static final int PRIORITIES = 3;
+    private static final int MESSAGES_PER_PAUSE = 200;
+    private static final Duration PAUSE = Duration.ofMillis(200);
 
     /** A prefetch buffer opens after 16 quick acks. So the serial consumer lets a backlog grow, and fails less often than the others. */
     private static final int SERIAL_BACKLOG = 40;
@@ -50,6 +56,10 @@ final class DurableReader {
     private final Recorder recorder;
     private final Random random;
     private final AtomicBoolean stopped;
+
+    /** Pauses and priorities. The baseline of an upgrade may lack them. */
+    private final boolean hasLaterApi;
+
     private boolean isAwaitingBacklog = true;
 
     DurableReader(
@@ -65,6 +75,7 @@ final class DurableReader {
         this.recorder = recorder;
         this.random = new Random(seed);
         this.stopped = stopped;
+        hasLaterApi = connection.getServerInfo().isSameOrNewerThanVersion("2.12.0");
     }
 
     /** Creates the consumer unless it exists, and receives until the process exits. */
@@ -72,7 +83,7 @@ final class DurableReader {
         StreamContext stream = connection.getStreamContext(plan.stream(), options);
         ConsumerContext consumer = plan.equals(ConsumerPlan.SHARED)
                 ? stream.getConsumerContext(plan.name())
-                : stream.createOrUpdateConsumer(plan.toConfiguration());
+                : stream.createOrUpdateConsumer(configuration());
         if (plan.isPull()) {
             threads.execute(() -> pullForever(consumer));
         } else {
@@ -83,6 +94,35 @@ final class DurableReader {
                         }
                     })
                     .subscribe(plan.toConfiguration().getDeliverSubject());
+        }
+    }
+
+    private ConsumerConfiguration configuration() {
+        return hasLaterApi && plan.isPrioritized()
+                ? ConsumerConfiguration.builder(plan.toConfiguration())
+                        .priorityGroups(GROUP)
+                        .priorityPolicy(PriorityPolicy.Prioritized)
+                        .build()
+                : plan.toConfiguration();
+    }
+
+    private FetchConsumeOptions nextPull() {
+        FetchConsumeOptions.Builder pull =
+                FetchConsumeOptions.builder().maxMessages(16).expiresIn(1_000);
+        return hasLaterApi && plan.isPrioritized()
+                ? pull.group(GROUP).priority(random.nextInt(PRIORITIES)).build()
+                : pull.build();
+    }
+
+    /** No resume follows, so the consumer gets its messages only if each leader ends the pause by itself. */
+    private void pauseSometimes() {
+        if (hasLaterApi
+                && !stopped.get()
+                && !plan.equals(ConsumerPlan.SHARED)
+                && random.nextInt(MESSAGES_PER_PAUSE) == 0) {
+            connection.publish(
+                    options.getPrefix() + "CONSUMER.PAUSE." + plan.stream() + "." + plan.name(),
+                    ("{\"pause_until\":\"" + Instant.now().plus(PAUSE) + "\"}").getBytes(US_ASCII));
         }
     }
 
@@ -97,7 +137,7 @@ final class DurableReader {
         while (!Thread.currentThread().isInterrupted()) {
             long beginNanos = System.nanoTime();
             long nextNanos = beginNanos + RETRY_NANOS; // an empty pull can end at once
-            try (FetchConsumer pull = consumer.fetch(PULL)) {
+            try (FetchConsumer pull = consumer.fetch(nextPull())) {
                 for (Message message = pull.nextMessage(); message != null; message = pull.nextMessage()) {
                     onMessage(message, beginNanos);
                     nextNanos = beginNanos;
@@ -117,6 +157,7 @@ final class DurableReader {
                 event -> Recorder.withStampOf(message.getData(), event)
                         .on(Streams.channelOf(plan.stream(), message.getSubject()), plan.name())
                         .stored(sequence, pullNanos, isRedelivered));
+        pauseSometimes();
         boolean isSerial = plan.equals(ConsumerPlan.SERIAL);
         if (isSerial && !stopped.get() && !tryWorkOffBacklog(message.metaData().pendingCount())) {
             return;

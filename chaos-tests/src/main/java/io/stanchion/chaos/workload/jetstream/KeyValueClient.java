@@ -5,18 +5,22 @@ import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.KeyValue;
 import io.nats.client.KeyValueOptions;
+import io.nats.client.Message;
 import io.nats.client.api.KeyValueEntry;
 import io.nats.client.api.KeyValueWatchOption;
 import io.nats.client.api.KeyValueWatcher;
+import io.nats.client.api.MessageInfo;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.Phase;
 import io.stanchion.chaos.workload.MessageStamp;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gets, puts and compare-and-sets through one connection. No two writes have the same value, and no write is sent twice. Thread-safe; each call
@@ -24,9 +28,12 @@ import java.util.function.LongConsumer;
  */
 final class KeyValueClient {
     private static final int WRONG_LAST_SEQUENCE = 10071;
+    private static final int GETS_PER_MULTI_LAST = 4;
 
     private final Connection connection;
     private final KeyValue bucket;
+    private final JetStreamOptions options;
+    private final AtomicLong gets = new AtomicLong();
     private final int writer;
     private final Recorder recorder;
     private final AtomicLong counter = new AtomicLong();
@@ -39,6 +46,7 @@ final class KeyValueClient {
         this.connection = connection;
         this.bucket = connection.keyValue(
                 Streams.BUCKET, KeyValueOptions.builder(options).build());
+        this.options = options;
         this.writer = writer;
         this.recorder = recorder;
     }
@@ -51,7 +59,8 @@ final class KeyValueClient {
     boolean get(String key) {
         Recorder.Request request = recorder.invoke(Action.KV_GET, event -> event.on(key, party()));
         try {
-            KeyValueEntry entry = bucket.get(key);
+            KeyValueEntry entry =
+                    gets.incrementAndGet() % GETS_PER_MULTI_LAST == 0 ? getByMultiLast(key) : bucket.get(key);
             long revision = entry == null ? 0 : entry.getRevision();
             request.append(
                     Phase.OK,
@@ -63,6 +72,20 @@ final class KeyValueClient {
             request.fail(e);
             return false;
         }
+    }
+
+    /** Reads only the first response. After a status, as from the baseline of an upgrade, the ordinary get decides. */
+    private @Nullable KeyValueEntry getByMultiLast(String key) throws IOException, JetStreamApiException {
+        String stream = "KV_" + Streams.BUCKET;
+        byte[] body =
+                ("{\"multi_last\":[\"$KV." + Streams.BUCKET + "." + key + "\"]}").getBytes(StandardCharsets.UTF_8);
+        Message first = connection
+                .requestWithTimeout(options.getPrefix() + "DIRECT.GET." + stream, body, options.getRequestTimeout())
+                .exceptionally(unanswered -> null)
+                .join();
+        return first == null || first.isStatusMessage()
+                ? bucket.get(key)
+                : new KeyValueEntry(new MessageInfo(first, stream, true));
     }
 
     /** Returns the new revision, or 0 without one. */

@@ -17,6 +17,12 @@ abstract class AllJetStreamChecks {
     class Consumers extends JetStreamConsumersIT {}
 
     @Nested
+    class Control extends JetStreamControlIT {}
+
+    @Nested
+    class BatchGet extends JetStreamBatchGetIT {}
+
+    @Nested
     class Copies extends JetStreamCopiesIT {}
 
     @Nested

@@ -7,6 +7,7 @@ import io.stanchion.proto.Wildcards;
 import io.stanchion.proto.admin.Progress;
 import io.stanchion.proto.admin.StreamConsumerSummary;
 import io.stanchion.proto.jetstream.ConsumerActivity;
+import io.stanchion.proto.jetstream.ConsumerConfig.PriorityPolicy;
 import io.stanchion.proto.jetstream.ConsumerConfig.ReplayPolicy;
 import io.stanchion.proto.jetstream.ConsumerInfo;
 import io.stanchion.proto.jetstream.StreamConfig;
@@ -143,7 +144,10 @@ final class StreamConsumerDiagnosis {
     }
 
     private void explainClients() {
-        if (summary.getProgress() == Progress.OFFLINE) {
+        if (info.getPauseRemainingNanos() > 0) {
+            say("It is paused for another %s. \"nats consumer resume\" ends the pause."
+                    .formatted(duration(TimeUnit.NANOSECONDS.toMillis(info.getPauseRemainingNanos()))));
+        } else if (summary.getProgress() == Progress.OFFLINE) {
             explainOffline();
         } else if (info.getActivity().getAwaitsFlowControl()) {
             say(
@@ -177,6 +181,11 @@ final class StreamConsumerDiagnosis {
         } else if (!consumer.isPush() && info.getNumWaiting() == 0) {
             say(
                     "No pull waits at present, so the clients set the pace. If the lag grows, pull larger batches, or start more clients.");
+        } else if (!info.getPinId().isEmpty()) {
+            say("Only its pinned client gets messages. \"nats consumer unpin\" lets another client take over.");
+        } else if (consumer.config().getPriorityPolicy() == PriorityPolicy.PRIORITY_OVERFLOW) {
+            say(
+                    "Its priority policy is overflow, so a pull waits until its min_pending or min_ack_pending is reached.");
         } else {
             say("It is delivering now. Ask again to see whether the number falls.");
         }

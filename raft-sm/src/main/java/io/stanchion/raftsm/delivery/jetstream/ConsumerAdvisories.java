@@ -28,6 +28,26 @@ final class ConsumerAdvisories {
         sink.publish(account, common.toBuilder().setKind(kind).build());
     }
 
+    void onPauseChanged(long untilNanos, long nowNanos) {
+        publish(common.toBuilder()
+                .setKind(nowNanos < untilNanos ? Advisory.Kind.CONSUMER_PAUSED : Advisory.Kind.CONSUMER_RESUMED)
+                .setPauseUntilNanos(untilNanos));
+    }
+
+    void onPinned(String group, String pinId) {
+        publish(common.toBuilder()
+                .setKind(Advisory.Kind.CLIENT_PINNED)
+                .setGroup(group)
+                .setPinId(pinId));
+    }
+
+    void onUnpinned(String group, String reason) {
+        publish(common.toBuilder()
+                .setKind(Advisory.Kind.CLIENT_UNPINNED)
+                .setGroup(group)
+                .setReason(reason));
+    }
+
     void onAck(Advisory.Kind kind, ConsumerAck ack) {
         publish(about(kind, ack.getStreamSeq(), ack.getDeliveries())
                 .setConsumerSeq(ack.getConsumerSeq())

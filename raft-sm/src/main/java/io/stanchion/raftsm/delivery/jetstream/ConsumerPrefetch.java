@@ -71,6 +71,11 @@ final class ConsumerPrefetch {
         return open != null;
     }
 
+    /** Whether this leader has ever opened a buffer. From then on, {@link #onAck} trusts only reported deliveries. */
+    boolean hasOpened() {
+        return latestNumber != 0;
+    }
+
     boolean isRecalled() {
         return open != null && open.isRecalled;
     }

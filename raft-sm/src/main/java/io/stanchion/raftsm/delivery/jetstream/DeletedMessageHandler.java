@@ -22,6 +22,17 @@ record DeletedMessageHandler(
             change.removed().forEach(removed -> drop(removed, change.cause()));
         }
         dropBelow(change.first());
+        if (!exhausted.isEmpty()) {
+            change.removed().forEach(this::dropExhausted);
+        }
+    }
+
+    private void dropExhausted(MessageSet removed) {
+        if (exhausted.hasAny(removed.first(), removed.last())) {
+            SequenceRanges deleted = removed.ranges(SubjectFilter.ALL, removed.first(), removed.last());
+            exhausted.removeAll(deleted, () -> exhausted.rangeCount() < Redeliveries.EXHAUSTED_RANGES_MAX);
+            member.markChanged();
+        }
     }
 
     private void drop(MessageSet removed, StreamChange.Cause cause) {

@@ -18,6 +18,7 @@ import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.StreamChange;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -28,7 +29,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The leader's state of one JetStream consumer. It takes the requests of its clients, and decides when it needs a turn. Owned by the leader's thread. */
-final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener {
+final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener, PriorityGroup.Load {
     /** The next leader flags as many messages as are reserved. A consumer that is faster gets a larger reservation from its rate. */
     private static final long RESERVED_FOR_DEMAND_MAX = 4_096;
 
@@ -65,6 +66,9 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     /** The information before the first delivery; null until it is known, and under a later leader. */
     private @Nullable ConsumerInfo asCreated;
+
+    /** Ends with a timer, so that the end has one advisory. */
+    private boolean isPaused;
 
     private boolean isNew;
     private long acknowledgedNanos;
@@ -119,6 +123,14 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         unacknowledgedSinceNanos =
                 Math.max(acknowledgedNanos, state.record().getProgress().getDeliveredNanos());
         activeNanos = logNanos.getAsLong();
+        isPaused = activeNanos < state.config().getPauseUntilNanos();
+        configurePulls();
+    }
+
+    private void configurePulls() {
+        if (receivers instanceof WaitingPulls pulls) {
+            pulls.configure(state.config(), () -> new PriorityGroup(state.config(), advisories, this, term));
+        }
     }
 
     JetStreamMemberState state() {
@@ -131,11 +143,30 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     // The log
 
+    void announceCreation() {
+        advisories.publish(Advisory.Kind.CONSUMER_CREATED);
+        if (isPaused) {
+            onPauseChanged(activeNanos);
+        }
+    }
+
+    private void onPauseChanged(long nowNanos) {
+        isPaused = nowNanos < state.config().getPauseUntilNanos();
+        advisories.onPauseChanged(state.config().getPauseUntilNanos(), nowNanos);
+    }
+
+    /** This consumer is the result of a reset. The waiting pulls go on. */
+    void replace(JetStreamConsumer former) {
+        if (receivers instanceof WaitingPulls pulls && former.receivers instanceof WaitingPulls waiting) {
+            pulls.takeOver(waiting);
+        }
+        former.close();
+    }
+
     /** @param deliveredUntilNanos when an earlier leader was last known to be active */
     void start(long deliveredUntilNanos) {
         member.serve(this);
         if (isNew) {
-            advisories.publish(Advisory.Kind.CONSUMER_CREATED);
             cursor.requireCount();
         }
         deleted.dropBelow(member.firstStored());
@@ -157,6 +188,10 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         acks.configure(config);
         pacer.configure(config);
         sender.configure(config);
+        configurePulls();
+        if (config.getPauseUntilNanos() != former.getPauseUntilNanos()) {
+            onPauseChanged(logNanos.getAsLong());
+        }
         if (isFilterChanged) {
             cursor.setFilter(SubjectFilter.of(JetStreamMemberState.filtersOf(config)));
             filteredSince = member.position();
@@ -197,14 +232,13 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         sink.armTimer(member.id(), 0); // not at once: the dispatcher may not know the latest change yet
     }
 
-    /** The consumer was deleted. */
+    /** The consumer was deleted or replaced. */
     void close() {
         prefetch.recall(logNanos.getAsLong());
         cursor.close();
         receivers.close();
         awaitingCount.forEach(Runnable::run);
         retryDeferredAcks();
-        advisories.publish(Advisory.Kind.CONSUMER_DELETED);
         member.leave();
         sink.cancel(member.id());
     }
@@ -248,7 +282,9 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     long acknowledge(SequenceRanges acked, List<ConsumerAck> others) {
         long now = logNanos.getAsLong();
         long last = Acknowledgements.lastOf(acked, others);
-        if (member.inferDelivered(prefetch.onAck(last, now))) {
+        // An ack that may be meant for a predecessor proves no delivery of an earlier leader.
+        boolean mayBeStale = now < state.record().getStaleAcksUntilNanos() && !prefetch.hasOpened();
+        if (!mayBeStale && member.inferDelivered(prefetch.onAck(last, now))) {
             cursor.verifyPending();
             cursor.requireCount(); // at once, because the filter may change
         }
@@ -289,6 +325,8 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             member.takeFromOffline();
             activeNanos = now;
             refusal = StatusMessage.ofExceededLimit(request, state.config());
+            refusal = refusal != null ? refusal : PriorityGroup.refusalOf(request, state.config());
+            refusal = refusal != null || pulls.tryAdmit(request, now) ? refusal : StatusMessage.PIN_MISMATCH;
             refusal = refusal != null || !request.getNoWait() ? refusal : refusalOfNoWait(request);
             if (refusal == null && pulls.hasRoom(state.config().getMaxWaiting(), now)) {
                 pulls.add(inbox, request, onEnded, now);
@@ -303,6 +341,29 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             sink.send(member.id(), inbox, refusal);
         }
         onEnded.run();
+    }
+
+    /** Returns false if the consumer has no such priority group. */
+    boolean tryUnpin(String group) {
+        if (receivers instanceof WaitingPulls pulls
+                && state.config().getPriorityGroupsList().contains(group)) {
+            pulls.unpin(group);
+            onChanged();
+            return true;
+        }
+        return false;
+    }
+
+    @Override
+    public long backlog() {
+        return cursor.window().isCounted()
+                ? cursor.window().count() + (sender.nextDue() == null ? 0 : 1)
+                : Long.MAX_VALUE;
+    }
+
+    @Override
+    public long unacknowledged() {
+        return member.pending().size();
     }
 
     void onShutdown() {
@@ -347,7 +408,8 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
                         .setStreamSeq(member.ackFloor())
                         .setLastActiveNanos(acknowledgedNanos))
                 .setNumAckPending(member.pendingOfAll())
-                .setNumRedelivered(member.index().redeliveredMessages())
+                .setNumRedelivered(member.index().redeliveredMessages() + redeliveries.exhaustedMessages())
+                .setPauseRemainingNanos(Math.max(0, state.config().getPauseUntilNanos() - logNanos.getAsLong()))
                 .setNumPending(cursor.window().count() + member.undelivered().size())
                 .setActivity(activity());
         receivers.addTo(info, touch());
@@ -357,7 +419,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     private ConsumerActivity.Builder activity() {
         ConsumerActivity.Builder activity = ConsumerActivity.newBuilder()
                 .setUnacknowledgedSinceNanos(member.pending().isEmpty() ? 0 : unacknowledgedSinceNanos)
-                .setExhausted(redeliveries.exhausted().size());
+                .setExhausted(redeliveries.exhaustedMessages());
         redeliveries.exhausted().ranges().forEach(range -> activity.setLastExhausted(range.last()));
         Range worst = member.index().mostRedelivered();
         return worst == null
@@ -380,7 +442,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     void serve() {
         long now = touch();
         cursor.follow();
-        if (cursor.window().isCounted()) {
+        if (cursor.window().isCounted() && !isPaused) {
             unacknowledgedSinceNanos = member.pending().isEmpty() ? now : unacknowledgedSinceNanos;
             if (!prefetch.tryTakeTurn(state, now)) {
                 sender.takeTurn(now);
@@ -408,6 +470,9 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             retryDeferredAcks();
         }
         redeliveries.expire(now);
+        if (isPaused && now >= state.config().getPauseUntilNanos()) {
+            onPauseChanged(now);
+        }
         if (now >= receivers.nextTimer()) {
             receivers.onTimer(now);
         }
@@ -443,11 +508,14 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             return;
         }
         boolean isPaced = pacer.waitUntilNanos() > now;
-        if (receivers.mayBeReady() && !isPaced && !prefetch.isRecalled()) {
+        if (isPaused) {
+            receivers.onDrained();
+        } else if (receivers.mayBeReady() && !isPaced && !prefetch.isRecalled()) {
             prepareTurn();
         }
         long timer = Math.min(redeliveries.nextDeadline(), receivers.nextTimer());
         timer = Math.min(timer, prefetch.nextTimer());
+        timer = Math.min(timer, isPaused ? state.config().getPauseUntilNanos() : Long.MAX_VALUE);
         timer = Math.min(timer, isPaced ? pacer.waitUntilNanos() : Long.MAX_VALUE);
         sink.armTimer(member.id(), receivers.isActive() ? timer : Math.min(timer, inactiveNanos()));
     }
@@ -520,7 +588,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         if (hasAcks()) {
             // Each pending message makes room for a new one, or is redelivered.
             long room = sender.window() + member.pending().size();
-            wanted = Math.min(RESERVED_FOR_DEMAND_MAX, Math.min(receivers.demand(), room));
+            wanted = Math.min(RESERVED_FOR_DEMAND_MAX, Math.min(isPaused ? 0 : receivers.demand(), room));
             wanted = Math.max(wanted, prefetch.reservedMin());
         }
         report.setJetStream(JetStreamProgress.newBuilder()
@@ -536,6 +604,9 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
                         SequenceRanges.covering(redeliveries.exhausted().ranges())
                                 .toPairs())
                 .addAllAcknowledged(acks.takeUnreported()));
+        if (state.featureLevel() >= FeatureLevel.NATS_2_15) {
+            redeliveries.addMergedTo(report.getJetStreamBuilder());
+        }
     }
 
     @Override

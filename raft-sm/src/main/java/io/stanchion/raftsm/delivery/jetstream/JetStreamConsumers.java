@@ -69,7 +69,8 @@ public final class JetStreamConsumers {
         this.term = term;
         this.logNanos = logNanos;
         this.sink = sink;
-        deferred = new DeferredConsumers(dispatchers, sink, (consumer, state) -> add(consumer, state, false));
+        deferred = new DeferredConsumers(
+                dispatchers, sink, (consumer, state) -> start(newConsumer(consumer, state, false)));
     }
 
     // Effects of applied entries
@@ -79,17 +80,28 @@ public final class JetStreamConsumers {
         deliveredUntilNanos = earlierLeaderNanos;
     }
 
-    /** @param isCreated whether the consumer is new, and not only new to this leader */
+    /** @param isCreated whether the consumer is new, and not only new to this leader. If its name is in use, it results from a reset */
     public void onMember(ConsumerState consumer, JetStreamMemberState state, boolean isCreated) {
         JetStreamConsumer known = find(state.id());
         if (known != null) {
             known.configure(state);
             return;
         }
+        JetStreamConsumer former =
+                find(of(state.account(), state.stream()).get(state.record().getName()));
         register(consumer.channelId(), state);
-        if (isCreated || !deferred.tryAdd(consumer, state)) {
-            add(consumer, state, isCreated);
+        if (!isCreated && deferred.tryAdd(consumer, state)) {
+            return;
         }
+        JetStreamConsumer added = newConsumer(consumer, state, isCreated);
+        if (former != null) {
+            // Acks that the former consumer has deferred find no consumer, because the new one is not started.
+            byId.remove(former.state().id());
+            added.replace(former);
+        } else if (isCreated) {
+            added.announceCreation();
+        }
+        start(added);
     }
 
     private void register(long channelId, JetStreamMemberState state) {
@@ -111,14 +123,16 @@ public final class JetStreamConsumers {
         }
     }
 
-    private void add(ConsumerState consumer, JetStreamMemberState state, boolean isCreated) {
+    private JetStreamConsumer newConsumer(ConsumerState consumer, JetStreamMemberState state, boolean isCreated) {
         PullMember member = new PullMember(dispatchers, consumer, state.id(), state.pending());
         StreamChangeFanOut ofChannel = requireNonNull(followers.get(consumer.channelId()));
         StreamChangeFanOut.Bounds bounds = ofChannel.bounds(); // a deferred consumer may know older ones
         dispatchers.moveChannelBounds(consumer.channelId(), bounds.first(), bounds.last());
-        JetStreamConsumer demand =
-                new JetStreamConsumer(member, state, isCreated, ofChannel, lists, term, logNanos, sink);
-        byId.put(state.id(), demand);
+        return new JetStreamConsumer(member, state, isCreated, ofChannel, lists, term, logNanos, sink);
+    }
+
+    private void start(JetStreamConsumer demand) {
+        byId.put(demand.state().id(), demand);
         demand.start(deliveredUntilNanos);
     }
 
@@ -139,6 +153,7 @@ public final class JetStreamConsumers {
             gone.endRequests();
         }
         gone.close();
+        new ConsumerAdvisories(sink, gone.state()).publish(Advisory.Kind.CONSUMER_DELETED);
     }
 
     /** Subscribers of NATS Streaming learn of the change through an effect of their own. */
@@ -237,9 +252,14 @@ public final class JetStreamConsumers {
         NavigableMap<String, Long> ofStream = of(account, query.getStream());
         if (query.hasConsumerInfo()) {
             JetStreamConsumer demand = find(ofStream.get(query.getConsumerInfo().getName()));
+            String unpinned = query.getConsumerInfo().getUnpinGroup();
             if (demand == null) {
                 onReply.accept(QueryReply.newBuilder()
                         .setError(JetStreamError.CONSUMER_NOT_FOUND.toProto())
+                        .build());
+            } else if (!unpinned.isEmpty() && !demand.tryUnpin(unpinned)) {
+                onReply.accept(QueryReply.newBuilder()
+                        .setError(JetStreamError.UNKNOWN_PRIORITY_GROUP.toProto())
                         .build());
             } else {
                 collect(List.of(demand), query.getConsumerInfo().getAsCreated(), QueryReply.newBuilder(), onReply);

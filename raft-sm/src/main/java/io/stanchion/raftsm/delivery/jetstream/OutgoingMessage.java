@@ -37,6 +37,7 @@ public final class OutgoingMessage {
     private byte[] time = {'0'};
 
     private long sequence;
+    private long following;
     private long timestampNanos;
     private ByteString subject = ByteString.EMPTY;
     private ByteString headers = ByteString.EMPTY;
@@ -67,16 +68,25 @@ public final class OutgoingMessage {
 
     /** Replaces the data by a header with its size. */
     void keepHeadersOnly() {
-        ByteString block = headers.size() < NO_HEADERS.size() ? NO_HEADERS : headers;
-        headers = block.substring(0, block.size() - CRLF_BYTES)
-                .concat(ByteString.copyFromUtf8("Nats-Msg-Size: " + dataBytes() + "\r\n\r\n"));
+        addHeader("Nats-Msg-Size: " + dataBytes());
         data = ByteString.EMPTY;
         large = null;
+    }
+
+    void addHeader(String line) {
+        ByteString block = headers.size() < NO_HEADERS.size() ? NO_HEADERS : headers;
+        headers = block.substring(0, block.size() - CRLF_BYTES).concat(ByteString.copyFromUtf8(line + "\r\n\r\n"));
+    }
+
+    /** This message and the matching ones that follow. */
+    long backlog() {
+        return following + 1;
     }
 
     /** @param pending how many matching messages follow */
     void number(long deliveries, long streamSequence, long consumerSequence, long pending) {
         sequence = streamSequence;
+        following = pending;
         ackSubjectLength = prefixLength;
         append(deliveries);
         append(streamSequence);

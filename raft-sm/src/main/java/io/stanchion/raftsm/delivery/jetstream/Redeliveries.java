@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.stanchion.proto.jetstream.ConsumerAck;
 import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.JetStreamProgress;
 import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
@@ -29,7 +30,7 @@ final class Redeliveries {
     private static final long DEADLINE_STEP_NANOS = 10_000_000L;
 
     /** Each report lists all exhausted ranges. Beyond this number the two oldest become one, with the messages between them. */
-    private static final int EXHAUSTED_RANGES_MAX = 32;
+    static final int EXHAUSTED_RANGES_MAX = 32;
 
     /** Each exhausted message causes an advisory. The rest waits for the next step. */
     private static final int EXHAUSTED_PER_STEP_MAX = 1_024;
@@ -45,6 +46,10 @@ final class Redeliveries {
     /** The messages that have reached {@code max_deliver}. No range has gaps. */
     private final PendingMessages exhausted = new PendingMessages();
 
+    /** Up to this sequence, exhausted ranges were merged. At most {@link #mergedMessages} of their messages are exhausted. */
+    private long mergedUntil;
+
+    private long mergedMessages;
     private ConsumerConfig config;
 
     Redeliveries(PullMember member, JetStreamMemberState state, ConsumerAdvisories advisories, long term) {
@@ -53,6 +58,8 @@ final class Redeliveries {
         this.term = term;
         pending = member.pending();
         config = state.config();
+        mergedUntil = state.record().getProgress().getExhaustedMergedUntil();
+        mergedMessages = state.record().getProgress().getExhaustedMergedMessages();
         SequenceRanges reported =
                 SequenceRanges.fromPairs(state.record().getProgress().getExhaustedList());
         for (int i = 0; i < reported.ranges(); i++) {
@@ -64,6 +71,9 @@ final class Redeliveries {
     void configure(ConsumerConfig changed) {
         ConsumerConfig former = config;
         config = changed;
+        if (changed.getMaxDeliver() != former.getMaxDeliver()) {
+            expireDueBeyondLimit();
+        }
         if (changed.getAckWaitNanos() == former.getAckWaitNanos()
                 && changed.getBackoffNanosList().equals(former.getBackoffNanosList())) {
             return;
@@ -76,6 +86,29 @@ final class Redeliveries {
                 member.markChanged();
             }
         }
+    }
+
+    /** After {@code max_deliver} was lowered, due messages may have no attempt left. They get a past deadline, so {@link #expire} ends them in steps. */
+    private void expireDueBeyondLimit() {
+        if (config.getMaxDeliver() <= 0) {
+            return;
+        }
+        for (Range range : pending.ranges()) {
+            if (range.deadlineNanos() == DUE && range.failures() >= config.getMaxDeliver()) {
+                pending.remove(range.first(), range.last());
+                pending.add(range.unsent(DUE + 1));
+            }
+        }
+    }
+
+    /** How many messages have reached {@code max_deliver}. It is an upper bound after a part of a merged range was acknowledged or deleted. */
+    long exhaustedMessages() {
+        long later = exhausted.sizeFrom(mergedUntil + 1);
+        return later + Math.min(mergedMessages, exhausted.size() - later);
+    }
+
+    void addMergedTo(JetStreamProgress.Builder report) {
+        report.setExhaustedMergedUntil(mergedUntil).setExhaustedMergedMessages(mergedMessages);
     }
 
     static boolean isOutstanding(Range range) {
@@ -164,6 +197,7 @@ final class Redeliveries {
         }
         for (long first = range.first(); first <= range.last(); ) {
             long last = range.span().lastOfRun(first);
+            mergedMessages += Math.max(0, Math.min(last, mergedUntil) - first + 1);
             addExhausted(first, last);
             first = range.after(last);
         }
@@ -185,6 +219,9 @@ final class Redeliveries {
         while (exhausted.rangeCount() > EXHAUSTED_RANGES_MAX) {
             Range oldest = requireNonNull(exhausted.atOrAfter(0));
             Range second = requireNonNull(exhausted.atOrAfter(oldest.last() + 1));
+            long messages = exhaustedMessages();
+            mergedUntil = Math.max(mergedUntil, second.last());
+            mergedMessages = messages - exhausted.sizeFrom(mergedUntil + 1);
             exhausted.add(new Range(oldest.last() + 1, second.first() - 1, 0, 0, 0));
         }
     }
@@ -230,6 +267,7 @@ final class Redeliveries {
                 member.markChanged();
             }
         }
+        expireDueBeyondLimit();
     }
 
     /** Takes over messages of another member. They are due at once. */

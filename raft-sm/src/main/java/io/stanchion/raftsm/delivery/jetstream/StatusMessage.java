@@ -24,6 +24,8 @@ public record StatusMessage(String line, String headers, String reply) {
     static final StatusMessage DELETED = new StatusMessage("409 Consumer Deleted");
     static final StatusMessage TOO_MANY_WAITING = new StatusMessage("409 Exceeded MaxWaiting");
     static final StatusMessage TOO_LARGE = new StatusMessage("409 Message Size Exceeds MaxBytes");
+    static final StatusMessage PIN_MISMATCH = new StatusMessage("423 Nats-Pin-Id mismatch");
+    static final StatusMessage PIN_REVOKED = new StatusMessage("423 Nats-Wrong-Pin-Id");
     static final StatusMessage BATCH_COMPLETED = new StatusMessage("409 Batch Completed");
 
     private StatusMessage(String line) {
@@ -34,6 +36,10 @@ public record StatusMessage(String line, String headers, String reply) {
         return new StatusMessage("100 Idle Heartbeat")
                 .with("Nats-Last-Consumer", consumerSequence)
                 .with("Nats-Last-Stream", streamSequence);
+    }
+
+    static StatusMessage badRequest(String reason) {
+        return new StatusMessage("400 Bad Request - " + reason);
     }
 
     static StatusMessage flowControl(String reply) {

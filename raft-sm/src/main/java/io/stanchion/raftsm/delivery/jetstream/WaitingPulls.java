@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
+import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.ConsumerInfo;
 import io.stanchion.proto.jetstream.PullRequest;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
@@ -7,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,9 @@ final class WaitingPulls implements Receivers {
     /** A turn may pass each request that is not ready once, and this many more. */
     private static final int SKIPS_PER_TURN = 1_024;
 
+    /** Ranking this many requests takes as long as passing one that is not ready. */
+    private static final int RANKED_PER_SKIP = 16;
+
     private final long member;
     private final JetStreamSink sink;
     private final Supplier<StatusMessage> heartbeat;
@@ -55,6 +60,15 @@ final class WaitingPulls implements Receivers {
     /** How many more messages the first request gets in this turn; 0 if it was not checked yet. */
     private long leftOfRun;
 
+    /** Null if the consumer has no priority policy. */
+    private @Nullable PriorityGroup priority;
+
+    /** Set while the policy excludes all requests. Then the consumer needs no turn, although it has messages. */
+    private @Nullable Standby standby;
+
+    /** The lowest thresholds of the requests; {@code Long.MAX_VALUE} for none. */
+    private record Standby(long minPending, long minAckPending) {}
+
     private static final class Pull {
         final Destination inbox;
         final PullRequest request;
@@ -65,11 +79,13 @@ final class WaitingPulls implements Receivers {
         long messagesLeft;
         long bytesLeft;
         boolean hasMessages;
+        String pinId;
 
         Pull(Destination inbox, PullRequest request, Runnable onEnded, long nowNanos) {
             this.inbox = inbox;
             this.request = request;
             this.onEnded = onEnded;
+            pinId = request.getPinId();
             expiresNanos = after(nowNanos, request.getExpiresNanos());
             awaitedUntilNanos = nowNanos + INTEREST_NANOS;
             heartbeatNanos = after(nowNanos, request.getIdleHeartbeatNanos());
@@ -95,6 +111,43 @@ final class WaitingPulls implements Receivers {
         this.member = member;
         this.sink = sink;
         this.heartbeat = heartbeat;
+    }
+
+    /** @param newGroup is called when the consumer gets a priority policy */
+    void configure(ConsumerConfig config, Supplier<PriorityGroup> newGroup) {
+        if (priority != null) {
+            priority.configure(config);
+        }
+        if (config.getPriorityPolicy() == ConsumerConfig.PriorityPolicy.PRIORITY_NONE) {
+            priority = null;
+        } else if (priority == null) {
+            priority = newGroup.get();
+        }
+        standby = null;
+    }
+
+    /** See {@link PriorityGroup#tryAdmit}. */
+    boolean tryAdmit(PullRequest request, long nowNanos) {
+        return priority == null || priority.tryAdmit(request, nowNanos);
+    }
+
+    void unpin(String group) {
+        if (priority != null) {
+            priority.unpin(group, "admin");
+            standby = null;
+        }
+    }
+
+    /** Takes over the requests and the pin of a consumer that was reset. This one has no request yet. */
+    void takeOver(WaitingPulls former) {
+        pulls = former.pulls;
+        demand = former.demand;
+        endingWhenDrained = former.endingWhenDrained;
+        nextTimer = 0;
+        former.pulls = new ArrayDeque<>(0);
+        if (priority != null && former.priority != null) {
+            priority.takePinOf(former.priority);
+        }
     }
 
     /** Whether fewer than {@code max} requests wait, without those whose client is gone. */
@@ -127,6 +180,7 @@ final class WaitingPulls implements Receivers {
         pulls.add(pull);
         demand += pull.messagesLeft;
         endingWhenDrained += pull.endsWhenDrained() ? 1 : 0;
+        standby = null;
         isBlocked = false;
         nextTimer =
                 Math.min(Math.min(nextTimer, nowNanos + CHECK_NANOS), Math.min(pull.expiresNanos, pull.heartbeatNanos));
@@ -144,7 +198,13 @@ final class WaitingPulls implements Receivers {
 
     @Override
     public boolean mayBeReady() {
-        return !pulls.isEmpty() && !isBlocked;
+        return !pulls.isEmpty() && !isBlocked && !isOnStandby();
+    }
+
+    private boolean isOnStandby() {
+        return standby != null
+                && priority != null
+                && !priority.overflows(standby.minPending, standby.minAckPending, priority.backlog());
     }
 
     @Override
@@ -152,12 +212,14 @@ final class WaitingPulls implements Receivers {
         run = available < RUNS_FROM ? 1 : Math.max(1, available / Math.max(1, pulls.size()));
         leftOfRun = 0;
         skipsLeft = pulls.size() + SKIPS_PER_TURN;
-        return ready(nowNanos) != null;
+        return ready(priority == null ? 0 : priority.backlog(), nowNanos) != null;
     }
 
     /** Moves a request that can take a message to the head of the queue; null if there is none. */
-    private @Nullable Pull ready(long nowNanos) {
-        if (leftOfRun > 0) {
+    private @Nullable Pull ready(long backlog, long nowNanos) {
+        if (priority != null) {
+            return readyByRank(priority, backlog, nowNanos);
+        } else if (leftOfRun > 0) {
             return pulls.element();
         } else if (skipsLeft <= 0) {
             return null;
@@ -176,10 +238,65 @@ final class WaitingPulls implements Receivers {
             }
         }
         if (!pulls.isEmpty()) {
-            isBlocked = true;
-            nextTimer = Math.min(nextTimer, nowNanos + Math.max(RETRY_NANOS, TIMER_NANOS_PER_PULL * pulls.size()));
+            block(nowNanos);
         }
         return null;
+    }
+
+    private void block(long nowNanos) {
+        isBlocked = true;
+        nextTimer = Math.min(nextTimer, nowNanos + Math.max(RETRY_NANOS, TIMER_NANOS_PER_PULL * pulls.size()));
+    }
+
+    private @Nullable Pull readyByRank(PriorityGroup group, long backlog, long nowNanos) {
+        Pull head = pulls.peek();
+        if (head == null || (leftOfRun > 0 && group.rank(head.request, head.pinId, backlog) != PriorityGroup.STANDBY)) {
+            return head;
+        }
+        leftOfRun = 0;
+        if (skipsLeft <= 0) {
+            return null;
+        }
+        skipsLeft -= pulls.size() / RANKED_PER_SKIP;
+        standby = null;
+        Pull best = null;
+        int bestRank = PriorityGroup.STANDBY;
+        boolean isAnyUnready = false;
+        for (int left = pulls.size(); left > 0; left--) {
+            Pull pull = pulls.remove();
+            int rank = group.rank(pull.request, pull.pinId, backlog);
+            if (group.isRevoked(pull.pinId)) {
+                end(pull, pull.withRest(StatusMessage.PIN_REVOKED));
+                continue;
+            } else if (rank < bestRank && nowNanos < pull.expiresNanos && reach(pull) == Destination.Reach.READY) {
+                best = pull;
+                bestRank = rank;
+            } else if (rank < bestRank) {
+                isAnyUnready = true; // so a client that does not read holds up no lower priority
+                skipsLeft--;
+            }
+            pulls.add(pull);
+        }
+        if (best != null) {
+            pulls.remove(best);
+            pulls.addFirst(best);
+            leftOfRun = run;
+        } else if (isAnyUnready) {
+            block(nowNanos);
+        } else {
+            onDrained();
+            standby = new Standby(lowest(PullRequest::getMinPending), lowest(PullRequest::getMinAckPending));
+        }
+        return best;
+    }
+
+    private long lowest(ToLongFunction<PullRequest> threshold) {
+        return pulls.stream()
+                .map(pull -> pull.request)
+                .mapToLong(threshold)
+                .filter(value -> value > 0)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     private Destination.Reach reach(Pull pull) {
@@ -204,17 +321,25 @@ final class WaitingPulls implements Receivers {
 
     @Override
     public boolean trySend(OutgoingMessage message, long nowNanos) {
-        Pull pull = ready(nowNanos);
+        Pull pull = ready(message.backlog(), nowNanos);
         while (pull != null && pull.bytesLeft > 0 && message.size() > pull.bytesLeft) {
             end(pulls.remove(), pull.withRest(StatusMessage.TOO_LARGE));
-            pull = ready(nowNanos);
+            pull = ready(message.backlog(), nowNanos);
         }
         if (pull == null) {
             return false;
         }
-        sink.send(member, pull.inbox, message);
+
         boolean hasByteLimit = pull.bytesLeft > 0;
         pull.bytesLeft -= hasByteLimit ? message.size() : 0;
+        if (priority != null) {
+            pull.pinId = priority.pin(pull.request, nowNanos);
+            if (!pull.pinId.isEmpty()) {
+                // As in nats-server, this header does not count for max_bytes.
+                message.addHeader("Nats-Pin-Id: " + pull.pinId);
+            }
+        }
+        sink.send(member, pull.inbox, message);
         pull.messagesLeft--;
         endingWhenDrained += pull.request.getNoWait() && !pull.endsWhenDrained() ? 1 : 0;
         pull.hasMessages = true;
@@ -251,6 +376,10 @@ final class WaitingPulls implements Receivers {
 
     @Override
     public void onTimer(long nowNanos) {
+        if (priority != null) {
+            priority.expirePin(nowNanos);
+        }
+        standby = null;
         isBlocked = false;
         checkedNanos = nowNanos;
         long next = Long.MAX_VALUE;
@@ -289,7 +418,7 @@ final class WaitingPulls implements Receivers {
 
     @Override
     public long nextTimer() {
-        return nextTimer;
+        return priority == null ? nextTimer : Math.min(nextTimer, priority.pinExpiresNanos());
     }
 
     @Override
@@ -298,6 +427,9 @@ final class WaitingPulls implements Receivers {
             check(nowNanos);
         }
         info.setNumWaiting(pulls.size());
+        if (priority != null) {
+            priority.addTo(info);
+        }
     }
 
     @Override

@@ -84,6 +84,8 @@ final class LeaderQueryHandler implements LeaderRequestHandler {
             onReply.accept(failure(JetStreamError.STREAM_NOT_FOUND.toProto()));
         } else if (query.hasConsumerInfo() || query.hasConsumers()) {
             return leadership.queryConsumers(account, query, reply -> onReply.accept(withCluster(reply.toBuilder())));
+        } else if (query.hasProgress()) {
+            return leadership.afterAcksCommitted(account, () -> onReply.accept(QueryReply.getDefaultInstance()));
         } else if (!query.getStepDown().getConsumer().isEmpty()) {
             return requireConsumer(account, query, onReply, readLater);
         } else if (stream.getRetention() != StreamConfig.Retention.LIMITS) {
@@ -182,6 +184,9 @@ final class LeaderQueryHandler implements LeaderRequestHandler {
         }
         long from =
                 query.hasStartTimeNanos() ? reader.firstSince(stream.id(), query.getStartTimeNanos()) : query.getSeq();
+        if (query.hasBatch()) {
+            return reader.batch(stream.id(), query, from);
+        }
         StoredMessage found;
         if (!query.getLastBySubject().isEmpty()) {
             found = reader.last(stream.id(), SubjectFilter.of(query.getLastBySubject()));

@@ -1,0 +1,163 @@
+package io.stanchion.raftsm.store;
+
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.jetstream.BatchQuery;
+import io.stanchion.proto.jetstream.MessageBatch;
+import io.stanchion.proto.jetstream.MessageQuery;
+import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.proto.jetstream.StoredMessage;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.model.StreamContent;
+import io.stanchion.raftsm.model.WorkBudget;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+
+/** Reads one page of a direct get of several messages. It searches a read view, and may wait for the disk. Used by one thread, for one query. */
+final class MessageBatchReader {
+    /** As in nats-server, {@code multi_last} may match this many subjects. */
+    private static final int SUBJECTS_MAX = 1_024;
+
+    private static final int PAGE_MESSAGES_MAX = 256;
+    private static final int PAGE_BYTES = 256 << 10;
+
+    /** Larger, because only one page is certain to show all subjects at one moment. */
+    private static final int MULTI_LAST_PAGE_BYTES = 1 << 20;
+
+    private final StreamReader reader;
+    private final long id;
+    private final BatchQuery query;
+    private final SubjectFilter filter;
+    private final WorkBudget work;
+    private final boolean isMultiLast;
+
+    /** @param sequences ascending. With {@code multi_last}, also those before the start */
+    private record Selection(List<Long> sequences, long count, long upTo) {}
+
+    MessageBatchReader(StreamReader reader, long id, MessageQuery get, WorkBudget work) {
+        this.reader = reader;
+        this.id = id;
+        this.work = work;
+        query = get.getBatch();
+        isMultiLast = query.getMultiLastCount() > 0;
+        filter = isMultiLast ? SubjectFilter.of(query.getMultiLastList()) : SubjectFilter.of(get.getNextBySubject());
+    }
+
+    /** Apply may remove a selected message before it is loaded. Then the search is repeated, and only the changed messages are loaded again. */
+    QueryReply read(long from) {
+        if (query.getStreamId() != 0 && query.getStreamId() != id) {
+            return failure(JetStreamError.NO_MESSAGE_FOUND);
+        }
+        long bound = upperBound();
+        Map<Long, StoredMessage> loaded = new HashMap<>();
+        while (true) {
+            Selection selection =
+                    reader.readSnapshot(id, content -> select(content, from, bound < 0 ? content.last() : bound));
+            if (selection == null) {
+                return failure(JetStreamError.STREAM_NOT_FOUND);
+            } else if (selection.sequences.size() > SUBJECTS_MAX) {
+                return failure(JetStreamError.TOO_MANY_RESULTS);
+            } else if (selection.sequences.isEmpty() && query.getStreamId() == 0) {
+                return failure(isMultiLast ? JetStreamError.NO_RESULTS : JetStreamError.NO_MESSAGE_FOUND);
+            }
+            MessageBatch.Builder page = MessageBatch.newBuilder()
+                    .setStreamId(id)
+                    .setSelected(selection.count)
+                    .setUpToSeq(selection.upTo);
+            if (tryLoad(selection.sequences, from, loaded, page)) {
+                return QueryReply.newBuilder().setBatch(page).build();
+            }
+            loaded.clear();
+            page.getMessagesList().forEach(message -> loaded.put(message.getSequence(), message));
+        }
+    }
+
+    /** Negative for the end of the stream. */
+    private long upperBound() {
+        if (query.hasUpToTimeNanos()) {
+            return reader.firstSince(id, query.getUpToTimeNanos()) - 1;
+        }
+        return query.getUpToSeq() > 0 ? query.getUpToSeq() : -1;
+    }
+
+    private Selection select(StreamContent content, long from, long upTo) {
+        List<Long> found = new ArrayList<>();
+        if (isMultiLast) {
+            content.forEachSubject(filter, work, (subject, messages) -> {
+                long last = found.size() > SUBJECTS_MAX ? 0 : lastUpTo(content, SubjectFilter.literal(subject), upTo);
+                if (last != 0) {
+                    found.add(last);
+                }
+            });
+            Collections.sort(found);
+            return new Selection(
+                    found, found.stream().filter(sequence -> sequence >= from).count(), upTo);
+        }
+        int wanted = (int) Math.min(query.getMaxMessages(), PAGE_MESSAGES_MAX);
+        SequenceRanges ranges =
+                content.matches(filter, from, upTo, wanted, work).ranges();
+        for (int i = 0; i < ranges.ranges(); i++) {
+            LongStream.rangeClosed(ranges.first(i), ranges.last(i)).forEach(found::add);
+        }
+        return new Selection(
+                found, query.getStreamId() == 0 && !found.isEmpty() ? content.count(filter, from, work) : 0, upTo);
+    }
+
+    /** A binary search, because the index finds only the next message of a subject. Returns 0 if there is none. */
+    private long lastUpTo(StreamContent content, SubjectFilter subject, long upTo) {
+        long last = content.lastOf(subject, work);
+        if (last <= upTo) {
+            return last;
+        }
+        long low = firstBetween(content, subject, 1, upTo);
+        long high = upTo;
+        while (low != 0 && low < high) {
+            long middle = high - (high - low) / 2;
+            long next = firstBetween(content, subject, middle, high);
+            if (next == 0) {
+                high = middle - 1;
+            } else {
+                low = next;
+            }
+        }
+        return low;
+    }
+
+    private long firstBetween(StreamContent content, SubjectFilter subject, long from, long to) {
+        SequenceRanges found = content.matches(subject, from, to, 1, work).ranges();
+        return found.ranges() == 0 ? 0 : found.first(0);
+    }
+
+    /** Returns false if the search must be repeated. Only {@code multi_last} needs all of its selection. */
+    private boolean tryLoad(
+            List<Long> sequences, long from, Map<Long, StoredMessage> loaded, MessageBatch.Builder page) {
+        long bytesMax = Math.min(query.getMaxBytes(), isMultiLast ? MULTI_LAST_PAGE_BYTES : PAGE_BYTES);
+        boolean isComplete = true;
+        for (long sequence : sequences) {
+            if (sequence < from || page.getBytes() >= bytesMax || page.getMessagesCount() >= query.getMaxMessages()) {
+                continue;
+            }
+            work.checkInterrupted();
+            StoredMessage message = loaded.containsKey(sequence) ? loaded.get(sequence) : reader.load(id, sequence);
+            if (message == null) {
+                reader.requireDeleted(id, sequence, sequence);
+                isComplete = false;
+            } else {
+                page.addMessages(message)
+                        .setBytes(page.getBytes()
+                                + message.getSubject().size()
+                                + message.getHeaders().size()
+                                + message.getData().size());
+            }
+        }
+        return isComplete || (!isMultiLast && page.getMessagesCount() > 0);
+    }
+
+    private static QueryReply failure(JetStreamError error) {
+        return QueryReply.newBuilder().setError(error.toProto()).build();
+    }
+}
