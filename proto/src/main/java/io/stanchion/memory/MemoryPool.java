@@ -40,6 +40,7 @@ public enum MemoryPool {
     FENCED_REFUSALS(megabytes(8), Scope.EACH_SERVICE_WITH_LINKS, Level.PEAK),
     UNAPPLIED_ENTRIES(megabytes(40), Scope.CLUSTER, Level.PEAK),
     MESH_QUEUE(megabytes(64), Scope.EACH_PEER, Level.PEAK),
+    REMOTE_ORIGINS(slowPart(32), Scope.JETSTREAM, Level.PEAK),
     INDEX_CACHE(megabytes(8), Scope.JETSTREAM, Level.PEAK),
     MATCH_LISTS(megabytes(8), Scope.JETSTREAM, Level.PEAK),
     CHANGES_DURING_SCANS(megabytes(160), Scope.JETSTREAM, Level.PEAK),

@@ -1,5 +1,6 @@
 package io.stanchion.proto;
 
+import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamSource;
 import io.stanchion.proto.jetstream.SubjectTransform;
@@ -7,6 +8,9 @@ import java.util.List;
 
 /** Reads a mirror and the sources of a stream in the same way. The streams that they name are the origins. */
 public final class StreamSources {
+    /** Leaves room for the messages of a mirror that becomes an ordinary stream. */
+    public static final long REMOTE_SEQUENCE_MAX = 3L << 61;
+
     private static final String ALL = ">";
 
     private StreamSources() {}
@@ -33,11 +37,28 @@ public final class StreamSources {
         return transformsOf(source).stream().map(SubjectTransform::getSrc).toList();
     }
 
-    /** Equal for two sources that differ only in where they start. */
+    /** Equal for two sources that differ only in where they start, or in their deliver subjects. */
     public static StreamSource identityOf(StreamSource source) {
         return StreamSource.newBuilder()
                 .setName(source.getName())
+                .setExternal(source.getExternal().toBuilder().clearDeliver())
+                .setConsumer(source.getConsumer().toBuilder().clearDeliverSubject())
                 .addAllSubjectTransforms(transformsOf(source))
                 .build();
+    }
+
+    /** Whether the origin is read through a consumer and the API, as a client would, and not from the store. */
+    public static boolean isRemote(StreamSource source) {
+        return source.hasExternal() || source.hasConsumer();
+    }
+
+    /** The sources that name a stream of the same account and domain. */
+    public static List<StreamSource> inAccount(StreamConfig config) {
+        return of(config).stream().filter(source -> !source.hasExternal()).toList();
+    }
+
+    /** Whether a mirror or a source has created this consumer to read its origin. */
+    public static boolean isForCopy(ConsumerConfig config) {
+        return config.getDirect() || config.getSourcing();
     }
 }

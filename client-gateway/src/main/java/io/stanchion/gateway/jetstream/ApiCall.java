@@ -1,5 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
+import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
@@ -66,6 +67,8 @@ final class ApiCall {
     private final long linkEpoch;
     private final MemoryCharge charge;
     private byte[] body = {};
+    private String streamIdentity = "";
+    private ByteString responseHeaders = ByteString.EMPTY;
 
     /** A part of the work on a call. It ends with a response, an exception, or a request to the log or the leader. */
     @FunctionalInterface
@@ -102,6 +105,7 @@ final class ApiCall {
             fail(JetStreamError.UNAVAILABLE.toProto());
         } else {
             body = NatsHeaderCursor.bodyOf(request);
+            streamIdentity = NatsHeaderCursor.find(request, OriginApi.IDENTITY);
             AckBatch.sendAll();
             service.publishers().afterSilentPublishes(request, () -> execute(handler, this));
         }
@@ -177,6 +181,16 @@ final class ApiCall {
 
     long source() {
         return source;
+    }
+
+    /** The identity that a mirror or a source expects its origin to have; empty for any. */
+    String streamIdentity() {
+        return streamIdentity;
+    }
+
+    /** Adds the identity of the stream to the response, unless it is empty. */
+    void reportIdentity(String identity) {
+        responseHeaders = identity.isEmpty() ? ByteString.EMPTY : OriginApi.identityHeader(identity);
     }
 
     byte[] body() {
@@ -301,6 +315,9 @@ final class ApiCall {
     void respond(Record... parts) {
         if (replyTo == null) {
             charge.release();
+        } else if (!responseHeaders.isEmpty()) {
+            ByteString json = ByteString.copyFrom(ApiJson.write(endpoint().type(), parts));
+            context.responses().sendMessage(replyTo, responseHeaders.size(), responseHeaders.concat(json), charge);
         } else {
             context.responses().send(replyTo, ApiJson.write(endpoint().type(), parts), charge);
         }

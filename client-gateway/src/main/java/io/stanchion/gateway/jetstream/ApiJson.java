@@ -81,6 +81,15 @@ public final class ApiJson {
                 .orElse("expected one object");
     }
 
+    /** The body of a request to another server. */
+    static byte[] writeRequest(Record request) {
+        try {
+            return MAPPER.writeValueAsBytes(request);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** A record as a tree, for documents that contain it. */
     public static ObjectNode tree(Record content) {
         return MAPPER.valueToTree(content);

@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.ConsumerCommandReply;
 import io.stanchion.proto.jetstream.ConsumerConfig;
@@ -45,6 +46,9 @@ final class ConsumerApi {
         if (config.getPauseUntilNanos() != 0 || config.getPriorityGroupsCount() > 0) {
             service.requireUpgraded("a consumer with pause_until or priority_groups");
         }
+        if (StreamSources.isForCopy(config) || config.getAckPolicy() == ConsumerConfig.AckPolicy.ACK_FLOW_CONTROL) {
+            service.requireUpgraded("the consumer of a mirror or a source");
+        }
         // Without a name in the subject, the body can have one.
         refuseIf(
                 !service.channelAccess().mayConsume(call.channelPermissions(), call.stream(), config.getName()),
@@ -63,6 +67,7 @@ final class ConsumerApi {
                                         : config.getName())
                         .setConfig(config)
                         .setAction(actionOf(request.action))
+                        .setStreamIdentity(StreamSources.isForCopy(config) ? call.streamIdentity() : "")
                         .setPedantic(request.pedantic)
                         .setRequester(recipient.toRequester())
                         .setSource(call.source())
@@ -108,8 +113,9 @@ final class ConsumerApi {
             ConsumerCommandReply reply = applied.getConsumer();
             String bound = reply.getDeliverSubject();
             if (!reply.hasError()) {
-                respondWithInfo(
-                        call, ConsumerQuery.newBuilder().setName(put.getName()).setAsCreated(reply.getCreated()));
+                call.reportIdentity(reply.getStreamIdentity());
+                String name = reply.getName().isEmpty() ? put.getName() : reply.getName();
+                respondWithInfo(call, ConsumerQuery.newBuilder().setName(name).setAsCreated(reply.getCreated()));
             } else if (!bound.isEmpty()
                     && put.getUnboundSubject().isEmpty()
                     && !hasListener(call.context().service().router(), Subject.of(bound), reply.getDeliverGroup())) {

@@ -1,7 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
 import static io.stanchion.gateway.jetstream.ApiException.refuseIf;
-import static io.stanchion.proto.JetStreamError.NOT_SUPPORTED;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.stanchion.proto.JetStreamError;
@@ -9,7 +8,7 @@ import io.stanchion.proto.jetstream.ConsumerConfig;
 import java.util.List;
 import java.util.Map;
 
-/** The configuration of a consumer. The components after {@code priorityTimeout} are only read, to refuse what this server does not support. */
+/** The configuration of a consumer. */
 record ConsumerConfigJson(
         String durableName,
         String name,
@@ -53,7 +52,6 @@ record ConsumerConfigJson(
 
     /** The result is not validated, and has no defaults. */
     public ConsumerConfig.Builder toProto() throws ApiException {
-        refuseUnsupported();
         refuseIf(numReplicas < 0, JetStreamError.NEGATIVE_REPLICAS);
         ConsumerConfig.Builder config = ConsumerConfig.newBuilder()
                 .setDurableName(durableName)
@@ -78,6 +76,8 @@ record ConsumerConfigJson(
                 .setIdleHeartbeatNanos(idleHeartbeat)
                 .setFlowControl(flowControl)
                 .setHeadersOnly(headersOnly)
+                .setDirect(direct)
+                .setSourcing(sourcing)
                 .setMaxBatch(maxBatch)
                 .setMaxExpiresNanos(maxExpires)
                 .setMaxBytes(maxBytes)
@@ -95,11 +95,6 @@ record ConsumerConfigJson(
         return optStartTime.isEmpty()
                 ? config
                 : config.setOptStartTimeNanos(JsonTimes.parse("opt_start_time", optStartTime));
-    }
-
-    private void refuseUnsupported() throws ApiException {
-        refuseIf(direct, NOT_SUPPORTED, "a direct consumer");
-        refuseIf(sourcing, NOT_SUPPORTED, "sourcing");
     }
 
     static ConsumerConfigJson of(ConsumerConfig config) {
@@ -139,7 +134,7 @@ record ConsumerConfigJson(
                         ? ""
                         : ConfigFieldConverter.word(config.getPriorityPolicy(), PRIORITY),
                 config.getPriorityTimeoutNanos(),
-                false,
-                false);
+                config.getDirect(),
+                config.getSourcing());
     }
 }

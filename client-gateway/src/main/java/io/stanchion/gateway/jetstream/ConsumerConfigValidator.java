@@ -45,7 +45,13 @@ final class ConsumerConfigValidator {
                 JetStreamFieldRules.bytes(config.getMetadataList()) > JetStreamFieldRules.METADATA_BYTES_MAX,
                 JetStreamError.CONSUMER_METADATA_TOO_LARGE,
                 (JetStreamFieldRules.METADATA_BYTES_MAX >> 10) + "KB");
-        completeRedelivery(config);
+        refuseIf(config.getDirect() && config.getDeliverSubject().isEmpty(), JetStreamError.DIRECT_REQUIRES_PUSH);
+        refuseIf(config.getDirect() && !config.getDurableName().isEmpty(), JetStreamError.DIRECT_REQUIRES_EPHEMERAL);
+        if (config.getAckPolicy() == AckPolicy.ACK_FLOW_CONTROL) {
+            completeFlowControlAcks(config);
+        } else {
+            completeRedelivery(config);
+        }
         config.setMaxAckPending(Math.max(-1, config.getMaxAckPending()))
                 .setMaxBytes(Math.max(0, config.getMaxBytes()))
                 .setMaxWaiting(Math.max(0, config.getMaxWaiting()))
@@ -79,6 +85,16 @@ final class ConsumerConfigValidator {
                 JetStreamFieldRules.bytes(name) > JetStreamFieldRules.NAME_BYTES_MAX,
                 JetStreamError.CONSUMER_NAME_TOO_LONG,
                 Integer.toString(JetStreamFieldRules.NAME_BYTES_MAX));
+    }
+
+    private static void completeFlowControlAcks(ConsumerConfig.Builder config) throws ApiException {
+        refuseIf(config.getDeliverSubject().isEmpty(), JetStreamError.FLOW_ACKS_REQUIRE_PUSH);
+        refuseIf(config.getMaxAckPending() < 0, JetStreamError.FLOW_ACKS_REQUIRE_WINDOW);
+        refuseIf(
+                config.getAckWaitNanos() != 0 || config.getBackoffNanosCount() > 0,
+                JetStreamError.FLOW_ACKS_WITH_ACK_WAIT);
+        refuseIf(config.getMaxDeliver() > 0, JetStreamError.FLOW_ACKS_WITH_MAX_DELIVER);
+        config.setMaxDeliver(-1).setFlowControl(true).setIdleHeartbeatNanos(OriginApi.HEARTBEAT_NANOS);
     }
 
     private static void completeRedelivery(ConsumerConfig.Builder config) throws ApiException {
@@ -127,7 +143,9 @@ final class ConsumerConfigValidator {
         Subject subject = Subject.of(config.getDeliverSubject());
         refuseIf(!JetStreamFieldRules.isPattern(config.getDeliverSubject()), JetStreamError.INVALID_DELIVER_SUBJECT);
         refuseIf(!subject.isLiteral(), JetStreamError.DELIVER_SUBJECT_HAS_WILDCARDS);
-        refuseIf(!SubjectAuthorizer.isDeliverable(subject), JetStreamError.INVALID_DELIVER_SUBJECT);
+        refuseIf(
+                !SubjectAuthorizer.isDeliverable(subject) && !OriginApi.isDeliverSubject(subject),
+                JetStreamError.INVALID_DELIVER_SUBJECT);
         refuseIf(config.getMaxWaiting() != 0, JetStreamError.PUSH_WITH_MAX_WAITING);
         refuseIf(
                 config.getMaxAckPending() > 0 && config.getAckPolicy() == AckPolicy.ACK_NONE,

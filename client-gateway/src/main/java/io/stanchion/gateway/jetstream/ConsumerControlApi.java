@@ -10,6 +10,7 @@ import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.proto.jetstream.ResetConsumerProto;
 import io.stanchion.proto.stream.StreamCommand;
+import io.stanchion.proto.stream.StreamReply;
 
 /** The API requests that pause, unpin or reset a consumer. Runs on the thread {@code jetstream-api}. */
 final class ConsumerControlApi {
@@ -56,10 +57,12 @@ final class ConsumerControlApi {
                         ResetConsumerProto.newBuilder().setName(call.consumer()).setSequence(sequence));
         call.query(
                 Query.newBuilder().setProgress(ProgressBarrier.getDefaultInstance()),
-                committed -> call.append(reset, applied -> onReset(call, applied.getMovedTo())));
+                committed -> call.append(reset, applied -> onReset(call, applied)));
     }
 
-    private static void onReset(ApiCall call, long sequence) {
+    private static void onReset(ApiCall call, StreamReply applied) {
+        long sequence = applied.getMovedTo();
+        call.reportIdentity(applied.getStreamIdentity());
         call.afterRecalls(() -> query(
                 call,
                 ConsumerQuery.newBuilder().setAsCreated(true),

@@ -145,7 +145,9 @@ final class JetStreamAckHandler {
         ConsumerRequest.Builder request = ConsumerRequest.newBuilder()
                 .setStream(stream)
                 .setConsumer(tokens[tokens.length - 2])
-                .setFlowControl(tokens[tokens.length - 1]);
+                .setFlowControl(tokens[tokens.length - 1])
+                .setFlowControlAcked(
+                        Math.max(0, NatsHeaderCursor.parseNumber(NatsHeaderCursor.find(answer, "Last-Stream"))));
         context.leader()
                 .call(
                         context.newRequest(Caller.loginOf(answer))

@@ -47,6 +47,17 @@ public final class NatsHeaderCursor {
         return false;
     }
 
+    /** The value of the first header with this {@link #name}; empty if there is none. */
+    static String find(Message message, String name) {
+        NatsHeaderCursor headers = new NatsHeaderCursor(message);
+        while (headers.next()) {
+            if (headers.isNamed(name)) {
+                return headers.text();
+            }
+        }
+        return "";
+    }
+
     /** A copy of what follows the headers. */
     static byte[] bodyOf(Message message) {
         return bodyOf(message, Integer.MAX_VALUE);
@@ -97,6 +108,11 @@ public final class NatsHeaderCursor {
     /** The name without {@code Nats-}. */
     public String name() {
         return block.substring(nameStart, colon);
+    }
+
+    /** Compares the {@link #name} without allocating it. */
+    boolean isNamed(String name) {
+        return colon - nameStart == name.length() && block.startsWith(name, nameStart);
     }
 
     public ByteString value() {

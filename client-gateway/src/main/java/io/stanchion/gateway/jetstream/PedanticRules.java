@@ -65,6 +65,14 @@ final class PedanticRules {
         checkNotNegative("idle_heartbeat", config.idleHeartbeat());
         checkNotNegative("inactive_threshold", config.inactiveThreshold());
         checkNotNegative("priority_timeout", config.priorityTimeout());
+        if (config.ackPolicy().equals("flow_control")
+                && !config.deliverSubject().isEmpty()) {
+            ApiException.refuseIf(!config.flowControl(), JetStreamError.FLOW_ACKS_REQUIRE_FLOW_CONTROL);
+            ApiException.refuseIf(
+                    config.idleHeartbeat() != OriginApi.HEARTBEAT_NANOS,
+                    JetStreamError.INVALID_CONFIG,
+                    "flow control ack policy heartbeat needs to be 1s");
+        }
         long ackWait = config.ackWait() == 0 ? ConsumerConfigValidator.ACK_WAIT_NANOS : config.ackWait();
         refuseIf(
                 !config.backoff().isEmpty() && config.backoff().get(0) != ackWait,

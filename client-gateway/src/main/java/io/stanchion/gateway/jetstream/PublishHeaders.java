@@ -24,6 +24,10 @@ final class PublishHeaders {
         NatsHeaderCursor headers = new NatsHeaderCursor(message);
         boolean isAnySet = false;
         while (headers.next()) {
+            // A restore takes the positions of sources from this header.
+            ApiException.refuseIf(
+                    headers.isNamed("Stream-Source") && !RepublishSender.isSenderOf(message),
+                    JetStreamError.SOURCE_HEADER_NOT_ALLOWED);
             isAnySet |= !headers.value().isEmpty() && read(headers, stream, conditions);
         }
         ApiException.refuseIf(

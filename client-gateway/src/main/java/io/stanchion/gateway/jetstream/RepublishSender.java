@@ -91,6 +91,11 @@ public final class RepublishSender {
         return true;
     }
 
+    /** For a message that has reached a stream. The messages of other nodes' clients never do. */
+    static boolean isSenderOf(Message message) {
+        return SERVER.equals(message.sender());
+    }
+
     /** The sender has no permissions, so an exposed channel of NATS Streaming refuses the message. */
     private void passToStreams(Message message) {
         context.router().forEachPlain(message.subject(), subscriber -> {

@@ -2,7 +2,6 @@ package io.stanchion.gateway.jetstream;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.jetstream.StoredMessage;
-import io.stanchion.proto.jetstream.SubjectTransform;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
@@ -29,9 +28,13 @@ public final class StoredHeaders {
                         + JsonTimes.format(message.getTimeNanos()) + "\r\n" + more + "\r\n"));
     }
 
-    /** The headers of a copy that a source stores. */
-    public static ByteString withSource(
-            ByteString stored, String origin, long sequence, SubjectTransform transform, ByteString subject) {
+    /**
+     * The headers of a copy that a source stores.
+     *
+     * @param place the origin, the sequence there, the filters and the destinations
+     * @param identity of the origin; may be empty
+     */
+    public static ByteString withSource(ByteString stored, String place, ByteString subject, String identity) {
         ByteString kept = stored.isEmpty()
                 ? stored
                 : ByteString.copyFrom(
@@ -39,12 +42,10 @@ public final class StoredHeaders {
                                 .matcher(stored.toString(StandardCharsets.ISO_8859_1))
                                 .replaceAll(""),
                         StandardCharsets.ISO_8859_1);
-        String destination =
-                transform.getDest().isEmpty() ? ">" : transform.getDest().replaceAll("\\s", "");
         return withoutEnd(kept)
-                .concat(ByteString.copyFromUtf8("Nats-Stream-Source: " + origin + " " + sequence + " "
-                        + transform.getSrc() + " " + destination + " "))
+                .concat(ByteString.copyFromUtf8("Nats-Stream-Source: " + place + " "))
                 .concat(subject)
+                .concat(ByteString.copyFromUtf8(identity.isEmpty() ? "" : " " + identity))
                 .concat(END_OF_HEADERS);
     }
 

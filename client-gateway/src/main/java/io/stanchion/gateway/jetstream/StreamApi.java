@@ -2,6 +2,7 @@ package io.stanchion.gateway.jetstream;
 
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.Query;
@@ -25,7 +26,7 @@ final class StreamApi {
         StreamConfig config = rules(call).forCreate(call.stream(), configOf(call));
         checkChannels(call, config);
         call.append(
-                StreamCommand.newBuilder().setCreate(config),
+                commandFor(call, config).setCreate(config),
                 reply -> call.afterCatalogUpdate(updated -> {
                     if (!reply.getExisted()) {
                         advise(call, Advisory.Kind.STREAM_CREATED);
@@ -40,7 +41,7 @@ final class StreamApi {
         StreamConfig config = rules(call).forUpdate(call.stream(), configOf(call));
         checkChannels(call, config);
         call.append(
-                StreamCommand.newBuilder().setUpdate(config),
+                commandFor(call, config).setUpdate(config),
                 reply -> call.afterCatalogUpdate(updated -> {
                     advise(call, Advisory.Kind.STREAM_UPDATED);
                     call.respond(infoOf(call, config, reply));
@@ -70,6 +71,18 @@ final class StreamApi {
             service.requireUpgraded("persist_mode");
         }
         return StreamTimerRules.available(config, service);
+    }
+
+    private static StreamCommand.Builder commandFor(ApiCall call, StreamConfig config) throws ApiException {
+        JetStreamContext service = call.context().service();
+        if (StreamSources.of(config).stream().anyMatch(StreamSources::isRemote)) {
+            service.requireUpgraded("a mirror or a source with external or consumer");
+        }
+        return StreamCommand.newBuilder()
+                .setPedantic(config.hasMirror()
+                        && service.isUpgraded().getAsBoolean()
+                        && ApiJson.read(call.body(), PedanticRules.StreamFields.class)
+                                .pedantic());
     }
 
     private static void checkChannels(ApiCall call, StreamConfig config) throws ApiException {
@@ -104,7 +117,9 @@ final class StreamApi {
     /** As in nats-server, a single node reports no cluster in these replies. */
     private static StreamInfoJson infoOf(ApiCall call, StreamConfig config, StreamReply reply) {
         StreamInfo info = withOrigins(config)
-                .setConfig(config.toBuilder().mergeFrom(reply.getLimits()))
+                .setConfig(config.toBuilder()
+                        .mergeFrom(reply.getLimits())
+                        .setMirrorDirect(reply.hasMirrorDirect() ? reply.getMirrorDirect() : config.getMirrorDirect()))
                 .setCreatedNanos(reply.getCreatedNanos())
                 .setState(reply.getState())
                 .build();

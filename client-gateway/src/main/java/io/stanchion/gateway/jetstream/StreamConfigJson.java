@@ -91,9 +91,10 @@ record StreamConfigJson(
 
     record ConsumerLimitsJson(long inactiveThreshold, long maxAckPending) {}
 
-    record ExternalJson(String api, String deliver) {}
+    record ExternalJson(
+            @JsonInclude String api, @JsonInclude String deliver) {}
 
-    record SourceConsumerJson(String name) {}
+    record SourceConsumerJson(String name, String deliverSubject) {}
 
     record SourceJson(
             @JsonInclude String name,
@@ -112,22 +113,31 @@ record StreamConfigJson(
                     source.getSubjectTransformsList().stream()
                             .map(TransformJson::of)
                             .toList(),
-                    null,
-                    null);
+                    source.hasExternal()
+                            ? new ExternalJson(
+                                    source.getExternal().getApi(),
+                                    source.getExternal().getDeliver())
+                            : null,
+                    source.hasConsumer()
+                            ? new SourceConsumerJson(
+                                    source.getConsumer().getName(),
+                                    source.getConsumer().getDeliverSubject())
+                            : null);
         }
 
         StreamSource toProto() throws ApiException {
-            refuseIf(
-                    external != null && !external.equals(new ExternalJson("", "")),
-                    NOT_SUPPORTED,
-                    "a source in another account or domain");
-            refuseIf(consumer != null, NOT_SUPPORTED, "the consumer of a source");
             StreamSource.Builder source = StreamSource.newBuilder()
                     .setName(name)
                     .setOptStartSeq(ConfigFieldConverter.unsigned("opt_start_seq", optStartSeq))
                     .setFilterSubject(filterSubject);
             if (!optStartTime.isEmpty()) {
                 source.setOptStartTimeNanos(JsonTimes.parse("opt_start_time", optStartTime));
+            }
+            if (external != null && !external.equals(new ExternalJson("", ""))) {
+                source.getExternalBuilder().setApi(external.api).setDeliver(external.deliver);
+            }
+            if (consumer != null) {
+                source.getConsumerBuilder().setName(consumer.name).setDeliverSubject(consumer.deliverSubject);
             }
             subjectTransforms.forEach(transform -> source.addSubjectTransforms(transform.toProto()));
             return source.build();

@@ -153,7 +153,7 @@ final class StreamConfigValidator {
         invalidIf(maxAge < 0, "max age can not be negative");
         invalidIf(maxAge > 0 && maxAge < DURATION_NANOS_MIN, "max age needs to be >= 100ms");
         long windowMax = settings.getMaxDuplicateWindowNanos();
-        if (config.getDuplicateWindowNanos() == 0 && !config.hasMirror()) {
+        if (config.getDuplicateWindowNanos() == 0 && !config.hasMirror() && config.getSourcesCount() == 0) {
             config.setDuplicateWindowNanos(atMost(atMost(DUPLICATE_WINDOW_NANOS, windowMax), maxAge));
         }
         long window = config.getDuplicateWindowNanos();

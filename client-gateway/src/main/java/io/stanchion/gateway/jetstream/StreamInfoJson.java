@@ -56,7 +56,9 @@ public record StreamInfoJson(
     /** @param active nanoseconds since the origin was last read; -1 for never */
     record Source(
             String name,
+            StreamConfigJson.@Nullable ExternalJson external,
             @JsonInclude long lag,
+            long seq,
             @JsonInclude long active,
             @Nullable ErrorJson error,
             String filterSubject,
@@ -66,7 +68,9 @@ public record StreamInfoJson(
             long nowNanos = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
             return new Source(
                     source.name(),
+                    source.external(),
                     info.getLag(),
+                    info.getSeq(),
                     info.getActiveTimeNanos() == 0 ? -1 : Math.max(0, nowNanos - info.getActiveTimeNanos()),
                     info.hasError() ? ErrorJson.of(info.getError()) : null,
                     source.filterSubject(),

@@ -59,6 +59,7 @@ final class StreamSourceValidator {
                         .toList()),
                 JetStreamError.INVALID_CONFIG,
                 "stream has too many sources and filters, " + JetStreamFieldRules.SUBJECTS_LIMIT);
+        RemoteSourceValidator.check(config);
         for (StreamSource source : sources) {
             checkSource(source, config.hasMirror() ? OF_MIRROR : OF_SOURCE);
             checkAccess(source, config, user);
@@ -98,10 +99,10 @@ final class StreamSourceValidator {
     /** A deny list knows a message by its subject, so a user may not give a denied message another one. */
     private static void checkAccess(StreamSource source, StreamConfig config, Permissions user) throws ApiException {
         refuseIf(
-                !SubjectAuthorizer.mayConsume(user, source.getName()),
+                !RemoteSourceValidator.mayRead(user, source),
                 JetStreamError.INVALID_CONFIG,
                 "permissions violation for origin " + GoQuote.quote(source.getName())
-                        + "; the user needs the permission to create any consumer on it");
+                        + "; the user needs the permission to create any consumer on it, or to reset the named one, and to use the deliver subject");
         for (SubjectTransform transform : StreamSources.transformsOf(source)) {
             boolean isRenamed = !transform.getDest().isEmpty() || config.hasSubjectTransform() || config.hasRepublish();
             refuseIf(

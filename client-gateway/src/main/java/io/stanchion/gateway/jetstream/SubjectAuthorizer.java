@@ -60,8 +60,8 @@ final class SubjectAuthorizer {
     }
 
     /** Whether a user may create a consumer with any filter on this stream. A mirror or a source reads no more than that. */
-    static boolean mayConsume(Permissions user, String stream) {
-        String create = "$JS.API.CONSUMER.CREATE." + stream;
+    static boolean mayConsume(Permissions user, String api, String stream) {
+        String create = api + "CONSUMER.CREATE." + stream;
         SubjectRules publish = user.publish();
         return (publish.permits(Subject.of(create)) || publish.permits(Subject.of(create + ".*")))
                 && !publish.denies(Subject.of(create), null)

@@ -96,7 +96,6 @@ class ApiRequestsTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             STREAM.CREATE.S     | {'name':'S','persist_mode':'never'}                               | unknown persist_mode
             STREAM.UPDATE.S     | {'name':'S','subject_delete_marker_ttl':1}                        | marker TTL must be at least 1 second
-            STREAM.CREATE.S     | {'name':'S','mirror':{'name':'O','external':{'api':'x'}}}         | another account or domain is not supported
             STREAM.CREATE.S     | {'name':'S','subjects':['a',null]}                                | invalid JSON: wrong value of field subjects
             STREAM.CREATE.S     | {'name':'S','storage':'unrecognized'}                             | invalid JSON: unknown storage
             STREAM.CREATE.S     | {'name':'S','subjects':['a\\r\\nb']}                              | invalid subject
@@ -108,7 +107,6 @@ class ApiRequestsTest {
             STREAM.MSG.GET.S    | {'seq':1,'batch':2}                                               | bad request
             STREAM.PURGE.S      | {'keep':-1}                                                       | invalid JSON
             STREAM.LEADER.STEPDOWN.S | {'placement':{'tags':['a']}}                                 | a cluster or a tag is not supported
-            CONSUMER.CREATE.S   | {'stream_name':'S','config':{'sourcing':true}}                    | sourcing is not supported
             CONSUMER.PAUSE.S.C  | {'pause_until':'soon'}                                            | RFC 3339
             CONSUMER.CREATE.S   | {'stream_name':'S','config':{'priority_groups':['a']}}            | 10196
             CONSUMER.CREATE.S   | {'stream_name':'S','config':{'name':'a b'}}                       | consumer name can not contain

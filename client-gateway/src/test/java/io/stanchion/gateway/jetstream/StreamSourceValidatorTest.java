@@ -48,6 +48,10 @@ class StreamSourceValidatorTest {
             'republish':{'src':'S','dest':'out.a b'}                                      | invalid subject
             'subject_transform':{'src':'*','dest':'{{partition(2,1)}}'}                   | other than wildcard is not supported
             'sources':[{'name':'O'},{'name':'O','opt_start_seq':2}]                       | 10140
+            'mirror':{'name':'O','external':{'api':'$JS.hub.API'}}                        | permissions violation for origin
+            'mirror':{'name':'O','external':{'api':'out','deliver':'elsewhere'}}          | permissions violation for origin
+            'mirror':{'name':'O','consumer':{'name':'C','deliver_subject':'s.d'}}         | permissions violation for origin
+            'mirror':{'name':'O','external':{'api':'_STAN.pub'}}                          | is reserved
             'sources':[{'name':'O.>'}]                                                    | 10141
             'sources':[{'name':'O','subject_transforms':[{'src':'a.*'},{'src':'a.b'}]}]   | 10147
             """)

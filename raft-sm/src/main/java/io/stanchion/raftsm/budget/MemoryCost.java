@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.budget;
 
+import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamSource;
 import java.util.List;
@@ -28,6 +29,12 @@ public final class MemoryCost {
 
     /** The configuration is in the model, in the gateway and in a row, and a character may take two bytes. */
     private static final int CONFIG_COPIES = 6;
+
+    /** The leader's reader of a remote origin, with its subscriptions on all nodes. */
+    private static final int REMOTE_ORIGIN_BYTES = 8_000;
+
+    /** The position of a source that was removed from its stream. Less than the source has cost, so a removal needs no memory. */
+    public static final int REMOVED_SOURCE_BYTES = 500;
 
     private static final int CONSUMER_BYTES = 1_300;
 
@@ -98,6 +105,10 @@ public final class MemoryCost {
                 .filter(c -> c == '.')
                 .count();
         return STREAM_BYTES
+                + REMOTE_ORIGIN_BYTES
+                        * StreamSources.of(config).stream()
+                                .filter(StreamSources::isRemote)
+                                .count()
                 + CONFIG_ELEMENT_BYTES * elements
                 + SUBJECT_TOKEN_BYTES * dots
                 + (long) CONFIG_COPIES * config.getSerializedSize();

@@ -48,6 +48,7 @@ public sealed interface Command
                 PutConsumer,
                 MoveConsumer,
                 PauseConsumer,
+                RefuseInheritance,
                 ResetConsumer,
                 DeleteConsumer {
 

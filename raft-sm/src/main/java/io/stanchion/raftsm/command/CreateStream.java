@@ -25,6 +25,7 @@ record CreateStream(String account, StreamConfig config, BudgetOwner creator) im
         Stream known = state.streams().get(account, config.getName());
         if (known != null) {
             return ChannelStreamBridge.hasConfig(known, config)
+                            || known.config().equals(state.streams().withInherited(account, config))
                     ? StreamReplies.of(
                             StreamReplies.describe(known).setExisted(true).build(), out)
                     : StreamReplies.error(JetStreamError.STREAM_NAME_IN_USE.toProto());
@@ -45,7 +46,8 @@ record CreateStream(String account, StreamConfig config, BudgetOwner creator) im
         if (refusal != null) {
             return CommandResult.refused(refusal);
         }
-        Stream created = state.streams().create(account, config, creator, context.index(), out);
+        Stream created = state.streams()
+                .create(account, state.streams().withInherited(account, config), creator, context.index(), out);
         return StreamReplies.of(StreamReplies.describe(created).build(), out);
     }
 

@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.command;
 
 import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.jetstream.ApiError;
@@ -36,6 +37,19 @@ record PutConsumer(PutConsumerProto proto) implements Command {
         if (stream == null) {
             return refused(JetStreamError.STREAM_NOT_FOUND.toProto());
         }
+        return isForCopy() ? CopyConsumers.put(proto, stream, context, state) : applyTo(stream, context, state);
+    }
+
+    private boolean isForCopy() {
+        return StreamSources.isForCopy(proto.getConfig());
+    }
+
+    /** A mirror or a source repeats its request whenever it has missed a delivery. */
+    private boolean isRestart() {
+        return proto.getConfig().getSourcing();
+    }
+
+    CommandResult applyTo(Stream stream, EntryMetadata context, MachineState state) {
         JetStreamMembers members = JetStreamMembers.of(state, stream);
         ConsumerConfigRules rules =
                 new ConsumerConfigRules(stream, state.settings().jetStream(), members.all());
@@ -48,8 +62,8 @@ record PutConsumer(PutConsumerProto proto) implements Command {
         ConsumerName durable = SharedDurables.durableOf(stream, proto.getName());
         if (known != null && SharedDurables.isOfAnotherUser(known, proto.getRestrictedUser())) {
             return refused(JetStreamError.DURABLE_OF_ANOTHER_USER.toProto());
-        } else if (known != null && known.config().equals(config) && !isCreationOfPlainEphemeral()) {
-            return new CommandResult(reply(ConsumerCommandReply.newBuilder()), List.of());
+        } else if (known != null && known.config().equals(config) && !isCreationOfPlainEphemeral() && !isRestart()) {
+            return new CommandResult(success(stream, false), List.of());
         }
         ApiError error = known == null ? checkNew(rules, config) : checkUpdate(rules, known.config(), config);
         error = error != null || durable == null ? error : SharedDurables.check(stream, config);
@@ -78,10 +92,17 @@ record PutConsumer(PutConsumerProto proto) implements Command {
             SharedDurables.create(state, stream, durable, wanted, out);
         } else if (known == null) {
             members.create(wanted, out);
+        } else if (isRestart()) {
+            members.restart(known, wanted, out);
         } else {
             members.update(known, wanted, out);
         }
-        return CommandResult.of(reply(ConsumerCommandReply.newBuilder().setCreated(known == null)), out);
+        return CommandResult.of(success(stream, known == null || isRestart()), out);
+    }
+
+    private ReplyProto success(Stream stream, boolean isCreated) {
+        ConsumerCommandReply.Builder reply = ConsumerCommandReply.newBuilder().setCreated(isCreated);
+        return reply(isForCopy() ? reply.setName(proto.getName()).setStreamIdentity(stream.identity()) : reply);
     }
 
     /** A durable stays durable when an update leaves out the durable name, as some clients do. No update changes a pause. */
@@ -109,7 +130,9 @@ record PutConsumer(PutConsumerProto proto) implements Command {
         if (proto.getAction() == PutConsumerProto.Action.UPDATE) {
             return JetStreamError.CONSUMER_DOES_NOT_EXIST.toProto();
         }
-        return rules.isFull() ? JetStreamError.TOO_MANY_CONSUMERS.toProto() : rules.check(proto.getName(), config);
+        return !isForCopy() && rules.isFull()
+                ? JetStreamError.TOO_MANY_CONSUMERS.toProto()
+                : rules.check(proto.getName(), config);
     }
 
     private @Nullable ApiError checkUpdate(ConsumerConfigRules rules, ConsumerConfig present, ConsumerConfig config) {

@@ -27,14 +27,15 @@ record ResetConsumer(String account, String name, ResetConsumerProto reset) impl
         if (!refusal.isEmpty()) {
             return StreamReplies.error(JetStreamError.INVALID_RESET.with(refusal));
         }
-        long unacknowledged =
-                Math.min(member.pending().first(), member.consumer().lastSent() + 1);
-        long sequence = reset.getSequence() > 0
-                ? reset.getSequence()
-                : Math.max(unacknowledged, stream.content().first());
+        long sequence = reset.getSequence() > 0 ? reset.getSequence() : member.firstUnacknowledged();
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         members.reset(member, sequence, out);
-        return StreamReplies.of(StreamReply.newBuilder().setMovedTo(sequence).build(), out);
+        return StreamReplies.of(
+                StreamReply.newBuilder()
+                        .setMovedTo(sequence)
+                        .setStreamIdentity(stream.identity())
+                        .build(),
+                out);
     }
 
     /** A reset must not reveal messages that the deliver policy excludes. Empty if it is allowed. */

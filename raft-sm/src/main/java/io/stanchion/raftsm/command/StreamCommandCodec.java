@@ -38,7 +38,8 @@ final class StreamCommandCodec {
 
     static Command decode(CommandProto proto) {
         StreamCommand command = proto.getStream();
-        Command action = decodeAction(proto);
+        Command action =
+                command.getPedantic() ? new RefuseInheritance(command, decodeAction(proto)) : decodeAction(proto);
         return command.getExpectedStreamId() == 0
                 ? action
                 : new ExpectStream(command.getAccount(), command.getName(), command.getExpectedStreamId(), action);

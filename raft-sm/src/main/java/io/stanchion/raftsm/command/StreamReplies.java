@@ -33,6 +33,9 @@ final class StreamReplies {
         StreamInfo info = stream.info();
         StreamReply.Builder reply =
                 StreamReply.newBuilder().setCreatedNanos(info.getCreatedNanos()).setState(info.getState());
+        if (stream.origins().mayInherit()) {
+            reply.setMirrorDirect(stream.config().getMirrorDirect());
+        }
         return stream instanceof ChannelBackedStream
                 ? reply.setLimits(StreamConfigMapper.withLimits(
                         StreamConfig.getDefaultInstance(), stream.channel().limits()))

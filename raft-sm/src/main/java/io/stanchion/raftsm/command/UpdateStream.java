@@ -27,7 +27,9 @@ record UpdateStream(String account, StreamConfig config) implements Command {
         if (error != null) {
             return StreamReplies.error(error);
         }
-        long moreBytes = MemoryCost.ofStream(config) - MemoryCost.ofStream(stream.config());
+        long moreBytes = MemoryCost.ofStream(config)
+                - MemoryCost.ofStream(stream.config())
+                + stream.origins().moreRemovedBytes(config);
         Refusal refusal = state.budget().refusal(stream.channel().owner(), moreBytes);
         if (refusal != null) {
             return CommandResult.refused(refusal);
@@ -36,7 +38,7 @@ record UpdateStream(String account, StreamConfig config) implements Command {
         if (stream instanceof ChannelBackedStream channel) {
             bridge.update(channel, config, out);
         } else {
-            state.streams().update(stream, config, out);
+            state.streams().update(stream, state.streams().withInherited(account, config), out);
         }
         return StreamReplies.of(StreamReplies.describe(stream).build(), out);
     }

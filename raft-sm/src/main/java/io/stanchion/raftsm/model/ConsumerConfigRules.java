@@ -3,6 +3,7 @@ package io.stanchion.raftsm.model;
 import io.stanchion.proto.GoDuration;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.PatternOverlapIndex;
+import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.ApiError;
@@ -35,6 +36,8 @@ public final class ConsumerConfigRules {
             Map.entry("deliver policy", ConsumerConfig::getDeliverPolicyValue),
             Map.entry("start sequence", ConsumerConfig::getOptStartSeq),
             Map.entry("start time", ConsumerConfig::getOptStartTimeNanos),
+            Map.entry("direct", ConsumerConfig::getDirect),
+            Map.entry("sourcing", ConsumerConfig::getSourcing),
             Map.entry("ack policy", ConsumerConfig::getAckPolicyValue),
             Map.entry("replay policy", ConsumerConfig::getReplayPolicyValue),
             Map.entry("heart beats", ConsumerConfig::getIdleHeartbeatNanos),
@@ -127,7 +130,9 @@ public final class ConsumerConfigRules {
             return JetStreamError.CONSUMER_CREATE_FAILED.with(
                     "the consumers of this stream have too many subject filters, use wildcards");
         }
-        return stream.getRetention() == StreamConfig.Retention.WORKQUEUE ? checkWorkQueue(name, config) : null;
+        return stream.getRetention() == StreamConfig.Retention.WORKQUEUE && !StreamSources.isForCopy(config)
+                ? checkWorkQueue(name, config)
+                : null;
     }
 
     private int furtherFilters(String name, ConsumerConfig config) {
@@ -140,7 +145,8 @@ public final class ConsumerConfigRules {
     }
 
     private @Nullable ApiError checkWorkQueue(String name, ConsumerConfig config) {
-        if (config.getAckPolicy() != ConsumerConfig.AckPolicy.ACK_EXPLICIT) {
+        if (config.getAckPolicy() != ConsumerConfig.AckPolicy.ACK_EXPLICIT
+                && config.getAckPolicy() != ConsumerConfig.AckPolicy.ACK_FLOW_CONTROL) {
             boolean isPullWithoutAcks =
                     config.getDeliverSubject().isEmpty() && config.getAckPolicy() == ConsumerConfig.AckPolicy.ACK_NONE;
             return (isPullWithoutAcks
@@ -151,7 +157,7 @@ public final class ConsumerConfigRules {
         List<String> filters = JetStreamMemberState.filtersOf(config);
         PatternOverlapIndex wanted = PatternOverlapIndex.of(filters);
         for (JetStreamMember other : consumers) {
-            if (other.name().equals(name)) {
+            if (other.name().equals(name) || StreamSources.isForCopy(other.config())) {
                 continue;
             }
             List<String> taken = JetStreamMemberState.filtersOf(other.config());
@@ -169,10 +175,17 @@ public final class ConsumerConfigRules {
                 : JetStreamError.WORKQUEUE_REQUIRES_DELIVER_ALL.toProto();
     }
 
-    /** Whether one more consumer would exceed the limit of the stream or of the account. */
+    /** Whether one more consumer would exceed the limit of the stream or of the account. The consumers of mirrors and sources do not count. */
     public boolean isFull() {
-        return (stream.getMaxConsumers() > 0 && consumers.size() >= stream.getMaxConsumers())
-                || (account.getMaxConsumers() >= 0 && consumers.size() >= account.getMaxConsumers());
+        return isAtLimit(consumers.size())
+                && isAtLimit(consumers.stream()
+                        .filter(other -> !StreamSources.isForCopy(other.config()))
+                        .count());
+    }
+
+    private boolean isAtLimit(long count) {
+        return (stream.getMaxConsumers() > 0 && count >= stream.getMaxConsumers())
+                || (account.getMaxConsumers() >= 0 && count >= account.getMaxConsumers());
     }
 
     /** Why a consumer cannot get another configuration; null if it can. */

@@ -25,6 +25,19 @@ final class CopySource {
         filter = SubjectFilter.of(StreamSources.filtersOf(source));
     }
 
+    boolean isRemote() {
+        return StreamSources.isRemote(source);
+    }
+
+    /** The last sequence that must not be copied again from the remote origin with this identity. */
+    long lastOfRemote(String identity) {
+        if (target.config().hasMirror()) {
+            return Math.max(position.getLast(), target.content().last());
+        }
+        String known = position.getOriginIdentity();
+        return known.isEmpty() || known.equals(identity) ? position.getLast() : 0;
+    }
+
     /** False before the first step, and if the origin was deleted and created again since the last one. */
     boolean hasBegun(Stream from) {
         return position.getOriginId() == from.channel().id();
@@ -44,9 +57,15 @@ final class CopySource {
 
     /** @param from null if there is no such stream */
     SourceInfo info(@Nullable Stream from) {
-        SourceInfo.Builder info =
-                SourceInfo.newBuilder().setSource(source).setActiveTimeNanos(position.getActiveNanos());
-        if (from == null) {
+        SourceInfo.Builder info = SourceInfo.newBuilder()
+                .setSource(source)
+                .setActiveTimeNanos(position.getActiveNanos())
+                .setSeq(target.config().hasMirror() ? 0 : position.getLast());
+        if (isRemote()) {
+            return (position.hasError() ? info.setError(position.getError()) : info)
+                    .setLag(position.getLag())
+                    .build();
+        } else if (from == null) {
             return info.setError(JetStreamError.STREAM_NOT_FOUND.toProto()).build();
         } else if (from instanceof ChannelBackedStream) {
             return info.setError(IS_CHANNEL).build();

@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.SourceNames;
 import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.jetstream.SourceInfo;
 import io.stanchion.proto.jetstream.StreamConfig;
@@ -10,9 +11,12 @@ import io.stanchion.proto.stream.CopyPosition;
 import io.stanchion.proto.stream.CopyProto;
 import io.stanchion.proto.stream.OriginsRow;
 import io.stanchion.proto.stream.PublishProto;
+import io.stanchion.proto.stream.RemovedSource;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.proto.stream.StreamRow;
 import io.stanchion.proto.stream.UnstoredRecords;
+import io.stanchion.raftsm.budget.MemoryCost;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -31,9 +35,13 @@ public final class CopySources {
     /** Apply rewrites the sources of a counter for each message. */
     private static final int STEP_COUNTERS_MAX = 256;
 
+    /** As many as a stream can have sources. Beyond that, the oldest position is forgotten. */
+    private static final int REMOVED_MAX = 1_024;
+
     private final Streams streams;
     private final Stream stream;
     private List<CopySource> origins = new ArrayList<>();
+    private List<RemovedSource> removed;
     private long version;
 
     /** @param stored has no positions for a new stream */
@@ -41,6 +49,7 @@ public final class CopySources {
         this.streams = streams;
         this.stream = stream;
         version = stored.getVersion();
+        removed = stored.getRemovedList();
         for (StreamSource source : StreamSources.of(config)) {
             int index = origins.size();
             origins.add(new CopySource(
@@ -56,6 +65,7 @@ public final class CopySources {
         if (version > 0) {
             row.getOriginsBuilder()
                     .setVersion(version)
+                    .addAllRemoved(removed)
                     .addAllPositions(
                             origins.stream().map(origin -> origin.position).toList());
         }
@@ -79,27 +89,99 @@ public final class CopySources {
     /** A channel of NATS Streaming is never copied: it has permissions of its own, and may be exposed after the copy was configured. */
     private @Nullable Stream streamOf(CopySource origin) {
         Stream named = streams.get(stream.account(), origin.source.getName());
-        return named instanceof ChannelBackedStream ? null : named;
+        return named instanceof ChannelBackedStream || origin.isRemote() ? null : named;
     }
 
-    /** Follows the configuration of the stream. A source that stays keeps its position. */
+    /** Follows the configuration of the stream. A source that stays, or is added again, keeps its position. */
     void configure() {
         List<StreamSource> wanted = StreamSources.of(stream.config());
         if (origins.isEmpty() && wanted.isEmpty()) {
             return;
         }
-        Map<StreamSource, CopyPosition> positions = new LinkedHashMap<>();
-        origins.forEach(origin -> positions.put(StreamSources.identityOf(origin.source), origin.position));
+        Map<ByteString, CopyPosition> positions = positions();
+        removed = removedWith(stream.config());
         origins = wanted.stream()
                 .map(source -> new CopySource(
                         stream,
                         source,
-                        positions.getOrDefault(StreamSources.identityOf(source), CopyPosition.getDefaultInstance())))
+                        positions.getOrDefault(SourceNames.keyOf(source), CopyPosition.getDefaultInstance())))
                 .toList();
         version++;
     }
 
-    /** Null if there is nothing to copy. The origins take turns. Changes nothing, and does a bounded amount of work. */
+    /** Of the removed sources, and then of the present ones. */
+    private Map<ByteString, CopyPosition> positions() {
+        Map<ByteString, CopyPosition> positions = new LinkedHashMap<>();
+        removed.forEach(source -> positions.put(source.getKey(), source.getPosition()));
+        origins.forEach(origin -> positions.put(SourceNames.keyOf(origin.source), origin.position));
+        return positions;
+    }
+
+    private List<RemovedSource> removedWith(StreamConfig wanted) {
+        if (!streams.hasCurrentSources()) {
+            return List.of();
+        }
+        Map<ByteString, CopyPosition> positions = positions();
+        StreamSources.of(wanted).forEach(source -> positions.remove(SourceNames.keyOf(source)));
+        positions.values().removeIf(position -> position.getLast() == 0);
+        return positions.entrySet().stream()
+                .skip(Math.max(0, positions.size() - REMOVED_MAX))
+                .map(entry -> RemovedSource.newBuilder()
+                        .setKey(entry.getKey())
+                        .setPosition(entry.getValue().toBuilder().clearError())
+                        .build())
+                .toList();
+    }
+
+    /** The memory for the positions of removed sources. */
+    long removedBytes() {
+        return (long) MemoryCost.REMOVED_SOURCE_BYTES * removed.size();
+    }
+
+    /** How much that memory would grow with another configuration. */
+    public long moreRemovedBytes(StreamConfig wanted) {
+        return (long) MemoryCost.REMOVED_SOURCE_BYTES * removedWith(wanted).size() - removedBytes();
+    }
+
+    /** See {@link Streams#withInherited}. */
+    public boolean mayInherit() {
+        return stream.config().hasMirror() && streams.hasCurrentSources();
+    }
+
+    /** The origins that the leader must read through consumers, in the order of the configuration. */
+    public List<RemoteOrigin> remote() {
+        List<RemoteOrigin> remote = new ArrayList<>();
+        for (int index = 0; index < origins.size() && !stream.config().getSealed(); index++) {
+            CopySource origin = origins.get(index);
+            if (origin.isRemote()) {
+                long last = origin.lastOfRemote(origin.position.getOriginIdentity());
+                remote.add(new RemoteOrigin(
+                        new CopyStep(
+                                stream.account(),
+                                stream.config(),
+                                origin.source,
+                                SequenceRanges.EMPTY,
+                                commandFor(index).build()),
+                        origin.position.toBuilder().setLast(last).build(),
+                        messagesMax(origin),
+                        stream.channel().owner()));
+            }
+        }
+        return remote;
+    }
+
+    private CopyProto.Builder commandFor(int index) {
+        return CopyProto.newBuilder()
+                .setStreamId(stream.channel().id())
+                .setVersion(version)
+                .setOriginIndex(index);
+    }
+
+    private int messagesMax(CopySource origin) {
+        return origin.position.hasError() ? 1 : stream.hasCounters() ? STEP_COUNTERS_MAX : STEP_MESSAGES_MAX;
+    }
+
+    /** Null if there is nothing to copy from a local origin. The origins take turns. Changes nothing, and does a bounded amount of work. */
     public @Nullable CopyStep nextStep() {
         for (int i = 0; i < origins.size() && !stream.config().getSealed(); i++) {
             int index = (int) ((version + i) % origins.size());
@@ -121,13 +203,9 @@ public final class CopySources {
         if (origin.source.hasOptStartTimeNanos() && origin.firstCopied(from) == 0) {
             first = Math.max(first, content.firstSince(origin.source.getOptStartTimeNanos()));
         }
-        int messagesMax = origin.position.hasError() ? 1 : stream.hasCounters() ? STEP_COUNTERS_MAX : STEP_MESSAGES_MAX;
-        FilterMatches found =
-                content.matches(origin.filter, first, content.last(), messagesMax, WorkBudget.step(origin.filter));
-        CopyProto command = CopyProto.newBuilder()
-                .setStreamId(stream.channel().id())
-                .setVersion(version)
-                .setOriginIndex(index)
+        FilterMatches found = content.matches(
+                origin.filter, first, content.last(), messagesMax(origin), WorkBudget.step(origin.filter));
+        CopyProto command = commandFor(index)
                 .setOriginId(from.channel().id())
                 .setLast(found.scannedUntil())
                 .build();
@@ -142,19 +220,19 @@ public final class CopySources {
                 && step.getOriginIndex() < origins.size();
         CopySource origin = isCurrent ? origins.get(step.getOriginIndex()) : null;
         Stream from = origin == null ? null : streamOf(origin);
-        if (origin == null || from == null || from.channel().id() != step.getOriginId()) {
+        if (origin == null || !isOf(step, origin, from)) {
             return StreamReply.getDefaultInstance();
         }
-        long first = origin.next(from);
+        long first = from == null ? origin.lastOfRemote(step.getOriginIdentity()) + 1 : origin.next(from);
         if (step.getSequencesCount() > 0 && step.getSequences(0) < first) {
             return StreamReply.getDefaultInstance();
         }
         StreamReply stored =
                 stream.publish(records, limits, out, publication -> publication.copy(step, run.getConditionsList()));
-        origin.position = positionAfter(step, stored, origin.firstCopied(from), out.timeNanos());
+        origin.position = positionAfter(step, stored, from == null ? 0 : origin.firstCopied(from), out.timeNanos());
         version++;
         stream.channel().changed();
-        if (first <= origin.position.getLast()) {
+        if (from != null && first <= origin.position.getLast()) {
             from.release(first, origin.position.getLast(), out);
         }
         return origin.position.hasError()
@@ -162,9 +240,17 @@ public final class CopySources {
                 : StreamReply.getDefaultInstance();
     }
 
+    private static boolean isOf(CopyProto step, CopySource origin, @Nullable Stream from) {
+        return origin.isRemote()
+                ? step.getSequencesCount() > 0 && step.getLast() <= StreamSources.REMOTE_SEQUENCE_MAX
+                : from != null && from.channel().id() == step.getOriginId();
+    }
+
     private static CopyPosition positionAfter(CopyProto step, StreamReply stored, long firstCopied, long nowNanos) {
         CopyPosition.Builder position = CopyPosition.newBuilder()
                 .setOriginId(step.getOriginId())
+                .setOriginIdentity(step.getOriginIdentity())
+                .setLag(step.getLag())
                 .setLast(step.getLast())
                 .setActiveNanos(nowNanos);
         int copied = step.getSequencesCount();

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.model;
 
+import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamSource;
 import io.stanchion.proto.stream.CopyProto;
@@ -13,4 +14,11 @@ import io.stanchion.raftsm.delivery.state.SequenceRanges;
  * @param command for these ranges, still without sequences and times
  */
 public record CopyStep(
-        String account, StreamConfig config, StreamSource source, SequenceRanges ranges, CopyProto command) {}
+        String account, StreamConfig config, StreamSource source, SequenceRanges ranges, CopyProto command) {
+    /** The origins of a stream take turns. Of two steps, the one with the lower rank is next. */
+    public int rank() {
+        return Math.floorMod(
+                command.getOriginIndex() - command.getVersion(),
+                StreamSources.of(config).size());
+    }
+}

@@ -116,6 +116,13 @@ public final class JetStreamMember extends StoredRow {
         return pendingRows.pending();
     }
 
+    /** The sequence after the ack floor in the log. */
+    public long firstUnacknowledged() {
+        return Math.max(
+                Math.min(pending().first(), consumer.lastSent() + 1),
+                stream.content().first());
+    }
+
     JetStreamMemberRecord record() {
         return record;
     }
@@ -179,7 +186,7 @@ public final class JetStreamMember extends StoredRow {
         exhausted = SequenceRanges.fromPairs(report.getExhaustedList());
         recharge();
         changed();
-        JetStreamMembers.of(stream).release(SequenceRanges.fromPairs(report.getAcknowledgedList()), out);
+        JetStreamMembers.of(stream).release(this, SequenceRanges.fromPairs(report.getAcknowledgedList()), out);
         if (isFirstWithFilter) {
             JetStreamMembers.of(stream).releaseAll(out);
         }

@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.SubjectFilterIndex;
 import io.stanchion.proto.command.Refusal;
@@ -18,7 +19,6 @@ import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -35,6 +35,7 @@ public final class JetStreamMembers implements StreamConsumers {
     private final TreeMap<String, JetStreamMember> byName = new TreeMap<>();
     private final SubjectFilterIndex<JetStreamMember> byFilter = new SubjectFilterIndex<>();
     private int filterCount;
+    private int directCount;
 
     /** The acks of the report that is being applied. */
     private SequenceRanges acknowledged = SequenceRanges.EMPTY;
@@ -96,6 +97,9 @@ public final class JetStreamMembers implements StreamConsumers {
                 wanted.toBuilder()
                         .setConsumer(id)
                         .setLastSent(startOf(wanted.getConfig()) - 1)
+                        // A work queue keeps the messages before the start.
+                        .setFilteredSince(
+                                StreamSources.isForCopy(wanted.getConfig()) ? startOf(wanted.getConfig()) - 1 : 0)
                         .setCreatedNanos(out.timeNanos())
                         .setLastAtCreation(stream.channel().last())
                         .setProgress(initialProgress(wanted.getConfig(), out)),
@@ -165,6 +169,7 @@ public final class JetStreamMembers implements StreamConsumers {
         member.pendingRows().restore(stored.getPendingList(), blocks);
         consumer.setJetStreamMember(member);
         byName.put(member.name(), member);
+        directCount += member.config().getDirect() ? 1 : 0;
         addFilter(member);
         return member;
     }
@@ -189,6 +194,14 @@ public final class JetStreamMembers implements StreamConsumers {
         if (isFilterChanged) {
             releaseAll(out);
         }
+    }
+
+    /** Updates a consumer and resets it to its ack floor. The leader sees only the result, so nothing is delivered in between. */
+    public void restart(JetStreamMember former, JetStreamMemberRecord wanted, EffectCollector out) {
+        removeFilter(former);
+        former.configure(wanted);
+        addFilter(former);
+        reset(former, former.firstUnacknowledged(), out);
     }
 
     public void delete(JetStreamMember member, EffectCollector out) {
@@ -276,6 +289,7 @@ public final class JetStreamMembers implements StreamConsumers {
 
     private void remove(JetStreamMember member) {
         byName.remove(member.name());
+        directCount -= member.config().getDirect() ? 1 : 0;
         removeFilter(member);
         if (member.isShared()) {
             member.consumer().removeJetStreamMember();
@@ -294,9 +308,12 @@ public final class JetStreamMembers implements StreamConsumers {
         }
     }
 
-    void release(SequenceRanges done, EffectCollector out) {
+    void release(JetStreamMember member, SequenceRanges done, EffectCollector out) {
         if (stream.config().getRetention() != StreamConfig.Retention.LIMITS && done.ranges() > 0) {
-            acknowledged = done;
+            // The ranges of other ack policies include messages that do not match.
+            acknowledged = member.config().getAckPolicy() == ConsumerConfig.AckPolicy.ACK_EXPLICIT
+                    ? done
+                    : SequenceRanges.EMPTY;
             stream.release(done, out);
             acknowledged = SequenceRanges.EMPTY;
         }
@@ -306,10 +323,7 @@ public final class JetStreamMembers implements StreamConsumers {
     public LongPredicate neededOf(ByteString subject) {
         List<JetStreamMember> matching = matching(subject);
         if (stream.config().getRetention() == StreamConfig.Retention.WORKQUEUE) {
-            // The filters of a work queue do not overlap.
-            matching.sort(Comparator.comparing(JetStreamMember::name));
-            return sequence -> !acknowledged.encloses(sequence, sequence)
-                    && (matching.isEmpty() || !matching.get(0).hasAcknowledged(sequence));
+            return sequence -> !acknowledged.encloses(sequence, sequence) && !isTaken(matching, sequence);
         }
         return sequence -> {
             for (JetStreamMember member : matching) {
@@ -319,6 +333,16 @@ public final class JetStreamMembers implements StreamConsumers {
             }
             return false;
         };
+    }
+
+    /** Only the consumers of mirrors and sources may overlap with other consumers of a work queue. */
+    private static boolean isTaken(List<JetStreamMember> matching, long sequence) {
+        for (int i = 0; i < matching.size(); i++) {
+            if (matching.get(i).hasAcknowledged(sequence)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** A member may be listed more than once. The order differs between replicas, so it must not decide anything. */
@@ -334,6 +358,11 @@ public final class JetStreamMembers implements StreamConsumers {
     @Override
     public int count() {
         return byName.size();
+    }
+
+    @Override
+    public int listedCount() {
+        return byName.size() - directCount;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.SourceNames;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamConfig.Retention;
@@ -76,7 +77,7 @@ public sealed class Stream permits ChannelBackedStream {
         sweepFirst = stored.getSweepFirst();
         sweepLast = stored.getSweepLast();
         charge = channel.budget().newCharge(channel.owner());
-        charge.set(MemoryCost.ofStream(config));
+        charge.set(MemoryCost.ofStream(config) + origins.removedBytes());
         count();
     }
 
@@ -144,6 +145,11 @@ public sealed class Stream permits ChannelBackedStream {
         consumers = newConsumers;
     }
 
+    /** Tells other servers this stream from an earlier stream of the same name. */
+    public String identity() {
+        return SourceNames.streamIdentity(createdNanos);
+    }
+
     public CopySources origins() {
         return origins;
     }
@@ -167,7 +173,7 @@ public sealed class Stream permits ChannelBackedStream {
                 .setLastTimeNanos(channel.lastTimestampNanos())
                 .setNumSubjects(present.subjects)
                 .setNumDeleted(present.holes())
-                .setConsumerCount(consumers.count());
+                .setConsumerCount(consumers.listedCount());
         StreamInfo.Builder info = StreamInfo.newBuilder()
                 .setConfig(config())
                 .setCreatedNanos(createdNanos)
@@ -193,7 +199,7 @@ public sealed class Stream permits ChannelBackedStream {
         config = wanted;
         subjects = null;
         origins.configure();
-        charge.set(MemoryCost.ofStream(config));
+        charge.set(MemoryCost.ofStream(config) + origins.removedBytes());
         count();
         channel.changed();
         requestTicks(out);

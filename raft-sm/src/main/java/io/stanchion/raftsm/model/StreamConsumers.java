@@ -23,6 +23,11 @@ public interface StreamConsumers {
             }
 
             @Override
+            public int listedCount() {
+                return 0;
+            }
+
+            @Override
             public int filterCount() {
                 return 0;
             }
@@ -44,6 +49,9 @@ public interface StreamConsumers {
     LongPredicate neededOf(ByteString subject);
 
     int count();
+
+    /** Without the direct consumers, which no list shows. */
+    int listedCount();
 
     /** The filters of all consumers. One without a filter counts once. */
     int filterCount();

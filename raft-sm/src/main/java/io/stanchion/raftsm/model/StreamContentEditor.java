@@ -106,7 +106,8 @@ final class StreamContentEditor {
         this.out = out;
         content = stream.content();
         index = content.index;
-        timestampNanos = out.timeNanos();
+        // A former mirror may have the timestamps of a server whose clock is ahead.
+        timestampNanos = Math.max(out.timeNanos(), stream.channel().lastTimestampNanos());
     }
 
     StreamContent content() {

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Which streams copy from which. It follows from their configurations, and has no cycle. Owned by the apply thread. */
+/** Which streams copy from which. It follows from their configurations, and no message can pass a source twice. Owned by the apply thread. */
 final class StreamSourceGraph {
     /** Of all mirrors and sources of one origin. Apply matches each new subject of the origin against them. */
     private static final int FILTERS_MAX = 1_024;
@@ -43,8 +43,14 @@ final class StreamSourceGraph {
         return readersOf(stream.account(), stream.config().getName());
     }
 
+    private static List<CopySource> localOriginsOf(Stream target) {
+        return target.origins().all().stream()
+                .filter(origin -> !origin.isRemote())
+                .toList();
+    }
+
     void add(Stream target) {
-        for (CopySource origin : target.origins().all()) {
+        for (CopySource origin : localOriginsOf(target)) {
             byOrigin.computeIfAbsent(
                             new QualifiedName(target.account(), origin.source.getName()), name -> new ArrayList<>())
                     .add(origin);
@@ -53,7 +59,7 @@ final class StreamSourceGraph {
 
     /** Leaves it to a sweep to remove the messages that the origins have kept only for this stream. */
     void remove(Stream target) {
-        for (CopySource origin : target.origins().all()) {
+        for (CopySource origin : localOriginsOf(target)) {
             byOrigin.computeIfPresent(new QualifiedName(target.account(), origin.source.getName()), (name, readers) -> {
                 readers.remove(origin);
                 return readers.isEmpty() ? null : readers;
@@ -112,7 +118,7 @@ final class StreamSourceGraph {
     @Nullable
     ApiError check(String account, StreamConfig wanted) {
         Map<String, Integer> filters = new LinkedHashMap<>();
-        StreamSources.of(wanted)
+        StreamSources.inAccount(wanted)
                 .forEach(source -> filters.merge(
                         source.getName(), StreamSources.filtersOf(source).size(), Integer::sum));
         for (Map.Entry<String, Integer> origin : filters.entrySet()) {
@@ -136,21 +142,27 @@ final class StreamSourceGraph {
                         + " has too many mirrors and sources, maximum allowed is " + FILTERS_MAX + " filters in total");
             }
         }
-        if (leadsTo(account, filters.keySet(), wanted.getName())) {
-            return JetStreamError.INVALID_CONFIG.with("detected cycle");
+        if (streams.hasCurrentSources()
+                ? filters.containsKey(wanted.getName())
+                : leadsTo(account, filters.keySet(), wanted.getName())) {
+            return CopyPaths.CYCLE;
         }
         Stream present = streams.get(account, wanted.getName());
         boolean keepsSources = present != null
-                && new LinkedHashSet<>(StreamSources.of(present.config())).containsAll(StreamSources.of(wanted));
+                && (!streams.hasCurrentSources()
+                        || present.config().getSubjectTransform().equals(wanted.getSubjectTransform()))
+                && new LinkedHashSet<>(StreamSources.inAccount(present.config()))
+                        .containsAll(StreamSources.inAccount(wanted));
         return streams.hasWorkShares() && !filters.isEmpty() && !keepsSources ? checkCopies(account, wanted) : null;
     }
 
     /** Counts the paths that begin at each stream, whatever their filters are. A stream is counted after all that copy from it. */
     private @Nullable ApiError checkCopies(String account, StreamConfig wanted) {
+        Map<String, StreamConfig> configs = new LinkedHashMap<>();
+        streams.of(account).forEach(stream -> configs.put(stream.config().getName(), stream.config()));
+        configs.put(wanted.getName(), wanted);
         Map<String, List<StreamSource>> sources = new LinkedHashMap<>();
-        streams.of(account)
-                .forEach(stream -> sources.put(stream.config().getName(), StreamSources.of(stream.config())));
-        sources.put(wanted.getName(), StreamSources.of(wanted));
+        configs.forEach((name, config) -> sources.put(name, StreamSources.inAccount(config)));
         Map<String, Integer> uncountedReaders = new LinkedHashMap<>();
         sources.values()
                 .forEach(own -> own.forEach(source -> uncountedReaders.merge(source.getName(), 1, Integer::sum)));
@@ -170,7 +182,9 @@ final class StreamSourceGraph {
                 }
             }
         }
-        return null;
+        // The remaining streams are in a cycle, or lead to one. There the filters decide.
+        uncountedReaders.values().removeIf(readers -> readers == 0);
+        return uncountedReaders.isEmpty() ? null : new CopyPaths(configs.values()).check(uncountedReaders.keySet());
     }
 
     /** Whether a stream is among these origins, or among those from which they copy in turn. */
@@ -180,7 +194,7 @@ final class StreamSourceGraph {
         while (!open.isEmpty() && !seen.contains(name)) {
             Stream stream = streams.get(account, open.remove());
             if (stream != null) {
-                StreamSources.of(stream.config()).stream()
+                StreamSources.inAccount(stream.config()).stream()
                         .map(StreamSource::getName)
                         .filter(seen::add)
                         .forEach(open::add);

@@ -167,7 +167,7 @@ public final class Streams {
     public AccountUsage usage(String account) {
         int consumers = 0;
         for (Stream stream : of(account)) {
-            consumers += stream.consumers().count();
+            consumers += stream.consumers().listedCount();
         }
         return quota.usage(account).setConsumers(consumers).build();
     }
@@ -207,6 +207,23 @@ public final class Streams {
 
     boolean hasWorkShares() {
         return featureLevel.getAsInt() >= FeatureLevel.WORK_SHARES;
+    }
+
+    /** Whether removed sources keep their positions, streams may source each other, and mirrors inherit {@code mirror_direct}. */
+    boolean hasCurrentSources() {
+        return featureLevel.getAsInt() >= FeatureLevel.NATS_2_15;
+    }
+
+    /** A mirror answers direct gets if its origin does, whatever the request says. */
+    public StreamConfig withInherited(String account, StreamConfig wanted) {
+        Stream origin = wanted.hasMirror() && !wanted.getMirror().hasExternal() && hasCurrentSources()
+                ? get(account, wanted.getMirror().getName())
+                : null;
+        return origin == null
+                ? wanted
+                : wanted.toBuilder()
+                        .setMirrorDirect(origin.config().getAllowDirect())
+                        .build();
     }
 
     void beginBatch() {

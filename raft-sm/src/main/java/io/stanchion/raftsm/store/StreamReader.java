@@ -15,6 +15,7 @@ import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.CopyStep;
 import io.stanchion.raftsm.model.FilterMatches;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.RemoteOrigin;
 import io.stanchion.raftsm.model.ScheduleStep;
 import io.stanchion.raftsm.model.Stream;
 import io.stanchion.raftsm.model.StreamContent;
@@ -392,6 +393,12 @@ public final class StreamReader {
         return locked(() -> Optional.ofNullable(state.streams().byId(id))
                         .map(stream -> new StreamSchedules(stream).nextStep(state.clockNanos())))
                 .orElse(null);
+    }
+
+    /** The origins of a stream that are read through consumers; none without the stream. */
+    public List<RemoteOrigin> remoteOrigins(long id) {
+        return Objects.requireNonNullElse(
+                query(() -> state.streams().byId(id), stream -> stream.origins().remote()), List.of());
     }
 
     // Queries of the caller. The results are null if there is no such stream.

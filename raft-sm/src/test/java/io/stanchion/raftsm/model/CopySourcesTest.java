@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.RaiseFeatureLevelProto;
+import io.stanchion.proto.jetstream.ExternalStream;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamSource;
 import io.stanchion.proto.jetstream.SubjectTransform;
@@ -17,12 +19,18 @@ import io.stanchion.raftsm.StreamCommands;
 import io.stanchion.raftsm.StreamCommands.Message;
 import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.model.version.FeatureLevel;
+import io.stanchion.testkit.SeededTest;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The steps that copy {@code S} to {@code T}. The machine restarts after each entry, so the positions must be in the rows. */
 class CopySourcesTest {
@@ -131,5 +139,86 @@ class CopySourcesTest {
         apply(StreamCommands.create(target().addSources(source)));
 
         assertThat(nextStep().getStream().getPublish().getCopy().getLast()).isBetween(1L, 600L);
+    }
+
+    private void raiseLevel() {
+        apply(CommandProto.newBuilder()
+                .setRaiseFeatureLevel(RaiseFeatureLevelProto.newBuilder()
+                        .setLevel(FeatureLevel.known())
+                        .setVersion(FeatureLevel.versionOf(FeatureLevel.known())))
+                .build());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "s.>, '', t.>, '', false",
+        "s.>, '', >, '', true",
+        "s.*, t.$1, t.>, '', false",
+        "s.*, t.$1, t.*, s.{{wildcard(1)}}, true",
+        "*.a, '', t.*, '', true"
+    })
+    void shouldRefuseOnlyACycleInWhichAMessageCanCirculate(
+            String there, String thereAs, String back, String backAs, boolean isRefused) {
+        raiseLevel();
+        apply(StreamCommands.create(target().addSources(source(NAME, there, thereAs))));
+        StreamReply reply = apply(StreamCommands.update(StreamCommands.config().addSources(source("T", back, backAs))));
+
+        assertThat(reply.getError().getArgument()).isEqualTo(isRefused ? "detected cycle" : "");
+    }
+
+    @Test
+    void shouldRefuseATransformOfTheStreamThatClosesACycle() {
+        raiseLevel();
+        apply(StreamCommands.create(target().addSources(source(NAME, "s.a", "t.a"))));
+        StreamConfig.Builder origin = StreamCommands.config().addSources(source("T", "t.>", ""));
+        assertThat(apply(StreamCommands.update(origin)).hasError()).isFalse();
+        origin.getSubjectTransformBuilder().setSrc("t.>").setDest("s.>");
+
+        assertThat(apply(StreamCommands.update(origin)).getError()).isEqualTo(CopyPaths.CYCLE);
+    }
+
+    private static StreamSource.Builder source(String name, String src, String dest) {
+        return StreamSource.newBuilder()
+                .setName(name)
+                .addSubjectTransforms(SubjectTransform.newBuilder().setSrc(src).setDest(dest));
+    }
+
+    /** Steps of several leaders arrive late or twice, while the source is removed, added again, or blocked by a limit. */
+    @SeededTest
+    void shouldStoreEachMessageOfARemoteOriginOnce(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        raiseLevel();
+        StreamSource remote = ONLY_A.toBuilder()
+                .setExternal(ExternalStream.newBuilder().setApi("far"))
+                .build();
+        apply(StreamCommands.create(target().addSources(remote)));
+        List<CommandProto> proposed = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            for (RemoteOrigin origin : origins().remote()) {
+                assertThat(origin.position().getLast()).isEqualTo(content().last());
+                proposed.add(stepOf(origin, random.nextInt(1, 4)));
+            }
+            apply(proposed.get(Math.max(0, proposed.size() - random.nextInt(1, 4))));
+            if (random.nextInt(4) == 0) {
+                StreamConfig.Builder config = target().setDiscard(StreamConfig.Discard.NEW)
+                        .setMaxMsgs(content().last() + random.nextInt(1, 9));
+                apply(StreamCommands.update(random.nextInt(3) == 0 ? config : config.addSources(remote)));
+            }
+        }
+        assertThat(content().last()).isPositive();
+        assertThat(origins().nextStep()).as("the local stream of the same name").isNull();
+    }
+
+    private static CommandProto stepOf(RemoteOrigin origin, int count) {
+        CopyProto.Builder copy = origin.step().command().toBuilder().setOriginIdentity("id");
+        for (int i = 1; i <= count; i++) {
+            copy.setLast(origin.position().getLast() + i)
+                    .addSequences(copy.getLast())
+                    .addTimesNanos(2);
+        }
+        CommandProto.Builder command =
+                StreamCommands.publish(Collections.nCopies(count, Message.of("s.a", "x"))).toBuilder();
+        command.getStreamBuilder().setName("T").getPublishBuilder().setCopy(copy);
+        return command.build();
     }
 }

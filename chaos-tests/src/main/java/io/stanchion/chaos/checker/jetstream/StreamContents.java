@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /** On the disk of every node, {@link Streams#LOG} has no gap and has each acknowledged message at its sequence. The work queue is empty. */
@@ -27,6 +29,7 @@ final class StreamContents implements Checker {
         List<Operation> publishes = Operation.allOf(input.history(), Action.STREAM_PUBLISH);
         for (NodeStore store : input.stores()) {
             checkLog(store, publishes, findings);
+            checkCopy(store, findings);
             List<StoredMessage> jobs = store.stream(Streams.JOBS).messages();
             if (!jobs.isEmpty()) {
                 findings.add(new Finding(
@@ -38,6 +41,21 @@ final class StreamContents implements Checker {
             }
         }
         return findings;
+    }
+
+    /** The clients have waited for the copy, so it lacks only the last messages of the drain. */
+    private void checkCopy(NodeStore store, List<Finding> findings) {
+        List<StoredMessage> log = store.stream(Streams.LOG).messages();
+        List<StoredMessage> copy = store.stream(Streams.COPY).messages();
+        IntStream.range(0, copy.size())
+                .filter(i -> i >= log.size()
+                        || !Objects.equals(copy.get(i).stamp(), log.get(i).stamp()))
+                .findFirst()
+                .ifPresent(i -> findings.add(new Finding(
+                        name(),
+                        "node " + store.node() + " has skipped or repeated a message at " + Streams.COPY + " "
+                                + (i + 1),
+                        List.of())));
     }
 
     private void checkLog(NodeStore store, List<Operation> publishes, List<Finding> findings) {

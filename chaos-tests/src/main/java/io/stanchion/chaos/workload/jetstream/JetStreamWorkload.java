@@ -3,6 +3,7 @@ package io.stanchion.chaos.workload.jetstream;
 import io.nats.client.Connection;
 import io.nats.client.JetStream;
 import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Nats;
 import io.nats.client.Options;
@@ -275,9 +276,15 @@ public final class JetStreamWorkload {
                     return false;
                 }
             }
-            return timed.isEmpty() || TimedStreams.haveAllFired(connection.jetStreamManagement(options));
+            JetStreamManagement streams = connection.jetStreamManagement(options);
+            if (!timed.isEmpty() && !TimedStreams.haveAllFired(streams)) {
+                return false;
+            }
+            long published = streams.getStreamInfo(Streams.LOG).getStreamState().getLastSequence();
+            return !Streams.tryCreateCopy(streams)
+                    || streams.getStreamInfo(Streams.COPY).getStreamState().getLastSequence() >= published;
         } catch (IOException | JetStreamApiException e) {
-            log.debug("no information about a consumer", e);
+            log.debug("no information about a consumer or a stream", e);
             return false;
         }
     }

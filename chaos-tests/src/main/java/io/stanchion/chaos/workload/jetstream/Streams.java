@@ -5,11 +5,15 @@ import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.KeyValueOptions;
+import io.nats.client.api.External;
 import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.RetentionPolicy;
+import io.nats.client.api.Source;
 import io.nats.client.api.StreamConfiguration;
+import io.stanchion.chaos.cluster.ClusterRequirements;
 import io.stanchion.chaos.workload.BridgePlan;
 import io.stanchion.chaos.workload.MessageStamp;
+import io.stanchion.proto.JetStreamError;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +30,9 @@ public final class Streams {
 
     /** Has one counter. */
     public static final String COUNTER = "COUNTER";
+
+    /** Has {@link #LOG} as a source, and reads it through the domain, as another server would. */
+    public static final String COPY = "COPY";
 
     /** A work queue. */
     public static final String JOBS = "JOBS";
@@ -73,12 +80,32 @@ public final class Streams {
                 .name(BridgePlan.VIEWED_STREAM)
                 .subjects(BridgePlan.VIEW, BridgePlan.BESIDE_VIEW)
                 .build());
+        tryCreateCopy(management);
         connection
                 .keyValueManagement(KeyValueOptions.builder(options).build())
                 .create(KeyValueConfiguration.builder()
                         .name(BUCKET)
                         .maxHistoryPerKey(REVISIONS_MAX)
                         .build());
+    }
+
+    /** Returns false while a node runs a version without external sources. */
+    static boolean tryCreateCopy(JetStreamManagement management) throws IOException, JetStreamApiException {
+        try {
+            External domain = External.builder()
+                    .api("$JS." + ClusterRequirements.JETSTREAM_DOMAIN + ".API")
+                    .build();
+            management.addStream(StreamConfiguration.builder()
+                    .name(COPY)
+                    .sources(Source.builder().name(LOG).external(domain).build())
+                    .build());
+            return true;
+        } catch (JetStreamApiException e) {
+            if (e.getApiErrorCode() != JetStreamError.NOT_SUPPORTED.code()) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     private static StreamConfiguration.Builder stream(String name) {

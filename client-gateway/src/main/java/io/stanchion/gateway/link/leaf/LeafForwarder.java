@@ -35,6 +35,7 @@ final class LeafForwarder {
     private final @Nullable Subject ownDomain;
     private final boolean sharesJetStream;
 
+    private final boolean isOfSystem;
     private int drops;
 
     /** @param spokeCluster the cluster of the other server if it is the spoke; otherwise empty */
@@ -46,6 +47,7 @@ final class LeafForwarder {
         this.loops = loops;
         this.ownDomain = context.jetStreamDomainApi();
         this.sharesJetStream = "".equals(account.defaultJetStreamDomain());
+        this.isOfSystem = account.equals(context.accounts().system());
         this.binding = link.bind(
                 account, link.isDialled() ? HopKind.HUB : HopKind.LEAF, spokeCluster, rules.login(), this::sends);
     }
@@ -67,7 +69,9 @@ final class LeafForwarder {
     }
 
     private boolean isLocal(Subject subject) {
-        return !sharesJetStream && LeafSubjectPermissions.isLocal(subject);
+        return !sharesJetStream
+                && LeafSubjectPermissions.isLocal(subject)
+                && (isOfSystem || !LeafSubjectPermissions.isReplyToSource(subject));
     }
 
     private boolean announces(Subject pattern, @Nullable Subject group) {

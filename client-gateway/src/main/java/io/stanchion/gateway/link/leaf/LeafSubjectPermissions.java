@@ -19,7 +19,14 @@ final class LeafSubjectPermissions {
             .map(Subject::of)
             .toList();
 
+    private static final Subject SOURCE_REPLIES = Subject.of("$JSC.R.");
+
     private LeafSubjectPermissions() {}
+
+    /** Whether a mirror or a source gets the responses of its origin here. Only the system account keeps these inside the domain. */
+    static boolean isReplyToSource(Subject subject) {
+        return subject.startsWith(SOURCE_REPLIES);
+    }
 
     /** Whether this subject, or each subject of this pattern, stays inside a JetStream domain. */
     static boolean isLocal(Subject subject) {

@@ -4,7 +4,10 @@ import static io.stanchion.node.it.JetStreamClient.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.proto.SourceNames;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 
 /** Subject transforms, republish, mirrors and sources. {@code S} is the origin. */
@@ -196,5 +199,84 @@ class JetStreamCopiesIT {
         eventually(() -> assertThat(headers(js, "T", 2)).contains("Nats-Stream-Source: O 2 "));
         js.publish("s.a", "x", "Nats-Rollup: sub").succeeds();
         awaitState(js, "M", "'messages':1,'first_seq':2");
+    }
+
+    @JetStreamCheck
+    void shouldLetTwoStreamsSourceEachOtherWithDisjointFilters(JetStreamClient js) throws IOException {
+        js.createStream("'sources':[{'name':'T','filter_subject':'t.>'}]");
+        createNamed(js, "T", "'subjects':['t.>'],'sources':[{'name':'S','filter_subject':'s.>'}]")
+                .succeeds();
+        js.store("s.a", "t.a");
+        awaitState(js, "S", "'messages':2");
+        awaitState(js, "T", "'messages':2");
+    }
+
+    @JetStreamCheck
+    void shouldRepeatNothingOfASourceThatIsAddedAgain(JetStreamClient js) throws IOException {
+        js.createStreamOfFive();
+        createNamed(js, "T", "'sources':[{'name':'S'}]").succeeds();
+        awaitState(js, "T", "'messages':5");
+        updateNamed(js, "T", "'subjects':['t']").succeeds();
+        js.publish("t", "x", "Nats-Stream-Source: S 9 > > s.a").fails(400, 10227);
+        js.store("s.later");
+        updateNamed(js, "T", "'sources':[{'name':'S'}]").succeeds();
+        eventually(() -> get(js, "T", 6).has("'message':{'subject':'s.later'}"));
+    }
+
+    @JetStreamCheck
+    void shouldInheritMirrorDirectAndPromoteAMirror(JetStreamClient js) throws IOException {
+        js.createStreamOfFive("'allow_direct':true");
+        createNamed(js, "M", "'mirror':{'name':'S'},'pedantic':true").fails(400, 10157);
+        createNamed(js, "M", "'mirror':{'name':'S'}").has("'config':{'mirror_direct':true}");
+        createNamed(js, "M", "'mirror':{'name':'S'}").succeeds();
+        awaitState(js, "M", "'messages':5");
+        js.api("STREAM.DELETE.S").succeeds();
+        updateNamed(js, "M", "'subjects':['s.>']").succeeds();
+        js.publish("s.a", "x").has("'stream':'M','seq':6");
+    }
+
+    @JetStreamCheck
+    void shouldAcknowledgeByFlowControl(JetStreamClient js) throws IOException {
+        js.createStreamOfFive("'retention':'workqueue'");
+        String policy = "'ack_policy':'flow_control','deliver_subject':'pushed'";
+        js.putConsumer("C", "'ack_policy':'flow_control'").fails(400, 10218);
+        js.putConsumer("C", policy, "'max_ack_pending':-1").fails(400, 10220);
+        js.putConsumer("C", policy, "'ack_wait':1").fails(400, 10221);
+        js.putConsumer("C", policy, "'max_deliver':1").fails(400, 10222);
+        JetStreamInbox pushed = js.subscribe("pushed");
+        js.putConsumer("C", policy, "'max_ack_pending':2,'filter_subject':'s.a'")
+                .has("'config':{'flow_control':true,'idle_heartbeat':1000000000}");
+        pushed.receives(1, 3);
+        js.send(pushed.next().reply(), null, "", "Nats-Last-Consumer: 2", "Nats-Last-Stream: 3");
+        awaitState(js, "S", "'messages':3,'first_seq':2");
+    }
+
+    @JetStreamCheck
+    void shouldGiveASourceAnUnlistedConsumerAndTheIdentityOfTheStream(JetStreamClient js) throws IOException {
+        Instant created = Instant.parse(js.createStream("'max_consumers':1").text("/created"));
+        String subject = "$JS.API.CONSUMER.CREATE.S";
+        String body =
+                "{'stream_name':'S','config':{'name':'N','direct':true,'sourcing':true,'ack_policy':'none','deliver_subject':'$JS.S.x'}}";
+        js.request(subject, body, "Nats-Stream-Identity: other").json().fails(400, 10225);
+        JetStreamFrame response = js.request(subject, body)
+                .hasHeader(
+                        "Nats-Stream-Identity",
+                        SourceNames.streamIdentity(ChronoUnit.NANOS.between(Instant.EPOCH, created)));
+        assertThat(response.json().text("/name")).startsWith("N-");
+        js.createConsumer();
+        js.api("CONSUMER.NAMES.S").has("'total':1");
+        js.assertState("'consumer_count':1");
+    }
+
+    @JetStreamCheck
+    void shouldRefuseInvalidRemoteOrigins(JetStreamClient js) throws IOException {
+        createNamed(js, "M", "'mirror':{'name':'S','external':{'api':'$JS.API'}}")
+                .fails(400, 10021);
+        createNamed(js, "M", "'mirror':{'name':'S','external':{'api':'a.*'}}").fails(500, 10052);
+        createNamed(js, "M", "'mirror':{'name':'S','external':{'api':'a','deliver':'d.>'}}")
+                .fails(400, 10024);
+        createNamed(js, "M", "'mirror':{'name':'S','consumer':{'name':'C'}}").fails(400, 10213);
+        createNamed(js, "T", "'sources':[{'name':'S','opt_start_seq':2,'consumer':{'name':'C','deliver_subject':'d'}}]")
+                .fails(400, 10215);
     }
 }

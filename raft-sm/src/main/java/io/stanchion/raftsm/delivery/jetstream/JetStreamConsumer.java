@@ -253,6 +253,17 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         return sender.hasAcks();
     }
 
+    boolean hasFlowControlAcks() {
+        return state.config().getAckPolicy() == ConsumerConfig.AckPolicy.ACK_FLOW_CONTROL;
+    }
+
+    /** A client that acknowledges by flow control must be asked: when half of the window is used, and with each heartbeat. */
+    private void requestAcks(long pendingAbove, long nowNanos) {
+        if (hasFlowControlAcks() && member.pending().size() > pendingAbove && receivers instanceof PushBinding push) {
+            push.requestAnswer(nowNanos);
+        }
+    }
+
     void onBufferReport(long number, long deliveredUntil) {
         long now = logNanos.getAsLong();
         if (prefetch.onReport(number, deliveredUntil, now)) {
@@ -305,8 +316,13 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         sink.armTimer(member.id(), receivers.nextTimer());
     }
 
-    void onFlowControl(String token) {
+    /** @param acked the last message that the client has stored; 0 if it does not say */
+    void onFlowControl(String token, long acked) {
         if (receivers instanceof PushBinding push) {
+            long last = Math.min(acked, member.position());
+            if (hasFlowControlAcks() && push.isOpen(token) && last > 0) {
+                acknowledge(SequenceRanges.of(1, last), List.of());
+            }
             push.onFlowControl(token, logNanos.getAsLong());
             onChanged();
         }
@@ -446,6 +462,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             unacknowledgedSinceNanos = member.pending().isEmpty() ? now : unacknowledgedSinceNanos;
             if (!prefetch.tryTakeTurn(state, now)) {
                 sender.takeTurn(now);
+                requestAcks(state.config().getMaxAckPending() / 2, now);
             }
         }
         proceed();
@@ -474,7 +491,11 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             onPauseChanged(now);
         }
         if (now >= receivers.nextTimer()) {
+            boolean isIdle = receivers instanceof PushBinding push && now >= push.nextHeartbeat();
             receivers.onTimer(now);
+            if (isIdle) {
+                requestAcks(0, now);
+            }
         }
         if (now >= inactiveNanos() && !receivers.isActive()) {
             deleteRetryNanos = now + DELETE_RETRY_NANOS;

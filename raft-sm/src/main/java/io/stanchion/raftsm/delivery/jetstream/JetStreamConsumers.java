@@ -20,10 +20,12 @@ import io.stanchion.raftsm.delivery.state.StreamChange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -56,6 +58,9 @@ public final class JetStreamConsumers {
 
     /** With the keys of {@link #byChannel}. */
     private final Map<Long, StreamChangeFanOut> followers = new HashMap<>();
+
+    /** The IDs of the direct consumers, which no list shows. */
+    private final Set<Long> unlisted = new HashSet<>();
 
     private final MatchListCache lists = new MatchListCache();
     private final DeferredConsumers deferred;
@@ -97,6 +102,7 @@ public final class JetStreamConsumers {
         if (former != null) {
             // Acks that the former consumer has deferred find no consumer, because the new one is not started.
             byId.remove(former.state().id());
+            unlisted.remove(former.state().id());
             added.replace(former);
         } else if (isCreated) {
             added.announceCreation();
@@ -111,11 +117,15 @@ public final class JetStreamConsumers {
             byStream.put(new StreamName(state.account(), state.stream()), ofStream);
         }
         ofStream.put(state.record().getName(), state.id());
+        if (state.config().getDirect()) {
+            unlisted.add(state.id());
+        }
     }
 
     private void unregister(long channelId, JetStreamMemberState state) {
         NavigableMap<String, Long> ofStream = requireNonNull(byChannel.get(channelId));
         ofStream.remove(state.record().getName());
+        unlisted.remove(state.id());
         if (ofStream.isEmpty()) {
             byChannel.remove(channelId);
             followers.remove(channelId);
@@ -216,7 +226,11 @@ public final class JetStreamConsumers {
     public void onRequest(String account, ConsumerRequest request, Consumer<ConsumerReply> onReply) {
         JetStreamConsumer demand = find(of(account, request.getStream()).get(request.getConsumer()));
         boolean hasAcks = request.getAckedCount() > 0 || request.getAcksCount() > 0;
-        if (demand == null || (hasAcks && !(demand.hasAcks() && demand.mayBeUsedBy(request.getRestrictedUser())))) {
+        if (demand == null
+                || (hasAcks
+                        && !(demand.hasAcks()
+                                && !demand.hasFlowControlAcks()
+                                && demand.mayBeUsedBy(request.getRestrictedUser())))) {
             onReply.accept(NO_RESPONDERS);
             return;
         } else if (request.hasPull()) {
@@ -237,7 +251,7 @@ public final class JetStreamConsumers {
             until = demand.acknowledge(acked, request.getAcksList());
         }
         if (!request.getFlowControl().isEmpty()) {
-            demand.onFlowControl(request.getFlowControl());
+            demand.onFlowControl(request.getFlowControl(), request.getFlowControlAcked());
         }
         onReply.accept(ConsumerReply.newBuilder().setDeliveredUntil(until).build());
     }
@@ -267,11 +281,15 @@ public final class JetStreamConsumers {
             return;
         }
         ListQuery list = query.getConsumers();
-        QueryReply.Builder reply = QueryReply.newBuilder().setTotal(ofStream.size());
+        long hidden = unlisted.isEmpty()
+                ? 0
+                : ofStream.values().stream().filter(unlisted::contains).count();
+        QueryReply.Builder reply = QueryReply.newBuilder().setTotal(ofStream.size() - hidden);
         List<JetStreamConsumer> page = new ArrayList<>();
         long bytes = 0;
         int ranges = 0;
         Iterator<Map.Entry<String, Long>> rest = ofStream.entrySet().stream()
+                .filter(entry -> !unlisted.contains(entry.getValue()))
                 .skip(Integer.toUnsignedLong(list.getOffset()))
                 .iterator();
         for (int i = 0;

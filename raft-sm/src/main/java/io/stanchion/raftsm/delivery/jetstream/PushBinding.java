@@ -126,7 +126,14 @@ final class PushBinding implements Receivers {
     }
 
     private void requestConfirmation(long nowNanos) {
-        if (flowToken.isEmpty() && unconfirmedBytes > windowBytes / 2) {
+        if (unconfirmedBytes > windowBytes / 2) {
+            requestAnswer(nowNanos);
+        }
+    }
+
+    /** Sends a flow control request, unless one is open. */
+    void requestAnswer(long nowNanos) {
+        if (flowToken.isEmpty() && isActive()) {
             requestedBytes = unconfirmedBytes;
             flowToken = Long.toString(TOKEN_MIN + Math.floorMod(nowNanos + unconfirmedBytes, 35 * TOKEN_MIN), 36);
             sink.send(member, destination, StatusMessage.flowControl(flowSubjectPrefix + flowToken));
@@ -141,9 +148,13 @@ final class PushBinding implements Receivers {
         sentNanos = nowNanos;
     }
 
+    boolean isOpen(String token) {
+        return token.equals(flowToken);
+    }
+
     /** A client has answered a flow control request. Only the open one counts. */
     void onFlowControl(String token, long nowNanos) {
-        if (token.equals(flowToken)) {
+        if (isOpen(token)) {
             flowToken = "";
             unconfirmedBytes -= requestedBytes;
             windowBytes = Math.min(WINDOW_BYTES_MAX, 2 * windowBytes);
@@ -175,7 +186,7 @@ final class PushBinding implements Receivers {
         isWatching = false;
     }
 
-    private long nextHeartbeat() {
+    long nextHeartbeat() {
         return heartbeatNanos > 0 && isActive() ? sentNanos + heartbeatNanos : Long.MAX_VALUE;
     }
 

@@ -125,6 +125,9 @@ final class Redeliveries {
     }
 
     private static long waitNanos(ConsumerConfig of, int redeliveries) {
+        if (of.getAckPolicy() == ConsumerConfig.AckPolicy.ACK_FLOW_CONTROL) {
+            return JetStreamMemberState.duration(Long.MAX_VALUE); // its reader resets the consumer instead
+        }
         int steps = of.getBackoffNanosCount();
         return JetStreamMemberState.duration(
                 steps == 0 ? of.getAckWaitNanos() : of.getBackoffNanos(Math.min(redeliveries, steps - 1)));

@@ -3,15 +3,19 @@ package io.stanchion.node.server.jetstream;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.jetstream.NatsHeaderCursor;
+import io.stanchion.gateway.jetstream.OriginReader;
 import io.stanchion.gateway.jetstream.StoredHeaders;
 import io.stanchion.gateway.jetstream.StreamSubjectTransform;
 import io.stanchion.proto.LargeMessageReference;
+import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.RunRecordCursor;
+import io.stanchion.proto.SourceNames;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.command.CommandProto;
-import io.stanchion.proto.jetstream.SubjectTransform;
+import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.proto.stream.CopyProto;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.PublishProto;
@@ -28,8 +32,13 @@ final class CopyCommandBuilder implements MessageReader.ReferenceSink {
     /** A batch ends with the message that reaches this size. */
     private static final int BYTES_MAX = 256 << 10;
 
+    /** Each copy names all filters of its source in a header. A hash stands for a longer list. */
+    private static final int TRANSFORM_NAMES_CHARS_MAX = 4096;
+
     private final CopyStep step;
-    private final List<SubjectTransform> configured;
+    private final MessageReader messages;
+    private final String originName;
+    private final String transformNames;
     private final List<StreamSubjectTransform> transforms;
     private final StreamSubjectTransform ofStream;
     private final CopyProto.Builder copy;
@@ -39,18 +48,23 @@ final class CopyCommandBuilder implements MessageReader.ReferenceSink {
     private boolean isFull;
 
     /** The only message of this batch, if it is large. */
-    private @Nullable LargeMessageReference large;
+    private @Nullable LargeData large;
 
-    CopyCommandBuilder(CopyStep step) {
+    CopyCommandBuilder(CopyStep step, MessageReader messages) {
+        this.messages = messages;
         this.step = step;
-        configured = StreamSources.transformsOf(step.source());
-        transforms = configured.stream().map(StreamSubjectTransform::of).toList();
+        originName = SourceNames.ofOrigin(step.source());
+        String names = SourceNames.ofTransforms(step.source());
+        transformNames = names.length() <= TRANSFORM_NAMES_CHARS_MAX ? names : SourceNames.hash(names) + " >";
+        transforms = StreamSources.transformsOf(step.source()).stream()
+                .map(StreamSubjectTransform::of)
+                .toList();
         ofStream = StreamSubjectTransform.of(step.config().getSubjectTransform());
         copy = step.command().toBuilder();
     }
 
     /** Reads the disk one page at a time, so it reads little more than the batch can take. */
-    void read(MessageReader messages) {
+    void read() {
         long origin = copy.getOriginId();
         SequenceRanges ranges = step.ranges();
         for (int i = 0; i < ranges.ranges() && !isFull; i++) {
@@ -82,12 +96,36 @@ final class CopyCommandBuilder implements MessageReader.ReferenceSink {
             return;
         }
         if (records.isEmpty()) {
-            large = record;
+            large = LargeData.of(record, messages);
             add(sequence, timestampNanos, StreamRecordCursor.parse(record.reply()));
             endAt(sequence);
         } else {
             endAt(sequence - 1);
         }
+    }
+
+    /** Takes the messages that a remote origin has delivered. */
+    void read(OriginReader reader, int messagesMax) {
+        copy.setOriginIdentity(reader.identity());
+        for (StoredMessage message : reader.messages(messagesMax)) {
+            ByteString data = message.getData();
+            boolean isLarge = message.getHeaders().size() + data.size() > ChunkedBuffer.SMALL_BYTES_MAX;
+            if (bytes >= BYTES_MAX || large != null || (isLarge && !records.isEmpty())) {
+                break;
+            } else if (isLarge) {
+                large = new LargeData(
+                        data.size(),
+                        offset ->
+                                data.substring(offset, Math.min(data.size(), offset + LargeMessageUpload.CHUNK_BYTES)));
+            }
+            add(
+                    message.getSequence(),
+                    message.getTimeNanos(),
+                    new StreamRecordCursor.Fields(
+                            message.getSubject(), message.getHeaders(), isLarge ? ByteString.EMPTY : data));
+            copy.setLast(message.getSequence());
+        }
+        copy.setLag(Math.max(0, reader.lag() - records.size()));
     }
 
     private void endAt(long sequence) {
@@ -109,7 +147,7 @@ final class CopyCommandBuilder implements MessageReader.ReferenceSink {
         }
         if (!step.config().hasMirror()) {
             headers = StoredHeaders.withSource(
-                    headers, step.source().getName(), sequence, configured.get(match), original);
+                    headers, originName + " " + sequence + " " + transformNames, original, copy.getOriginIdentity());
         }
         ByteString record = RunRecordCursor.of(
                 StreamRecordCursor.of(UnsafeByteOperations.unsafeWrap(stored.array()), headers, message.data()));
@@ -140,7 +178,7 @@ final class CopyCommandBuilder implements MessageReader.ReferenceSink {
 
     /** The message whose data must be uploaded before the command; null if there is none. */
     @Nullable
-    LargeMessageReference large() {
+    LargeData large() {
         return large;
     }
 

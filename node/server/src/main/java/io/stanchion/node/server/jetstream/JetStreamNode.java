@@ -68,9 +68,9 @@ public final class JetStreamNode implements AutoCloseable {
         this.catalog = new StreamCatalog(configured::isEnabledIn, this::newService);
         this.group = new RaftGroupInfo(
                 config.cluster().isStandalone() ? "" : config.gateway().clusterName(), parts);
-        this.copier = new StreamCopier(parts);
+        this.copier = new StreamCopier(parts, configured.domain(), config.memory());
         this.republisher = new Republisher(parts, catalog, config.memory());
-        this.queries = new LeaderQueryHandler(parts, catalog, group, configured);
+        this.queries = new LeaderQueryHandler(parts, catalog, group, configured, copier);
         this.server = parts.calls().server();
         this.calls = parts.calls().forwarder();
         server.serveJetStream(queries);
@@ -126,6 +126,7 @@ public final class JetStreamNode implements AutoCloseable {
                 catalog.add(account);
             }
         });
+        copier.start(timers);
         FailureLoggingTask.schedule(timers, "following the settings of JetStream", this::poll, 0, POLL_MILLIS);
     }
 
@@ -221,6 +222,7 @@ public final class JetStreamNode implements AutoCloseable {
     public void onReplicaEvent(ReplicaEvent event) {
         if (event instanceof ReplicaEvent.StreamChanged changed) {
             catalog.onStream(changed.account(), changed.name(), changed.config());
+            copier.onStreamChanged(changed.account(), changed.id());
         } else if (event instanceof ReplicaEvent.CopiesDue due) {
             copier.onDue(due.account(), due.streamIds());
         } else if (event instanceof ReplicaEvent.MessagesToRepublish stored) {
@@ -244,6 +246,10 @@ public final class JetStreamNode implements AutoCloseable {
 
     public boolean isEnabledIn(String account) {
         return configured.isEnabledIn(account);
+    }
+
+    StreamCopier copier() {
+        return copier;
     }
 
     String domain() {

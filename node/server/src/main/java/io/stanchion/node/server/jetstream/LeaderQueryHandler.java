@@ -45,12 +45,18 @@ final class LeaderQueryHandler implements LeaderRequestHandler {
     private final LeaderTermLifecycle leadership;
     private final StreamCatalog catalog;
     private final RaftGroupInfo group;
+    private final StreamCopier copier;
     private final ConfiguredJetStream configured;
     private final BiConsumer<String, Throwable> onFault;
     private volatile long leadingSinceNanos;
 
     LeaderQueryHandler(
-            JetStreamParts parts, StreamCatalog catalog, RaftGroupInfo group, ConfiguredJetStream configured) {
+            JetStreamParts parts,
+            StreamCatalog catalog,
+            RaftGroupInfo group,
+            ConfiguredJetStream configured,
+            StreamCopier copier) {
+        this.copier = copier;
         this.configured = configured;
         this.machine = parts.machine();
         this.leadership = parts.leadership();
@@ -157,7 +163,9 @@ final class LeaderQueryHandler implements LeaderRequestHandler {
                 reader.details(account, name, query.getDeletedDetails(), query.getSubjectsFilter(), query.getOffset());
         return details == null
                 ? failure(JetStreamError.STREAM_NOT_FOUND.toProto())
-                : withCluster(QueryReply.newBuilder().addStreams(details.info()).setTotal(details.total()));
+                : withCluster(QueryReply.newBuilder()
+                        .addStreams(copier.describe(account, details.info()))
+                        .setTotal(details.total()));
     }
 
     private QueryReply streams(StreamReader reader, String account, ListQuery query) {
@@ -169,7 +177,7 @@ final class LeaderQueryHandler implements LeaderRequestHandler {
         }
         int bytes = 0;
         for (int i = 0; i < page.items().size() && bytes < PAGE_BYTES_MAX; i++) {
-            reply.addStreams(page.items().get(i));
+            reply.addStreams(copier.describe(account, page.items().get(i)));
             bytes += page.items().get(i).getSerializedSize();
         }
         return withCluster(reply);

@@ -88,7 +88,7 @@ public record NodeJetStreamView(
                             reader.list(account, "", 0, Integer.MAX_VALUE).items()) {
                         Long id = ids.get(info.getConfig().getName());
                         if (id != null) { // otherwise it was created meanwhile
-                            streams.add(new StoredStream(id, account, info));
+                            streams.add(stored(id, account, info));
                         }
                     }
                 });
@@ -99,7 +99,11 @@ public record NodeJetStreamView(
     public @Nullable StoredStream stream(String account, String name) {
         StreamDescriptor entry = machine.streams().find(account, name);
         StreamInfo info = machine.streams().info(account, name);
-        return entry == null || info == null ? null : new StoredStream(entry.id(), account, info);
+        return entry == null || info == null ? null : stored(entry.id(), account, info);
+    }
+
+    private StoredStream stored(long id, String account, StreamInfo info) {
+        return new StoredStream(id, account, node == null ? info : node.copier().describe(account, info));
     }
 
     @Override

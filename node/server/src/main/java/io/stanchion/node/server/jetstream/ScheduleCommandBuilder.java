@@ -80,8 +80,8 @@ final class ScheduleCommandBuilder {
 
     /** The message whose data must be uploaded before the result of {@link #build}; null if there is none. */
     @Nullable
-    LargeMessageReference large() {
-        return large;
+    LargeData large() {
+        return large == null ? null : LargeData.of(large, messages);
     }
 
     private void evaluate(ScheduleStep.Due due, Content stored) {

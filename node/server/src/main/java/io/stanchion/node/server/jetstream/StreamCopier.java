@@ -4,20 +4,21 @@ import com.google.protobuf.ByteString;
 import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairQueue;
 import io.stanchion.gateway.service.ReplicatedLog;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.node.lifecycle.FailureLoggingTask;
 import io.stanchion.node.storage.CorruptDataException;
-import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.raftsm.model.CopyStep;
 import io.stanchion.raftsm.model.ScheduleStep;
 import io.stanchion.raftsm.store.StreamDescriptor;
 import io.stanchion.thread.ThreadOwner;
 import io.stanchion.thread.Threads;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,7 +47,10 @@ final class StreamCopier implements AutoCloseable {
     private static final long RETRY_MILLIS_MIN = 50;
     private static final long RETRY_MILLIS_MAX = 5_000;
 
+    private static final long POLL_MILLIS = 500;
+
     private final JetStreamParts parts;
+    private final RemoteOriginReaders remote;
     private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
             1, Threads.numberedDaemons("jetstream-copy"), new ThreadPoolExecutor.DiscardPolicy());
     private final ThreadOwner owner = new ThreadOwner();
@@ -59,8 +63,26 @@ final class StreamCopier implements AutoCloseable {
 
     private volatile boolean isLeading;
 
-    StreamCopier(JetStreamParts parts) {
+    StreamCopier(JetStreamParts parts, String domain, MemoryPlan memory) {
         this.parts = parts;
+        remote = new RemoteOriginReaders(parts.accounts(), domain, memory, this::onDue);
+    }
+
+    void start(ScheduledExecutorService timers) {
+        FailureLoggingTask.schedule(
+                timers, "polling the origins of streams", remote::requestPolls, POLL_MILLIS, POLL_MILLIS);
+    }
+
+    /** Adds what only the leader knows about remote origins. */
+    StreamInfo describe(String account, StreamInfo applied) {
+        return remote.describe(account, applied);
+    }
+
+    /** A stream that has lost its last origin is not due, but its readers must end. */
+    void onStreamChanged(String account, long id) {
+        if (remote.has(id)) {
+            onDue(account, List.of(id));
+        }
     }
 
     void onLeaderReady() {
@@ -74,6 +96,7 @@ final class StreamCopier implements AutoCloseable {
 
     void onNotLeader() {
         isLeading = false;
+        thread.execute(remote::closeAll);
     }
 
     void onDue(String account, List<Long> streamIds) {
@@ -148,6 +171,13 @@ final class StreamCopier implements AutoCloseable {
                 return;
             }
             CopyStep step = isLeading ? parts.machine().streams().nextCopy(id) : null;
+            RemoteOriginReaders.Ready received =
+                    isLeading ? remote.poll(id, parts.machine().streams().remoteOrigins(id)) : null;
+            if (received != null && (step == null || received.origin().step().rank() < step.rank())) {
+                step = received.origin().step();
+            } else {
+                received = null;
+            }
             if (step == null && active.remove(id, false)) {
                 endTurn.run();
             } else if (step == null) {
@@ -155,8 +185,13 @@ final class StreamCopier implements AutoCloseable {
             } else if (parts.log().publishRefusal() != Refusal.Code.NONE) {
                 retry();
             } else {
-                CopyCommandBuilder batch = new CopyCommandBuilder(step);
-                batch.read(parts.machine().messages());
+                CopyCommandBuilder batch =
+                        new CopyCommandBuilder(step, parts.machine().messages());
+                if (received == null) {
+                    batch.read();
+                } else {
+                    batch.read(received.reader(), received.origin().messagesMax());
+                }
                 submit(batch.command(), batch.large());
             }
         }
@@ -171,17 +206,16 @@ final class StreamCopier implements AutoCloseable {
             submit(batch.build(), batch.large());
         }
 
-        private void submit(CommandProto.Builder command, @Nullable LargeMessageReference large) {
+        private void submit(CommandProto.Builder command, @Nullable LargeData large) {
             if (large == null) {
                 propose(command.build(), () -> continueIn(0));
             } else {
-                upload(large, LargeMessageUpload.of(large.dataBytes()), 0, command);
+                upload(large, LargeMessageUpload.of(large.bytes()), 0, command);
             }
         }
 
         /** Proposes the chunks from this offset on, and then the command. */
-        private void upload(
-                LargeMessageReference large, LargeMessageUpload upload, int offset, CommandProto.Builder command) {
+        private void upload(LargeData large, LargeMessageUpload upload, int offset, CommandProto.Builder command) {
             if (offset >= upload.bytes()) {
                 propose(command.setUpload(upload.toProto()).build(), () -> continueIn(0));
                 return;
@@ -189,16 +223,12 @@ final class StreamCopier implements AutoCloseable {
             int chunks = Math.max(1, OPEN_CHUNKS / active.size());
             int end = (int) Math.min(upload.bytes(), offset + (long) chunks * LargeMessageUpload.CHUNK_BYTES);
             for (int next = offset; next < end; next += LargeMessageUpload.CHUNK_BYTES) {
-                long number = next / LargeMessageUpload.CHUNK_BYTES + 1L;
-                List<ByteString> found = new ArrayList<>(1);
-                parts.machine()
-                        .messages()
-                        .read(large.dataId(), number, number, (sequence, timestampNanos, chunk) -> found.add(chunk));
-                if (found.isEmpty()) {
+                ByteString chunk = large.chunkAt().apply(next);
+                if (chunk == null) {
                     retry(); // the message was deleted meanwhile
                     return;
                 }
-                CommandProto proposal = upload.chunk(next, found.get(0));
+                CommandProto proposal = upload.chunk(next, chunk);
                 if (end - next > LargeMessageUpload.CHUNK_BYTES) {
                     append(proposal, reply -> {}); // if a chunk is missing, the log refuses the message
                 } else {

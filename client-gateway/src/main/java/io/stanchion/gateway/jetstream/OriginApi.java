@@ -1,0 +1,179 @@
+package io.stanchion.gateway.jetstream;
+
+import com.google.protobuf.ByteString;
+import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Nuid;
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.PublishOrderBarrier;
+import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.wire.Json;
+import io.stanchion.proto.Login;
+import io.stanchion.proto.StreamSources;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.StreamSource;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the requests of a mirror or a source to its remote origin. They have the subjects of nats-server, because imports and permissions name those. Thread-safe. */
+final class OriginApi {
+    static final String IDENTITY = "Stream-Identity";
+    static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long INACTIVE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** A longer filter stays out of the subject, which must fit into a control line of other servers. */
+    private static final int FILTER_BYTES_MAX = 2048;
+
+    private static final Subject MIRROR_DELIVERIES = Subject.of("$JS.M.*");
+    private static final Subject SOURCE_DELIVERIES = Subject.of("$JS.S.*");
+
+    private final Account account;
+    private final StreamSource source;
+
+    record CreateRequest(String streamName, ConsumerConfigJson config) {}
+
+    /** The parts of a response that matter here. Other fields may have values that this version does not know. */
+    record Response(
+            @Nullable ErrorJson error,
+            String name,
+            @Nullable Config config,
+            ConsumerInfoJson.@Nullable Sequences delivered,
+            long numPending) {
+        record Config(String ackPolicy, boolean sourcing) {}
+    }
+
+    OriginApi(Account account, StreamSource source) {
+        this.account = account;
+        this.source = source;
+    }
+
+    /** With the final dot. */
+    static String prefixOf(StreamSource source) {
+        return source.hasExternal() ? source.getExternal().getApi() + "." : ApiDispatcher.PREFIX;
+    }
+
+    /** Whether this is the default deliver subject of a mirror or a source. No request has so few tokens, also in a domain named M or S. */
+    static boolean isDeliverSubject(Subject subject) {
+        return MIRROR_DELIVERIES.matches(subject) || SOURCE_DELIVERIES.matches(subject);
+    }
+
+    static ByteString identityHeader(String identity) {
+        return ByteString.copyFromUtf8("NATS/1.0\r\nNats-" + IDENTITY + ": " + identity + "\r\n\r\n");
+    }
+
+    static Subject newReplySubject() {
+        return Subject.of("$JSC.R." + Nuid.next());
+    }
+
+    /** @param kind M for a mirror, S for a source */
+    Subject newDeliverSubject(char kind) {
+        String prefix = source.getExternal().getDeliver();
+        return Subject.of(
+                source.hasConsumer()
+                        ? source.getConsumer().getDeliverSubject()
+                        : (prefix.isEmpty() ? "$JS" : prefix) + "." + kind + "." + Nuid.next());
+    }
+
+    /**
+     * Returns false if nobody listens.
+     *
+     * @param config has the name, the deliver subject and the start
+     */
+    boolean tryCreate(ConsumerConfig.Builder config, String identity, Subject reply) {
+        config.setDirect(true)
+                .setMaxDeliver(1)
+                .setFlowControl(true)
+                .setIdleHeartbeatNanos(HEARTBEAT_NANOS)
+                .setInactiveThresholdNanos(INACTIVE_NANOS);
+        List<String> filters = StreamSources.filtersOf(source);
+        String subject = subjectOf("CREATE");
+        if (filters.size() > 1) {
+            config.addAllFilterSubjects(filters);
+        } else if (!source.getFilterSubject().isEmpty() || source.getSubjectTransformsCount() > 0) {
+            config.setFilterSubject(filters.get(0));
+            subject += JetStreamFieldRules.bytes(filters.get(0)) > FILTER_BYTES_MAX
+                    ? ""
+                    : "." + config.getName() + "." + filters.get(0);
+        }
+        byte[] body = ApiJson.writeRequest(new CreateRequest(source.getName(), ConsumerConfigJson.of(config.build())));
+        return send(subject, List.of(reply, Subject.of(config.getDeliverSubject())), identityHeader(identity), body);
+    }
+
+    /** Moves a durable back to its ack floor. Returns false if nobody listens. */
+    boolean tryReset(String consumer, String identity, Subject reply) {
+        return send(subjectOf("RESET") + "." + consumer, List.of(reply), identityHeader(identity), new byte[0]);
+    }
+
+    void delete(String consumer) {
+        send(subjectOf("DELETE") + "." + consumer, List.of(newReplySubject()), ByteString.EMPTY, new byte[0]);
+    }
+
+    void answer(OriginSession.FlowRequest request) {
+        String headers = "NATS/1.0\r\nNats-Last-Consumer: " + request.consumerSequence() + "\r\nNats-Last-Stream: "
+                + request.sequence() + "\r\n\r\n";
+        send(request.subject(), List.of(), ByteString.copyFromUtf8(headers), new byte[0]);
+    }
+
+    String subjectOf(String verb) {
+        return prefixOf(source) + "CONSUMER." + verb + "." + source.getName();
+    }
+
+    /** @param inboxes where the origin may send; the first is the reply subject */
+    private boolean send(String subject, List<Subject> inboxes, ByteString headers, byte[] body) {
+        SubjectRules publish = new SubjectRules(
+                inboxes.stream()
+                        .map(inbox -> new SubjectRules.Entry(inbox, null))
+                        .toList(),
+                List.of());
+        return account.router()
+                .publishOrQueue(new Message(
+                        Subject.of(subject),
+                        inboxes.isEmpty() ? null : inboxes.get(0),
+                        headers.size(),
+                        Unpooled.wrappedBuffer(
+                                headers.concat(ByteString.copyFrom(body)).toByteArray()),
+                        null,
+                        new Sender(account.name(), new Permissions(publish, SubjectRules.NONE, 0, 0))));
+    }
+
+    /** Imports and services take only the messages of clients. This client has no permission for a channel of NATS Streaming. */
+    private record Sender(String account, Permissions permissions) implements PublishingClient {
+        @Override
+        public String user() {
+            return "";
+        }
+
+        @Override
+        public Login login() {
+            return Login.ANONYMOUS;
+        }
+
+        @Override
+        public long source() {
+            return 0;
+        }
+
+        @Override
+        public boolean tryTakeResponsePermit(Subject subject) {
+            return false;
+        }
+
+        @Override
+        public void reserve(Subject inbox) {}
+
+        @Override
+        public String describe(boolean detailed) {
+            return "{\"acc\":" + Json.quote(account) + "}";
+        }
+
+        @Override
+        public PublishOrderBarrier publishOrder() {
+            return PublishOrderBarrier.UNKNOWN;
+        }
+    }
+}
