@@ -81,6 +81,13 @@ public enum JetStreamError {
             400,
             "subjects overlap with a NATS Streaming channel; add it to jetstream.expose, and use its stream"),
     DURABLE_FIELD_NOT_SUPPORTED(10012, 30, 500, "the consumer of a NATS Streaming durable can not have {}"),
+    DURABLE_HAS_OTHER_NAME(
+            10012,
+            90,
+            500,
+            "a durable of NATS Streaming has this name, and a new consumer would repeat its work; continue with the pull consumer {}, or choose another name"),
+    DURABLE_NAME_TOO_LONG(
+            10012, 91, 500, "the name of a durable is too long for a consumer; delete that durable first"),
     DURABLE_IN_USE(10105, 30, 400, "clients of NATS Streaming are subscribed to this durable; stop them first"),
 
     // Mirrors, sources and transforms

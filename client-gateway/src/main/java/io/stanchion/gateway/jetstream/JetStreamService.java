@@ -72,6 +72,8 @@ public final class JetStreamService implements AutoCloseable {
     }
 
     public synchronized void start() {
+        context.router().setStreamFallback(new NewChannelHandler(publishing));
+        apiInterests.add(() -> context.router().setStreamFallback(null));
         apiInterests.addAll(api.subscribe());
         apiInterests.add(DomainAckHandler.subscribe(context.router(), domain, this::acksOf));
     }

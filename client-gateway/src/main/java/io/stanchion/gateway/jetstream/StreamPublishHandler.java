@@ -35,11 +35,13 @@ final class StreamPublishHandler implements Subscriber {
     private List<String> subjects = List.of();
 
     StreamPublishHandler(PublishContext context, String name) {
+        this(context, StreamCommand.newBuilder().setName(name));
+    }
+
+    StreamPublishHandler(PublishContext context, StreamCommand.Builder target) {
+        String name = target.getName();
         this.context = context;
-        this.command = StreamCommand.newBuilder()
-                .setAccount(context.account())
-                .setName(name)
-                .build();
+        this.command = target.setAccount(context.account()).build();
         this.timers = new TimerHeaderValidator(StreamConfig.getDefaultInstance(), context.channelAccess());
         this.fullName = context.account() + "/" + name;
         this.acks = new JetStreamPubAckEncoder(name, context.domain());

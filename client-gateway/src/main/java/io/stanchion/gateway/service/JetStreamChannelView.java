@@ -24,6 +24,11 @@ public interface JetStreamChannelView {
         }
 
         @Override
+        public @Nullable Subject patternThatCreates(Subject channel) {
+            return null;
+        }
+
+        @Override
         public boolean mayBeChannel(String stream) {
             return false;
         }
@@ -50,4 +55,8 @@ public interface JetStreamChannelView {
     /** The channel of a stream that {@link #mayBeChannel}; null if its name does not tell. */
     @Nullable
     String channelOf(String stream);
+
+    /** The pattern in {@code jetstream.expose} that lets a publish of JetStream create this channel; null if there is none. */
+    @Nullable
+    Subject patternThatCreates(Subject channel);
 }

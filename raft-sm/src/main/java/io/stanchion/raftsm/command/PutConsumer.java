@@ -67,6 +67,7 @@ record PutConsumer(PutConsumerProto proto) implements Command {
         }
         ApiError error = known == null ? checkNew(rules, config) : checkUpdate(rules, known.config(), config);
         error = error != null || durable == null ? error : SharedDurables.check(stream, config);
+        error = error != null || known != null ? error : SharedDurables.checkNewName(state, stream, config);
         if (error != null) {
             return refused(error);
         } else if (known != null && mayBeBound(known.config(), config)) {

@@ -17,7 +17,7 @@ final class StreamCommandCodec {
         }
         return switch (command.getActionCase()) {
             case PUBLISH -> check(command.getPublish());
-            case PAUSE_CONSUMER, RESET_CONSUMER -> "";
+            case PAUSE_CONSUMER, RESET_CONSUMER, CONVERT_CHANNEL -> "";
             case CREATE -> check(command.getName(), command.getCreate());
             case UPDATE -> check(command.getName(), command.getUpdate());
             case DELETE, PURGE, DELETE_MESSAGE, MOVE_CONSUMER -> "";
@@ -40,6 +40,9 @@ final class StreamCommandCodec {
         StreamCommand command = proto.getStream();
         Command action =
                 command.getPedantic() ? new RefuseInheritance(command, decodeAction(proto)) : decodeAction(proto);
+        if (!command.getCreateChannel().isEmpty()) {
+            action = new PublishToNewChannel(proto, action);
+        }
         return command.getExpectedStreamId() == 0
                 ? action
                 : new ExpectStream(command.getAccount(), command.getName(), command.getExpectedStreamId(), action);
@@ -64,6 +67,7 @@ final class StreamCommandCodec {
             }
             case CREATE -> new CreateStream(account, command.getCreate(), ownerOf(command));
             case UPDATE -> new UpdateStream(account, command.getUpdate());
+            case CONVERT_CHANNEL -> new ConvertChannel(account, name);
             case DELETE -> new DeleteStream(account, name);
             case PURGE -> new PurgeStream(account, name, command.getPurge());
             case DELETE_MESSAGE -> new DeleteMessage(account, name, command.getDeleteMessage());

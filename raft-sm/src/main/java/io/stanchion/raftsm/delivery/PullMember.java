@@ -240,6 +240,25 @@ public final class PullMember extends Member {
         return consumer.group == null ? SequenceRanges.EMPTY : consumer.group.undelivered();
     }
 
+    /** The sequences up to the position that no member will deliver again. */
+    public SequenceRanges settled() {
+        PendingMessages done = new PendingMessages();
+        if (position() > 0) {
+            done.restore(new Range(1, position(), 0, 0, 0));
+        }
+        done.removeAll(undelivered());
+        for (Member each : consumer.members()) {
+            for (Range range : each.pending.ranges()) {
+                for (long next = range.first();
+                        next <= range.last();
+                        next = range.after(range.span().lastOfRun(next))) {
+                    done.remove(next, range.span().lastOfRun(next));
+                }
+            }
+        }
+        return SequenceRanges.covering(done.ranges());
+    }
+
     /** All messages up to this sequence are acknowledged or deleted. */
     public long ackFloor() {
         long oldest = undelivered().nextPresent(0);

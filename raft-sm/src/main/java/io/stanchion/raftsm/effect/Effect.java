@@ -51,7 +51,7 @@ public sealed interface Effect {
     record MessagesChanged(long channelId, long firstStored, long lastStored) implements Effect {}
 
     /**
-     * The JetStream member of a consumer is new to this leader, or has another configuration.
+     * The JetStream member of a consumer is new to this leader, or has another configuration. It replaces a member of the same name.
      *
      * @param isCreated whether this entry has created it
      */

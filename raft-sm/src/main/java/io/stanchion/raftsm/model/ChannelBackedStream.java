@@ -19,6 +19,8 @@ import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import io.stanchion.raftsm.model.row.ChannelMessageStats;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A channel of NATS Streaming as a stream. The channel stores the messages and enforces its own limits, whichever protocol has published them.
@@ -42,12 +44,47 @@ public final class ChannelBackedStream extends Stream {
 
     private boolean isPublishing;
 
+    /** Null unless a {@link ChannelConversion} has begun. */
+    private @Nullable StreamContent conversion;
+
     ChannelBackedStream(Streams streams, Channel channel, StreamRow stored) {
         super(streams, channel, stored);
         this.streams = streams;
         subject = channel.subject();
         reported = super.content();
         reportedDeleted = channel.messages().deleted();
+        conversion = stored.hasConversion() ? new StreamContent(streams.index(), stored.getConversion()) : null;
+    }
+
+    @Override
+    StreamRow toRow() {
+        StreamRow row = super.toRow();
+        return conversion == null
+                ? row
+                : row.toBuilder().setConversion(conversion.toRow()).build();
+    }
+
+    /** The index of the {@link ChannelConversion}, which begins with the first call. */
+    StreamContent conversion() {
+        if (conversion == null) {
+            conversion = new StreamContent(streams.index(), StreamContent.emptyRow(streams.newId(), 0, 0));
+        }
+        return conversion;
+    }
+
+    /** Gives up the finished index. */
+    StreamContent takeConversion() {
+        StreamContent finished = Objects.requireNonNull(conversion);
+        conversion = null;
+        return finished;
+    }
+
+    @Override
+    void delete() {
+        super.delete();
+        if (conversion != null) {
+            streams.index().drop(conversion.space);
+        }
     }
 
     /** With the limits of the channel. */

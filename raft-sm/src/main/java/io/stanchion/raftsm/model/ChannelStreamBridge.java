@@ -2,6 +2,7 @@ package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.ChannelExposure;
+import io.stanchion.proto.ExposedNames;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.QualifiedName;
@@ -33,6 +34,7 @@ public final class ChannelStreamBridge {
     private static final int COMPARISONS_MAX = 1_000_000;
 
     private final MachineState state;
+    private long conversions;
 
     ChannelStreamBridge(MachineState state) {
         this.state = state;
@@ -161,6 +163,28 @@ public final class ChannelStreamBridge {
             channel.attach(null);
             channel.changed();
         }
+    }
+
+    void onConverted() {
+        conversions++;
+    }
+
+    /** How many channels have become ordinary streams since the restore. Not replicated. */
+    public long conversions() {
+        return conversions;
+    }
+
+    /** The name in the log of a channel that would be this stream once it is created; null if it would not. */
+    public @Nullable String missingChannel(String account, String stream, String channel) {
+        QualifiedName name = exposure().qualify(account, channel);
+        boolean isMissing = ChannelPattern.isValid(channel)
+                && !ChannelPattern.of(channel).isWildcard()
+                && exposure().includes(account, channel)
+                && ExposedNames.streamOf(channel).equals(stream)
+                && state.channel(name.toString()) == null
+                && state.streams().trySpendOnSearch(account, ByteString.copyFromUtf8(channel))
+                && streamTaking(name) == null;
+        return isMissing ? name.toString() : null;
     }
 
     // Streams

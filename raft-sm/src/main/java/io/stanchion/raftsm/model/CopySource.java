@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The mirror or one source of a stream, and how far it is copied. The stream that it names need not exist. Owned by the apply thread. */
 final class CopySource {
-    static final ApiError IS_CHANNEL = JetStreamError.NOT_SUPPORTED.with("a channel of NATS Streaming as an origin");
+    static final ApiError IS_CHANNEL = JetStreamError.NOT_SUPPORTED.with(
+            "a channel of NATS Streaming as an origin (\"stanchion convert-channel\" makes it an ordinary stream)");
 
     final Stream target;
     final StreamSource source;

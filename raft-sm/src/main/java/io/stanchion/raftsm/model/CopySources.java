@@ -160,6 +160,7 @@ public final class CopySources {
                                 stream.account(),
                                 stream.config(),
                                 origin.source,
+                                "",
                                 SequenceRanges.EMPTY,
                                 commandFor(index).build()),
                         origin.position.toBuilder().setLast(last).build(),
@@ -209,7 +210,8 @@ public final class CopySources {
                 .setOriginId(from.channel().id())
                 .setLast(found.scannedUntil())
                 .build();
-        return new CopyStep(stream.account(), stream.config(), origin.source, found.ranges(), command);
+        return new CopyStep(
+                stream.account(), stream.config(), origin.source, from.defaultSubject(), found.ranges(), command);
     }
 
     /** Applies a step. If the stream refuses a message, the position stays before it, and the reply has the error. */

@@ -28,7 +28,7 @@ import java.util.List;
 public final class JetStreamMember extends StoredRow {
     private final long id;
     private final Consumer consumer;
-    private final Stream stream;
+    private Stream stream;
     private final PendingMessageRows pendingRows;
     private final BudgetCharge charge;
 
@@ -110,6 +110,10 @@ public final class JetStreamMember extends StoredRow {
 
     public Stream stream() {
         return stream;
+    }
+
+    void moveTo(Stream converted) {
+        stream = converted;
     }
 
     public PendingMessages pending() {
@@ -198,7 +202,7 @@ public final class JetStreamMember extends StoredRow {
                 id,
                 stream.account(),
                 stream.config().getName(),
-                stream.config().getChannel(),
+                stream.defaultSubject(),
                 stream.content().version(),
                 consumer.deliverableUntil(),
                 stream.channel().lastTimestampNanos(),

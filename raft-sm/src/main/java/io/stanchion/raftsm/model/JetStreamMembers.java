@@ -13,6 +13,7 @@ import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.record.PendingBlockRecord;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.StreamChange;
 import io.stanchion.raftsm.effect.Effect;
@@ -31,7 +32,7 @@ public final class JetStreamMembers implements StreamConsumers {
     private static final long START_MAX = 1L << 62;
 
     private final MachineState state;
-    private final Stream stream;
+    private Stream stream;
     private final TreeMap<String, JetStreamMember> byName = new TreeMap<>();
     private final SubjectFilterIndex<JetStreamMember> byFilter = new SubjectFilterIndex<>();
     private int filterCount;
@@ -125,6 +126,50 @@ public final class JetStreamMembers implements StreamConsumers {
     /** Adds a member to a durable of NATS Streaming. */
     void join(Consumer durable, JetStreamMemberRecord wanted, EffectCollector out) {
         add(state.subscriptions().nextId(), wanted.toBuilder().setConsumer(durable.id()), out);
+    }
+
+    /** Follows a {@link ChannelConversion}. The leader notices nothing, because the ID and the version of the stream stay. */
+    void moveTo(Stream converted) {
+        stream = converted;
+        converted.attach(this);
+        byName.values().forEach(member -> member.moveTo(converted));
+    }
+
+    /** Replaces an offline durable with an ordinary consumer of the same name. What its subscribers have left is due at once. */
+    void replaceDurable(Consumer durable, EffectCollector out) {
+        JetStreamMember former = Objects.requireNonNull(durable.jetStreamMember());
+        Subscription offline = Objects.requireNonNull(durable.offlineMember());
+        long now = out.timeNanos();
+        List<PendingMessages.Range> pending = new ArrayList<>(former.pending().ranges());
+        offline.pending().ranges().forEach(range -> pending.add(range.unsent(now)));
+        SequenceRanges undelivered = durable.undelivered();
+        for (int i = 0; i < undelivered.ranges(); i++) {
+            pending.add(new PendingMessages.Range(undelivered.first(i), undelivered.last(i), now, 0, 0));
+        }
+        long id = state.subscriptions().nextId();
+        JetStreamMemberRecord.Builder record = former.record().toBuilder()
+                .setConsumer(id)
+                .setLastSent(durable.lastSent())
+                .clearUsed()
+                .clearConfigured();
+        record.getProgressBuilder()
+                .setMaybeDelivered(Math.max(0, durable.state().reservedSequence() - durable.lastSent()));
+        remove(former);
+        state.subscriptions().remove(durable);
+        JetStreamMember successor = restore(id, record.build(), List.of());
+        for (PendingMessages.Range range : pending) {
+            successor
+                    .pending()
+                    .remove(
+                            range.first(),
+                            range.last()); // the log does not check that a report lists each message once
+            successor.pending().restore(range);
+        }
+        successor.changed();
+        if (out.isDelivering()) {
+            out.add(successor.toEffect(false));
+        }
+        out.onMemberLeft(offline, EndReason.UNSUBSCRIBE);
     }
 
     /** Removes the JetStream member of a durable of NATS Streaming, if it has one. */

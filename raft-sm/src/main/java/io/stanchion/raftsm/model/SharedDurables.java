@@ -11,6 +11,7 @@ import io.stanchion.proto.jetstream.Requester;
 import io.stanchion.proto.record.SubscriptionRecord;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +87,28 @@ public final class SharedDurables {
         String clientId =
                 new QualifiedName(QualifiedName.of(stream.channel().name()).account(), durable.clientId()).toString();
         return ConsumerName.of(clientId, durable.durableName(), durable.queueGroup());
+    }
+
+    /**
+     * Refuses a new consumer that a program has named like its durable of NATS Streaming, or else returns null. Without a durable name, client
+     * libraries take that of the queue group.
+     */
+    public static @Nullable ApiError checkNewName(MachineState state, Stream stream, ConsumerConfig config) {
+        String name = config.getDurableName();
+        String escaped = new ExposedNames.Durable("", name, "").consumerName();
+        if (escaped == null || stream.defaultSubject().isEmpty() || state.featureLevel() < FeatureLevel.NATS_2_15) {
+            return null;
+        }
+        String group = config.getDeliverGroup();
+        for (JetStreamMember member : JetStreamMembers.of(state, stream).all()) {
+            ExposedNames.Durable old = member.name().contains(escaped) ? ExposedNames.durableOf(member.name()) : null;
+            if (old != null
+                    && (group.isEmpty() || group.equals(name) || group.equals(old.queueGroup()))
+                    && (name.equals(old.durableName()) || (name.equals(group) && name.equals(old.queueGroup())))) {
+                return JetStreamError.DURABLE_HAS_OTHER_NAME.with(member.name());
+            }
+        }
+        return null;
     }
 
     /** @param restrictedUser empty if the user may use all durables */

@@ -2,6 +2,7 @@ package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.SourceNames;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.StreamConfig;
@@ -39,10 +40,11 @@ public sealed class Stream permits ChannelBackedStream {
     private final Channel channel;
     private final String account;
     private final long createdNanos;
-    private final MessageDeduplicationIndex ids;
+    private final boolean isConverted;
+    private MessageDeduplicationIndex ids;
 
     /** See {@link FastBatchOrder}. */
-    private final MessageDeduplicationIndex fastBatches;
+    private MessageDeduplicationIndex fastBatches;
 
     private final BudgetCharge charge;
     private final CopySources origins;
@@ -69,6 +71,7 @@ public sealed class Stream permits ChannelBackedStream {
         this.channel = channel;
         account = stored.getAccount();
         createdNanos = stored.getCreatedNanos();
+        isConverted = stored.getConverted();
         config = stored.getConfig();
         content = new StreamContent(streams.index(), stored.getContent());
         ids = new MessageDeduplicationIndex(streams.index(), streams::newId, stored.getMessageIds());
@@ -86,6 +89,7 @@ public sealed class Stream permits ChannelBackedStream {
                 .setAccount(account)
                 .setConfig(config)
                 .setCreatedNanos(createdNanos)
+                .setConverted(isConverted)
                 .setContent(content.toRow())
                 .setMessageIds(ids.toRow())
                 .setSweepFirst(sweepFirst)
@@ -111,6 +115,11 @@ public sealed class Stream permits ChannelBackedStream {
 
     final boolean hasCounters() {
         return config.getAllowMsgCounter();
+    }
+
+    /** The subject of the records that NATS Streaming has stored without one; empty unless the stream is or was a channel. */
+    public String defaultSubject() {
+        return isConverted ? QualifiedName.of(channel.name()).name() : config.getChannel();
     }
 
     /** Whether a message on this subject is for this stream. */
@@ -472,6 +481,20 @@ public sealed class Stream permits ChannelBackedStream {
         if (isBeyondLimits(out)) {
             out.add(new TrimUnfinished());
         }
+    }
+
+    /** Replaces the stream of a converted channel. It takes over the objects, because the cached rows of the index refer to them. */
+    final void succeed(Stream former, StreamContent indexed) {
+        MessageDeduplicationIndex empty = ids;
+        ids = former.ids;
+        former.ids = empty;
+        MessageDeduplicationIndex noBatches = fastBatches;
+        fastBatches = former.fastBatches;
+        former.fastBatches = noBatches;
+        former.delete();
+        content = indexed;
+        channel.messages().keep(content.first, content.bytes);
+        count();
     }
 
     /** Releases everything that this part of the channel holds. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 sealed class StreamAppender permits ChannelStreamAppender {
     // JetStream counts these bytes for a message besides its subject, headers and data.
-    private static final int FILE_OVERHEAD_BYTES = 30;
+    static final int FILE_OVERHEAD_BYTES = 30;
     private static final int FILE_HEADERS_OVERHEAD_BYTES = 4;
     private static final int MEMORY_OVERHEAD_BYTES = 16;
 

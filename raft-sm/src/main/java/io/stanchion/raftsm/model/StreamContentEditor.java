@@ -7,6 +7,7 @@ import io.stanchion.raftsm.delivery.state.MessageSet;
 import io.stanchion.raftsm.delivery.state.StreamChange;
 import io.stanchion.raftsm.delivery.state.StreamChange.Cause;
 import io.stanchion.raftsm.model.row.IndexStore.Order;
+import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.model.row.StreamRowCache;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -99,12 +100,16 @@ final class StreamContentEditor {
     }
 
     StreamContentEditor(Stream stream, WorkBudget work, Cause cause, EffectCollector out) {
+        this(stream, stream.content(), work, cause, out);
+    }
+
+    StreamContentEditor(Stream stream, StreamContent content, WorkBudget work, Cause cause, EffectCollector out) {
         this.stream = stream;
         this.work = work;
         this.cause = cause;
         hasCounters = stream.hasCounters();
         this.out = out;
-        content = stream.content();
+        this.content = content;
         index = content.index;
         // A former mirror may have the timestamps of a server whose clock is ahead.
         timestampNanos = Math.max(out.timeNanos(), stream.channel().lastTimestampNanos());
@@ -198,6 +203,27 @@ final class StreamContentEditor {
         if (open != null && open.directory.writtenBytes() >= RUN_BYTES_MAX) {
             closeRun();
         }
+    }
+
+    /** Adds a run that the channel has stored already, and whose messages all have this subject and size. */
+    void index(RunIndex.Run stored, ByteString subject, int size) {
+        work.spend(WorkBudget.ROW + (long) WorkBudget.MESSAGE * stored.count());
+        RunManifest run = new RunManifest(content.space, stored.first(), stored.timestampNanos());
+        for (int i = 0; i < stored.count(); i++) {
+            run.append(subject, size);
+        }
+        index.add(run);
+        SubjectRow row = Objects.requireNonNullElseGet(subject(subject), () -> addSubject(subject));
+        content.postings.add(row, run.first());
+        if (content.messages == 0) {
+            moveFirstTo(run);
+        }
+        content.last = run.last();
+        content.messages += run.length();
+        content.bytes += run.bytes();
+        row.messages += run.length();
+        row.last = run.last();
+        index.changed(row);
     }
 
     private SubjectRow addSubject(ByteString slice) {

@@ -368,6 +368,26 @@ public final class Streams {
         return stream;
     }
 
+    /** Replaces the stream of a channel whose {@link ChannelConversion} has caught up. The caller moves the consumers. */
+    Stream convert(ChannelBackedStream former, StreamConfig config, EffectCollector out) {
+        Channel channel = former.channel();
+        StreamContent indexed = former.takeConversion();
+        removeFromIndexes(former);
+        addOverhead(indexed.bytes - channel.bytes());
+        channel.messages().leaveToStream(totals);
+        Stream stream = add(
+                channel,
+                former.toRow().toBuilder()
+                        .setConfig(config)
+                        .clearMessageIds()
+                        .setConverted(true)
+                        .build());
+        stream.succeed(former, indexed);
+        stream.requestTicks(out);
+        announce(stream, config);
+        return stream;
+    }
+
     /** Gives a stream a configuration that has passed {@link #check}. */
     public void update(Stream stream, StreamConfig config, EffectCollector out) {
         boolean hadOrigins = !stream.origins().all().isEmpty();

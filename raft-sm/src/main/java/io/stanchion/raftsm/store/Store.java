@@ -187,7 +187,10 @@ public final class Store implements AutoCloseable {
         for (PutRun run : state.drainRuns()) {
             keep(2L * run.records().size() < entryBytes ? copy(run) : run, state);
         }
-        state.changeLog().drainDeleted(runs::hide);
+        state.changeLog().drainDeleted((channelId, deleted) -> {
+            runs.hide(channelId, deleted);
+            allowHolesInStream(channelId, state); // a converted channel may lose messages before it stores any
+        });
     }
 
     /**
@@ -220,11 +223,15 @@ public final class Store implements AutoCloseable {
         return new PutRun(run.channelId(), run.first(), run.count(), run.timestampNanos(), records);
     }
 
-    private void keep(PutRun run, MachineState state) {
-        Stream stream = state.streams().byId(run.channelId());
+    private void allowHolesInStream(long channelId, MachineState state) {
+        Stream stream = state.streams().byId(channelId);
         if (stream != null && stream.channel().isOfJetStream()) {
-            runs.allowHoles(run.channelId());
+            runs.allowHoles(channelId);
         }
+    }
+
+    private void keep(PutRun run, MachineState state) {
+        allowHolesInStream(run.channelId(), state);
         runs.add(run);
         waiting.add(run);
         waitingBytes += StoredChannel.bytesOf(run);

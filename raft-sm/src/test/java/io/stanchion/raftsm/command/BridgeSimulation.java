@@ -10,6 +10,7 @@ import io.stanchion.proto.jetstream.ConsumerInfo;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.PullRequest;
 import io.stanchion.proto.stan.MsgProto;
+import io.stanchion.proto.stream.ConvertChannelProto;
 import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.JetStreamLeader;
@@ -33,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The run of one seed with publishers and workers of both protocols on one channel, which has a durable and a durable queue group. For some
- * seeds the channel is a view. The leader lags behind the log, reports are lost, leaders die and machines restart.
+ * seeds the channel is a view, and for some it becomes an ordinary stream.
+ * The leader lags behind the log, reports are lost, leaders die and machines restart.
  */
 final class BridgeSimulation {
     private static final int STEPS = 300;
@@ -62,6 +64,7 @@ final class BridgeSimulation {
     private JetStreamLeader leader;
     private @Nullable Consumer<Boolean> report;
     private boolean isExposed;
+    private boolean isConverted;
     private int subscribes;
 
     private static final class Durable {
@@ -129,10 +132,13 @@ final class BridgeSimulation {
         subscribe("alone");
         subscribe("w1");
         int exposedAt = random.nextInt(STEPS / 4);
+        int convertedAt = isView ? -1 : random.nextInt(STEPS / 4, 2 * STEPS);
         for (int step = 0; step < STEPS; step++) {
             log.nowNanos += random.nextInt(25) == 0 ? random.nextLong(3 * SECOND) : random.nextLong(1_000_000);
             if (step == exposedAt) {
                 expose();
+            } else if (step == convertedAt) {
+                convert();
             }
             step();
         }
@@ -142,6 +148,23 @@ final class BridgeSimulation {
     private void expose() {
         apply(limits + " expose=" + channel);
         isExposed = true;
+    }
+
+    /** The leader has acks that the log lacks, and a report may be in flight. */
+    private void convert() {
+        List.copyOf(online.keySet()).forEach(this::close);
+        List<Long> before = log.published.keySet().stream().filter(this::isOwed).toList();
+        leader.apply(StreamLog.command(
+                StreamCommand.newBuilder().setConvertChannel(ConvertChannelProto.getDefaultInstance())));
+        isConverted = true;
+        assertThat(log.state().channel(channel)).isNull();
+        assertThat(log.published.keySet().stream().filter(this::isOwed)).isEqualTo(before);
+        assertThat(log.content().messages()).isEqualTo(before.size());
+        leader.takeEffects();
+        if (report != null) {
+            report();
+        }
+        beginReport().accept(true);
     }
 
     private void step() {
@@ -174,13 +197,15 @@ final class BridgeSimulation {
 
     /** The channel that has the messages. */
     private Channel stored() {
-        return requireNonNull(log.state().channel(channel)).source();
+        return isConverted
+                ? log.state().streams().ownChannels().get(0)
+                : requireNonNull(log.state().channel(channel)).source();
     }
 
     private void publish() {
         int count = random.nextInt(25) == 0 ? 200 : random.nextInt(1, 6);
         long before = stored().last();
-        if (isExposed && random.nextBoolean()) {
+        if (isConverted || (isExposed && random.nextBoolean())) {
             leader.follow(log.publish(IntStream.range(0, count)
                     .mapToObj(i -> isView ? pick(List.of(channel, "s.b", "s.b")) : channel)
                     .toList()));
@@ -220,7 +245,7 @@ final class BridgeSimulation {
     private void joinOrLeave(String client) {
         if (online.containsKey(client)) {
             close(client);
-        } else {
+        } else if (!isConverted) {
             subscribe(client);
         }
     }
@@ -421,7 +446,7 @@ final class BridgeSimulation {
         if (report != null) {
             report.accept(true);
         }
-        boolean hasSubscribers = isView || random.nextInt(3) > 0;
+        boolean hasSubscribers = isView || (!isConverted && random.nextInt(3) > 0);
         boolean hasPulls = !hasSubscribers || random.nextBoolean();
         CLIENTS.stream()
                 .filter(client -> online.containsKey(client) != hasSubscribers)

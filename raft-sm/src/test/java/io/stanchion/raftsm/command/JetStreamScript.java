@@ -22,6 +22,7 @@ import io.stanchion.proto.jetstream.PutConsumerProto;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.stream.ConvertChannelProto;
 import io.stanchion.proto.stream.DeleteStreamProto;
 import io.stanchion.proto.stream.MoveConsumerProto;
 import io.stanchion.proto.stream.PublishConditions;
@@ -70,6 +71,7 @@ import org.jspecify.annotations.Nullable;
  * js create S s.&gt; retention=workqueue        a stream; js update takes the same, and max-msgs=3, sealed=true
  * js publish orders orders id=a expect=3      one message, to a stream and a subject
  * js delete orders 2 / js purge orders keep=1 / js remove orders
+ * js publish-new orders orders               the same, and creates the exposed channel; js convert orders is one step of its conversion
  * js show orders account=LAB / js streams    any line takes an account
  * js put orders C ack=none max-pending=2      a durable consumer; js drop orders C deletes it
  * js pull orders C 2 user=bob                 a pull that waits for ever
@@ -163,6 +165,8 @@ final class JetStreamScript implements JetStreamSink {
             case "publish" -> apply(command.setPublish(publish(argument, options)));
             case "delete" -> apply(command.setDeleteMessage(Long.parseLong(argument)));
             case "purge" -> apply(command.setPurge(PurgeProto.newBuilder().setKeep(number(options, "keep", 0))));
+            case "publish-new" -> apply(command.setCreateChannel(argument).setPublish(publish(argument, options)));
+            case "convert" -> apply(command.setConvertChannel(ConvertChannelProto.getDefaultInstance()));
             case "remove" -> apply(command.setDelete(DeleteStreamProto.getDefaultInstance()));
             case "move" ->
                 apply(command.setMoveConsumer(
@@ -232,6 +236,7 @@ final class JetStreamScript implements JetStreamSink {
                         .setAckWaitNanos(Script.nanos("30s"))
                         .setMaxDeliver(-1)
                         .setMaxWaiting(512)
+                        .setDeliverGroup(options.getOrDefault("group", ""))
                         .setMaxAckPending(number(options, "max-pending", 0)));
     }
 
@@ -242,6 +247,8 @@ final class JetStreamScript implements JetStreamSink {
                 reply.getExceptionsCount() == 0 ? UnstoredRecords.getDefaultInstance() : reply.getExceptions(0);
         if (reply.hasError() || unstored.hasError()) {
             return text(reply.hasError() ? reply.getError() : unstored.getError());
+        } else if (reply.hasIndexed()) {
+            return "indexed " + reply.getIndexed();
         } else if (command.hasPublish()) {
             return unstored.getDuplicateOf() > 0
                     ? "duplicate of " + unstored.getDuplicateOf()

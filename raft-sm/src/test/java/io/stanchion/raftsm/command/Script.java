@@ -19,6 +19,7 @@ import io.stanchion.raftsm.model.limits.ChannelPattern;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import io.stanchion.raftsm.model.limits.QualifiedPattern;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -40,6 +41,7 @@ import java.util.TreeMap;
  * start 1                                    subscription 1
  * close alice / close alice orders ack.1 / unsubscribe alice orders ack.1
  * missed alice 1 / answered alice 1 / ping c1 / tick
+ * upgrade                                    raises the feature level to the latest
  * takeover / takeover of-term=1              proposed by the leader of term 1; configure has it, too
  * delete orders 1                            channel 1, if it has been idle for too long
  * remove orders force / remove orders client=alice durable=d group=g
@@ -85,6 +87,7 @@ final class Script {
             case "ping" -> new PingSession(ByteString.copyFromUtf8(names.get(0)), Login.ANONYMOUS);
             case "takeover" -> new BeginTerm(number(options, "of-term", 0));
             case "tick" -> new Tick();
+            case "upgrade" -> new RaiseFeatureLevel(FeatureLevel.known(), FeatureLevel.versionOf(FeatureLevel.known()));
             case "assign" -> new AssignLinks(names.get(0), names.get(1), 1, number(options, "replaces", 0));
             case "await-import" -> new AwaitImport();
             case "end-import" -> new EndImport();

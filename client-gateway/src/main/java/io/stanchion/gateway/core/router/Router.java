@@ -65,6 +65,7 @@ public final class Router implements MessageBus {
     private volatile StreamingAccessRules streaming = StreamingAccessRules.NONE;
     private volatile boolean sharesRequests;
     private volatile boolean offersStreamingToLinks = true;
+    private volatile @Nullable Subscriber streamFallback;
 
     public Router() {
         this(
@@ -207,9 +208,41 @@ public final class Router implements MessageBus {
         if (replies.isRemembering() && replies.tryAnswer(message)) {
             return true;
         }
-        return (interests.links().isEmpty() && !sharesRequests)
-                ? deliverInCluster(message, interests)
-                : deliver(message, interests, null, IngressOrigin.LOCAL, LinkServingMode.SERVED);
+        if (!interests.links().isEmpty() || sharesRequests) {
+            return deliver(message, interests, null, IngressOrigin.LOCAL, LinkServingMode.SERVED);
+        }
+        boolean isTaken = offerToFallback(message, interests);
+        return deliverInCluster(message, interests) || isTaken;
+    }
+
+    /**
+     * Sets the service that sees the requests of clients for which this node has no stream; null for none. A subscription to {@code >} cannot do
+     * that, because every inbox would seem to have a subscriber.
+     */
+    public void setStreamFallback(@Nullable Subscriber fallback) {
+        streamFallback = fallback;
+    }
+
+    private boolean offerToFallback(Message message, SubscriberSet interests) {
+        Subscriber fallback = message.reply() == null ? null : streamFallback;
+        return fallback != null
+                && message.sender() != null
+                && !message.isPrivate()
+                && !interests.hasService()
+                && !interests.plain().hasStream()
+                && fallback.deliver(message);
+    }
+
+    /** Whether a subject has a queue group, or a plain subscriber that does not listen to all of a wider pattern. Streams do not count. */
+    public boolean hasSubscriberWithin(Subject subject, Subject wider) {
+        InterestTrie trie = trie();
+        List<SubscriberSet> all = trie.tryMatchByPattern(subject);
+        List<SubscriberSet> wide = trie.tryMatchByPattern(wider);
+        return all == null
+                || wide == null
+                || all.stream()
+                        .anyMatch(found -> found.hasGroups()
+                                || !(found.isEmpty() || found.plain().hasStream() || wide.contains(found)));
     }
 
     /**
@@ -277,7 +310,8 @@ public final class Router implements MessageBus {
         if (reply != null && RoutedReplyPrefix.isIn(reply) && interests.hasClients()) {
             delivery.showSubscribers(replies.forSubscribers(message, reply, origin));
         }
-        return delivery.run(queueGroups);
+        boolean isTaken = services == LinkServingMode.SERVED && offerToFallback(message, interests);
+        return delivery.run(queueGroups) || isTaken;
     }
 
     private boolean needsChannelCheck(Message message) {

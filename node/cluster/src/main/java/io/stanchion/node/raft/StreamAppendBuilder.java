@@ -38,7 +38,9 @@ final class StreamAppendBuilder extends AppendCommandBuilder<StreamPublication> 
 
     /** Returns false if the message needs another command. */
     boolean tryAdd(StreamPublication publication) {
-        boolean fits = publications.size() < MESSAGES_MAX && publication.linkEpoch() == others.getLinkEpoch();
+        boolean fits = publications.size() < MESSAGES_MAX
+                && publication.linkEpoch() == others.getLinkEpoch()
+                && publication.command().getCreateChannel().equals(stream.getCreateChannel());
         if (fits) {
             addWithConditions(publication);
         }

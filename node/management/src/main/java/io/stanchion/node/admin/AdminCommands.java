@@ -10,6 +10,7 @@ import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
+import io.stanchion.proto.admin.ConvertChannelRequest;
 import io.stanchion.proto.admin.DeleteChannelRequest;
 import io.stanchion.proto.admin.DeleteDurableRequest;
 import io.stanchion.proto.admin.DisconnectRequest;
@@ -31,6 +32,8 @@ import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.RemovalReply;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.model.limits.QualifiedPattern;
+import io.stanchion.raftsm.model.version.FeatureLevel;
+import io.stanchion.raftsm.model.view.ChannelStatus;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import io.stanchion.raftsm.model.view.SessionStatus;
 import java.util.List;
@@ -98,6 +101,7 @@ public final class AdminCommands {
             case PUBLISH,
                     CREATE_CHANNEL,
                     LIMIT_CHANNEL,
+                    CONVERT_CHANNEL,
                     DELETE_CHANNEL,
                     PURGE,
                     MOVE_DURABLE,
@@ -137,6 +141,7 @@ public final class AdminCommands {
             case CREATE_CHANNEL -> createChannel(request.getCreateChannel().getChannel());
             case LIMIT_CHANNEL -> limitChannel(request.getLimitChannel());
             case DELETE_CHANNEL -> deleteChannel(request.getDeleteChannel());
+            case CONVERT_CHANNEL -> convertChannel(request.getConvertChannel(), answer);
             case PURGE -> purge(request.getPurge(), answer);
             case MOVE_DURABLE -> moveDurable(request.getMoveDurable());
             case DELETE_DURABLE -> deleteDurable(request.getDeleteDurable());
@@ -246,6 +251,22 @@ public final class AdminCommands {
         refuse(reply, channel, "channel " + channel);
         return "deleted channel " + channel + " with "
                 + count(reply.getRemoval().getMessages(), "message") + forgotten(reply.getRemoval());
+    }
+
+    private String convertChannel(ConvertChannelRequest request, AdminReply.Builder answer)
+            throws AdminException, InterruptedException {
+        String objection = level.rejectionReason(FeatureLevel.NATS_2_15);
+        if (!objection.isEmpty()) {
+            throw new AdminException(Refused.UNAVAILABLE, objection);
+        }
+        ChannelStatus channel = replica.channel(request.getChannel());
+        if (channel == null) {
+            throw NameSuggestions.unknownChannel(replica, request.getChannel());
+        } else if (request.getChannelId() != 0 && request.getChannelId() != channel.id()) {
+            throw gone("channel " + channel.name() + " was deleted");
+        }
+        String account = replica.settings().jetStream().exposure().accountOf(QualifiedName.of(channel.name()));
+        return streams.convert(channel, account, PURGE_NANOS, answer);
     }
 
     /** Stops after some seconds, so that the reply arrives before the caller times out. */

@@ -7,6 +7,7 @@ import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.ChannelInfo;
 import io.stanchion.proto.admin.ConsumerInfo;
+import io.stanchion.proto.admin.ConvertChannelRequest;
 import io.stanchion.proto.admin.DeleteChannelRequest;
 import io.stanchion.proto.admin.DeleteDurableRequest;
 import io.stanchion.proto.admin.MemberInfo;
@@ -38,6 +39,7 @@ public record DryRun(String effect, Optional<AdminRequest> request) {
             case PURGE -> purge(bound.getPurgeBuilder(), queries);
             case LIMIT_CHANNEL -> LimitsDryRun.describe(bound.getLimitChannelBuilder(), queries);
             case DELETE_CHANNEL -> deleteChannel(bound.getDeleteChannelBuilder(), queries);
+            case CONVERT_CHANNEL -> convertChannel(bound.getConvertChannelBuilder(), queries);
             case MOVE_DURABLE -> moveDurable(bound.getMoveDurableBuilder(), queries);
             case DELETE_DURABLE -> deleteDurable(bound.getDeleteDurableBuilder(), queries);
             case PURGE_STREAM -> new StreamDryRun(cluster).describe(bound.getPurgeStreamBuilder());
@@ -80,6 +82,15 @@ public record DryRun(String effect, Optional<AdminRequest> request) {
                         channel.getName(),
                         count(channel.getMessages(), "message"),
                         count(channel.getSubscriptions(), "subscription"));
+    }
+
+    private static String convertChannel(ConvertChannelRequest.Builder convert, DryRunQueries queries)
+            throws IOException {
+        ChannelInfo channel = queries.channel(convert.getChannel());
+        convert.setChannelId(channel.getChannelId());
+        return "This permanently turns channel " + channel.getName() + " with "
+                + count(channel.getMessages(), "message")
+                + " into an ordinary stream. NATS Streaming cannot resume its durables afterwards, and only the permissions of JetStream protect it.";
     }
 
     private static String deleteDurable(DeleteDurableRequest.Builder delete, DryRunQueries queries) throws IOException {

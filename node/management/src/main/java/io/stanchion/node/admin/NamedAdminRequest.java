@@ -32,6 +32,7 @@ public enum NamedAdminRequest {
     LIMIT_CHANNEL(Kind.CHANGE, "limit-channel", "limit_channel", List.of("channel"), List.of()),
     PURGE(Kind.CHANGE, "purge", "purge", List.of("channel"), List.of("unfinished", "last_sequence", "channel_id")),
     DELETE_CHANNEL(Kind.CHANGE, "delete-channel", "delete_channel", List.of("channel"), List.of()),
+    CONVERT_CHANNEL(Kind.CHANGE, "convert-channel", "convert_channel", List.of("channel"), List.of("unfinished")),
     MOVE_DURABLE(Kind.CHANGE, "move-durable", "move_durable", List.of("channel", "name"), List.of()),
     DELETE_DURABLE(Kind.CHANGE, "delete-durable", "delete_durable", List.of("channel", "name"), List.of()),
     PURGE_STREAM(Kind.CHANGE, "purge-stream", "purge_stream", List.of("stream"), List.of("unfinished")),

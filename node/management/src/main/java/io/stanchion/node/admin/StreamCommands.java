@@ -3,7 +3,9 @@ package io.stanchion.node.admin;
 import static io.stanchion.node.admin.HumanFormat.count;
 
 import io.stanchion.proto.AccountLimits;
+import io.stanchion.proto.ExposedNames;
 import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.DeleteConsumerRequest;
 import io.stanchion.proto.admin.DeleteStreamRequest;
@@ -16,11 +18,13 @@ import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
 import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.stream.ConvertChannelProto;
 import io.stanchion.proto.stream.DeleteStreamProto;
 import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.model.version.FeatureLevel;
+import io.stanchion.raftsm.model.view.ChannelStatus;
 import java.util.function.IntPredicate;
 
 /**
@@ -75,6 +79,43 @@ final class StreamCommands {
         answer.setUnfinished(reply.hasResume());
         return "deleted " + count(messages, "message") + " of stream " + stream.qualifiedName()
                 + (reply.hasResume() ? ", and more are to follow" : "");
+    }
+
+    /** @param nanosMax as for {@link #purge} */
+    String convert(ChannelStatus channel, String account, long nanosMax, AdminReply.Builder answer)
+            throws AdminException, InterruptedException {
+        StreamCommand.Builder step = StreamCommand.newBuilder()
+                .setAccount(account)
+                .setName(ExposedNames.streamOf(QualifiedName.of(channel.name()).name()))
+                .setExpectedStreamId(channel.id())
+                .setConvertChannel(ConvertChannelProto.getDefaultInstance());
+        long end = System.nanoTime() + nanosMax;
+        StreamReply reply;
+        do {
+            reply = log.append(CommandProto.newBuilder().setStream(step)).getStream();
+        } while (reply.hasIndexed() && System.nanoTime() - end < 0);
+        String title = "channel " + channel.name();
+        if (reply.hasError()) {
+            throw conversionRefusal(title, reply.getError());
+        }
+        answer.setUnfinished(reply.hasIndexed());
+        return reply.hasIndexed()
+                ? "indexed " + count(reply.getIndexed(), "message") + " of " + title + ", and more are to follow"
+                : "converted " + title + " into stream " + step.getName();
+    }
+
+    private static AdminException conversionRefusal(String title, ApiError error) {
+        String reason = title + ": " + JetStreamError.describe(error);
+        return switch (JetStreamError.of(error)) {
+            case STREAM_NOT_FOUND ->
+                new AdminException(
+                        Refused.INVALID, title + " is a view, or is not exposed; add it to jetstream.expose first");
+            case CHANNEL_IN_USE, DURABLE_NAME_TOO_LONG -> new AdminException(Refused.IN_USE, reason);
+            default ->
+                new AdminException(
+                        Refused.OTHER,
+                        reason + "; raise the storage limits of JetStream, or set max_bytes with \"limit-channel\"");
+        };
     }
 
     String deleteConsumer(DeleteConsumerRequest request) throws AdminException, InterruptedException {

@@ -15,6 +15,7 @@ import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.StreamChange;
 import java.util.ArrayList;
@@ -85,7 +86,7 @@ public final class JetStreamConsumers {
         deliveredUntilNanos = earlierLeaderNanos;
     }
 
-    /** @param isCreated whether the consumer is new, and not only new to this leader. If its name is in use, it results from a reset */
+    /** @param isCreated whether the consumer is new, and not only new to this leader. If its name is in use, it results from a reset or a conversion */
     public void onMember(ConsumerState consumer, JetStreamMemberState state, boolean isCreated) {
         JetStreamConsumer known = find(state.id());
         if (known != null) {
@@ -94,6 +95,10 @@ public final class JetStreamConsumers {
         }
         JetStreamConsumer former =
                 find(of(state.account(), state.stream()).get(state.record().getName()));
+        if (former != null && former.member().isShared()) {
+            replace(former, consumer, state);
+            return;
+        }
         register(consumer.channelId(), state);
         if (!isCreated && deferred.tryAdd(consumer, state)) {
             return;
@@ -108,6 +113,21 @@ public final class JetStreamConsumers {
             added.announceCreation();
         }
         start(added);
+    }
+
+    /** A durable has become an ordinary consumer. The successor comes from the log, so it gets the acks that only this leader knows. */
+    private void replace(JetStreamConsumer former, ConsumerState consumer, JetStreamMemberState state) {
+        SequenceRanges settled = former.member().settled();
+        onMemberLeft(former.member().id(), true);
+        register(consumer.channelId(), state);
+        JetStreamConsumer successor = newConsumer(consumer, state, false);
+        byId.put(state.id(), successor);
+        new ConsumerAdvisories(sink, state).publish(Advisory.Kind.CONSUMER_CREATED);
+        successor.start(logNanos.getAsLong() + PendingMessages.IN_FLIGHT_NANOS); // no delivery was lost
+        if (settled.ranges() > 0) {
+            successor.acknowledge(settled, List.of());
+        }
+        successor.member().markUrgent();
     }
 
     private void register(long channelId, JetStreamMemberState state) {

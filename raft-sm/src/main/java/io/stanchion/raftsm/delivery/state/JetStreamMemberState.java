@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * The replicated state of the member that stands for the JetStream clients of a consumer.
  *
- * @param channel the subject of the messages that have none; empty unless the stream is a channel of NATS Streaming
+ * @param channel the subject of the messages that have none; empty unless the stream is or was a channel of NATS Streaming
  * @param streamVersion the {@link StreamChange#version} of the stream at this moment
  * @param deliverableUntil no earlier leader has delivered a later message
  * @param lastStoredNanos when the stream has stored its last message

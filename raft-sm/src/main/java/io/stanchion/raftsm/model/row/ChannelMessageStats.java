@@ -19,7 +19,7 @@ public final class ChannelMessageStats {
     private final StoredRow row;
     private final long channelId;
     private final ChannelRuns runs;
-    private final StoreTotals totals;
+    private StoreTotals totals;
 
     private long first = 1;
     private long last;
@@ -147,6 +147,17 @@ public final class ChannelMessageStats {
     public void clear() {
         totals.add(-count(), -bytes);
         runs.onTrimmed(last + 1);
+    }
+
+    /** From now on, the messages count among the totals of streams, and the index of a stream knows the gaps. */
+    public void leaveToStream(StoreTotals ofStreams) {
+        totals.add(-count(), -bytes);
+        deleted = SequenceRanges.EMPTY;
+        deletedCount = 0;
+        runs.onDeleted(deleted);
+        totals = ofStreams;
+        totals.add(count(), bytes);
+        row.changed();
     }
 
     /** Adopts the first sequence and the size from a stream, which decides itself what it keeps, and knows the exact sizes. */

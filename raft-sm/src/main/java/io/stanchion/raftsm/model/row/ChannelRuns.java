@@ -72,7 +72,7 @@ public final class ChannelRuns {
     }
 
     /** The run that holds {@code sequence}. The sequence must be stored; a missing run means lost messages, and throws. */
-    Run runContaining(long sequence) {
+    public Run runContaining(long sequence) {
         Run run = isWaiting(sequence) ? summary(waiting.get(waitingAt(sequence))) : stored.runAt(channelId, sequence);
         if (run == null || run.first() > sequence || run.last() < sequence) {
             throw new IllegalStateException(

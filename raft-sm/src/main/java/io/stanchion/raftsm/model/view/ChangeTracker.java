@@ -24,6 +24,7 @@ public final class ChangeTracker {
     private final MachineState state;
     private Set<StoredRow> changed = new LinkedHashSet<>();
     private boolean isAllChanged = true;
+    private long conversions;
 
     /**
      * The objects that have changed, deleted ones included. They are live objects of the model, so the reader copies what it needs.
@@ -61,6 +62,9 @@ public final class ChangeTracker {
 
     /** Returns what has changed since the last call. */
     public Changed drain(long index) {
+        // A converted channel has left NATS Streaming without being deleted, which only a complete list shows.
+        isAllChanged |= conversions != state.bridge().conversions();
+        conversions = state.bridge().conversions();
         Changed result = new Changed(
                 index,
                 state.origin().foundedNanos(),

@@ -136,10 +136,10 @@ final class AdminClient {
         });
     }
 
-    /** A purge of many messages takes several requests. */
+    /** A purge or a conversion of many messages takes several requests. */
     private void complete(AdminConnector connection, AdminRequest.Builder change) throws IOException {
         AdminReply reply = change(connection, change);
-        while (reply.getUnfinished() && change.hasPurgeStream()) {
+        while (reply.getUnfinished() && !change.hasPurge()) {
             reply = change(connection, change);
         }
         while (reply.getUnfinished()) {

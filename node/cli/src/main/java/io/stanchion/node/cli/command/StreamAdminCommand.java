@@ -2,6 +2,7 @@ package io.stanchion.node.cli.command;
 
 import io.stanchion.node.cli.command.AdminCommand.OutputOptions;
 import io.stanchion.proto.admin.AdminRequest;
+import io.stanchion.proto.admin.ConvertChannelRequest;
 import io.stanchion.proto.admin.DeleteConsumerRequest;
 import io.stanchion.proto.admin.DeleteStreamRequest;
 import io.stanchion.proto.admin.LimitStreamRequest;
@@ -149,5 +150,18 @@ abstract class StreamAdminCommand extends BaseCommand {
         DeleteConsumerRequest.Builder delete =
                 DeleteConsumerRequest.newBuilder().setStream(stream).setName(name);
         return adminClient().change(AdminRequest.newBuilder().setDeleteConsumer(delete), confirmation);
+    }
+
+    @Command(
+            name = "convert-channel",
+            description = {
+                "Turns an exposed channel into an ordinary stream.",
+                "Messages, sequences and positions stay. Its durables become consumers of JetStream alone."
+            },
+            mixinStandardHelpOptions = true)
+    int convertChannel(@Parameters(paramLabel = "CHANNEL") String channel, @Mixin ConfirmationOptions confirmation) {
+        ConvertChannelRequest.Builder convert =
+                ConvertChannelRequest.newBuilder().setChannel(channel);
+        return adminClient().change(AdminRequest.newBuilder().setConvertChannel(convert), confirmation);
     }
 }

@@ -134,7 +134,8 @@ final class CopyCommandBuilder implements MessageReader.ReferenceSink {
     }
 
     private void add(long sequence, long timestampNanos, StreamRecordCursor.Fields message) {
-        ByteString original = message.subject();
+        ByteString original =
+                message.subject().isEmpty() ? ByteString.copyFromUtf8(step.defaultSubject()) : message.subject();
         Subject subject = Subject.ofBytes(original.toByteArray());
         int match = 0;
         while (match < transforms.size() - 1 && !transforms.get(match).matches(subject)) {

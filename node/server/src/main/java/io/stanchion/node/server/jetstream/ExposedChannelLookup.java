@@ -2,10 +2,13 @@ package io.stanchion.node.server.jetstream;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.service.JetStreamChannelView;
+import io.stanchion.gateway.stan.ChannelNames;
 import io.stanchion.proto.ChannelExposure;
 import io.stanchion.proto.ExposedNames;
 import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,11 +17,14 @@ final class ExposedChannelLookup implements JetStreamChannelView {
     private final String account;
     private final StreamCatalog catalog;
     private final Supplier<ChannelExposure> exposure;
+    private final IntSupplier featureLevel;
 
-    ExposedChannelLookup(String account, StreamCatalog catalog, Supplier<ChannelExposure> exposure) {
+    ExposedChannelLookup(
+            String account, StreamCatalog catalog, Supplier<ChannelExposure> exposure, IntSupplier featureLevel) {
         this.account = account;
         this.catalog = catalog;
         this.exposure = exposure;
+        this.featureLevel = featureLevel;
     }
 
     /** A stream can outlast the pattern that has exposed its channel. */
@@ -56,5 +62,24 @@ final class ExposedChannelLookup implements JetStreamChannelView {
     public @Nullable String channelOf(String stream) {
         StreamConfig known = catalog.find(account, stream);
         return known == null ? ExposedNames.channelOf(stream) : known.getChannel();
+    }
+
+    @Override
+    public @Nullable Subject patternThatCreates(Subject channel) {
+        ChannelExposure present = exposure.get();
+        if (!present.includesAnyOf(account) || featureLevel.getAsInt() < FeatureLevel.NATS_2_15) {
+            return null;
+        }
+        String name = channel.toString();
+        if (!present.includes(account, name)
+                || !ChannelNames.isValid(name)
+                || !Subject.of(name).equals(channel)) {
+            return null;
+        }
+        return present.patternsOf(account).stream()
+                .map(Subject::of)
+                .filter(pattern -> pattern.matches(channel))
+                .findFirst()
+                .orElse(null);
     }
 }

@@ -101,7 +101,7 @@ public final class JetStreamNode implements AutoCloseable {
 
     /** @param account its name in JetStream, also for the home account of NATS Streaming */
     public JetStreamChannelView exposedIn(String account) {
-        return new ExposedChannelLookup(account, catalog, () -> exposure);
+        return new ExposedChannelLookup(account, catalog, () -> exposure, parts.machine()::featureLevel);
     }
 
     /** Sends an advisory to the subscribers in an account. */
