@@ -9,6 +9,9 @@ import io.stanchion.gateway.core.PublishOrderBarrier;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.SubjectMatch;
+import io.stanchion.gateway.core.trace.MessageTrace;
+import io.stanchion.gateway.core.trace.TraceHeaders;
+import io.stanchion.gateway.core.trace.Tracer;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.wire.ConnectOptions;
 import io.stanchion.gateway.wire.NatsLineEncoder;
@@ -171,17 +174,37 @@ final class ClientProtocolHandler implements NatsSink {
         }
         Subject reply =
                 frame.replyLength() == 0 ? null : Subject.copyOf(frame.line(), frame.replyStart(), frame.replyLength());
-        if (isRefused(match, reply)) {
-            return;
+        Message message = new Message(subject, reply, frame.headerBytes(), frame.content(), null, self);
+        TraceHeaders traced =
+                frame.headerBytes() == 0 ? null : authorizer.account().tracer().read(message);
+        String refusal = check(match, reply, traced == null ? null : traced.destination());
+        if (refusal == null) {
+            writer.acknowledge();
+        } else {
+            writer.writeError(refusal);
         }
-        writer.acknowledge();
-        if (reply != null) {
-            expectAnswer(match, reply);
+        if (traced != null) {
+            publishTraced(message, match, traced, refusal);
+        } else if (refusal == null) {
+            publish(message, match, null);
         }
-        publish(new Message(subject, reply, frame.headerBytes(), frame.content(), null, self), match);
-        if (frame.isLarge() && !match.reachesService()) {
+        if (refusal == null && frame.isLarge() && !match.reachesService()) {
             connection.largeInput().pauseUntilDelivered();
         }
+    }
+
+    private void publishTraced(Message message, SubjectMatch match, TraceHeaders headers, @Nullable String refusal) {
+        Subject destination = headers.destination();
+        if (destination != null) {
+            authorizer.onPlainRequest(destination);
+        }
+        authorizer.account().tracer().run(message, headers, stats.traceEndpoint(), authorizer.permissions(), trace -> {
+            if (refusal == null) {
+                publish(message, match, trace);
+            } else {
+                trace.onRefused(refusal);
+            }
+        });
     }
 
     /** Only a small publish can be postponed. Any other operation runs, and the pause follows it. */
@@ -205,19 +228,24 @@ final class ClientProtocolHandler implements NatsSink {
                 && !readThrottle.tryCharge(frame.contentLength());
     }
 
-    private boolean isRefused(SubjectMatch match, @Nullable Subject reply) {
-        Subject subject = match.subject();
+    /** Logs and returns the error for a publish that is not permitted; null if it is. */
+    private @Nullable String check(SubjectMatch match, @Nullable Subject reply, @Nullable Subject traceDestination) {
         if (reply != null && ReservedSubjects.isReservedReply(reply)) {
-            writeReplyViolation(reply);
-            return true;
+            String quoted = NatsLineEncoder.quoted(reply.toString());
+            login.logViolation("Publish Violation", "Reply " + quoted);
+            return "Permissions Violation for Publish with Reply of " + quoted;
+        } else if (traceDestination != null && Tracer.isForbidden(traceDestination, authorizer.permissions())) {
+            return violation(traceDestination);
         }
-        if (ReservedSubjects.isReserved(subject) || !authorizer.mayPublish(match)) {
-            String quoted = NatsLineEncoder.quoted(subject.toString());
-            login.logViolation("Publish Violation", "Subject " + quoted);
-            writer.writeError("Permissions Violation for Publish to " + quoted);
-            return true;
-        }
-        return false;
+        return ReservedSubjects.isReserved(match.subject()) || !authorizer.mayPublish(match)
+                ? violation(match.subject())
+                : null;
+    }
+
+    private String violation(Subject subject) {
+        String quoted = NatsLineEncoder.quoted(subject.toString());
+        login.logViolation("Publish Violation", "Subject " + quoted);
+        return "Permissions Violation for Publish to " + quoted;
     }
 
     private void expectAnswer(SubjectMatch match, Subject reply) {
@@ -234,17 +262,16 @@ final class ClientProtocolHandler implements NatsSink {
         }
     }
 
-    private void writeReplyViolation(Subject reply) {
-        login.logViolation("Publish Violation", "Reply " + NatsLineEncoder.quoted(reply.toString()));
-        writer.writeError(
-                "Permissions Violation for Publish with Reply of " + NatsLineEncoder.quoted(reply.toString()));
-    }
-
-    private void publish(Message message, SubjectMatch match) {
+    private void publish(Message message, SubjectMatch match, @Nullable MessageTrace trace) {
+        if (message.reply() != null) {
+            expectAnswer(match, message.reply());
+        }
         boolean taken;
         subscriptions.beginPublish(message);
         try {
-            taken = authorizer.router().publish(message, match);
+            taken = trace == null
+                    ? authorizer.router().publish(message, match)
+                    : authorizer.router().publish(message, trace);
         } finally {
             subscriptions.endPublish();
         }

@@ -11,6 +11,8 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
+import io.stanchion.gateway.core.trace.MessageTrace;
+import io.stanchion.gateway.core.trace.TraceAware;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: once a maximum is set, no more than {@code max} deliveries are written. Deliveries that were claimed but not written when
  * the subscription ends are dropped, so that no message follows the PONG after an UNSUB.
  */
-final class ClientSubscription implements Subscriber {
+final class ClientSubscription implements Subscriber, TraceAware {
     private static final long NO_MAX = Long.MAX_VALUE;
 
     private final SubscriptionTable table;
@@ -168,6 +170,17 @@ final class ClientSubscription implements Subscriber {
     }
 
     @Override
+    public boolean deliver(Message message, MessageTrace trace) {
+        boolean isTaken = trace.isOnly() ? wouldTake(message) : deliver(message);
+        trace.onSubscription(
+                table.traceEndpoint(),
+                pattern,
+                queueGroup,
+                isTaken ? "" : "Not delivered because " + obstacle(message));
+        return isTaken;
+    }
+
+    @Override
     public void deliver(MessagePage page) {
         // The messages differ only in their contents.
         if (closed || !isVisible(page.message(0)) || claimed.getAndAdd(page.count()) >= max) {
@@ -181,6 +194,26 @@ final class ClientSubscription implements Subscriber {
         } else if (outbound.tryReserve(budgetBytes)) {
             outbound.enqueue(new QueuedDelivery.OfPage(this, page, budgetBytes));
         }
+    }
+
+    /** Changes nothing. So it does not ask whether a reply is expected, which would count as that reply. */
+    private boolean wouldTake(Message message) {
+        Predicate<Message> present = filter;
+        return !closed
+                && !isReserved
+                && !table.isUnwantedEcho(message)
+                && claimed.get() < max
+                && (present == null || present.test(message))
+                && authorizer.privacy().allows(message, pattern);
+    }
+
+    private String obstacle(Message refused) {
+        if (closed) {
+            return "subscription is closed";
+        } else if (table.isUnwantedEcho(refused)) {
+            return "of no echo";
+        }
+        return claimed.get() >= max ? "auto-unsubscribe exceeded" : "subscription denies this subject";
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.stanchion.gateway.connection;
 
 import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.connection.status.SingleWriterCounter;
+import io.stanchion.gateway.core.trace.TraceEndpoint;
 import io.stanchion.gateway.security.User;
 import java.time.Instant;
 import javax.net.ssl.SSLSession;
@@ -32,6 +33,11 @@ final class ConnectionStats {
 
     void onConnectAccepted(String name, String lang, String version) {
         clientInfo = new ClientInfo(name, lang, version);
+    }
+
+    /** Any thread. */
+    TraceEndpoint traceEndpoint() {
+        return new TraceEndpoint(TraceEndpoint.Kind.CLIENT, connection.id(), clientInfo.name);
     }
 
     void onSecured(SSLSession session) {

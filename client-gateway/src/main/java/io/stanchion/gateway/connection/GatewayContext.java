@@ -97,7 +97,11 @@ public final class GatewayContext {
 
     /** Adds a port for clients. */
     public ClientPortSettings newPort(ConnectionType type, ServerInfo info) {
-        return new ClientPortSettings(type, info, connections.values());
+        ClientPortSettings port = new ClientPortSettings(type, info, connections.values());
+        if (type == ConnectionType.STANDARD) {
+            accounts.tracing().describeWith(port::info);
+        }
+        return port;
     }
 
     /** Changes the limits. If there are too many connections now, the newest are closed. */

@@ -16,6 +16,7 @@ import io.stanchion.gateway.core.flow.ResumableTaskQueue;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.ShrinkingMap;
 import io.stanchion.gateway.core.router.SubscriptionHeapCost;
+import io.stanchion.gateway.core.trace.TraceEndpoint;
 import io.stanchion.gateway.wire.NatsLineEncoder;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +72,11 @@ final class SubscriptionTable implements SubscriptionOwner {
         this.memory = gateway.clientMemory();
         this.authorizer = authorizer;
         this.cleanup = new ResumableTaskQueue(writer.loopContext().beforeLogin().cleanup(), Backpressure.Policy.NEVER);
+    }
+
+    /** Any thread. */
+    TraceEndpoint traceEndpoint() {
+        return stats.traceEndpoint();
     }
 
     void moveTo(AccountTimeShares account) {

@@ -20,6 +20,7 @@ import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.PublishProto;
 import io.stanchion.proto.stream.StreamCommand;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,9 @@ class PendingStreamPublication implements StreamPublication, Runnable {
     private final int overheadBytes;
     private final long arrivedNanos = System.nanoTime();
     private byte[] record;
+
+    /** Gets the error, or an empty text; null unless the message is traced. */
+    private @Nullable Consumer<String> trace;
 
     /** A retained slice of the message, which keeps its memory reserved. */
     private @Nullable ByteBuf largeData;
@@ -104,6 +108,24 @@ class PendingStreamPublication implements StreamPublication, Runnable {
     private static int writeHead(byte tag, int length, byte[] target, int offset) {
         target[offset] = tag;
         return Varints.write(length, target, offset + 1);
+    }
+
+    /** To be called before {@link #submit}. */
+    void reportTo(Consumer<String> awaiting) {
+        trace = awaiting;
+    }
+
+    private void report(String error) {
+        if (trace != null) {
+            trace.accept(error);
+            trace = null;
+        }
+    }
+
+    private void report(ApiError error) {
+        if (trace != null) {
+            report(JetStreamError.describe(error));
+        }
     }
 
     /** Appends the message as soon as it cannot overtake those of an earlier connection. */
@@ -218,6 +240,7 @@ class PendingStreamPublication implements StreamPublication, Runnable {
 
     @Override
     public void onDuplicate(long sequence) {
+        report("msgid is duplicate");
         if (ackTo != null) {
             stream.context().responses().send(ackTo, stream.acks().duplicate(sequence));
         }
@@ -226,6 +249,7 @@ class PendingStreamPublication implements StreamPublication, Runnable {
 
     @Override
     public void onError(ApiError error) {
+        report(error);
         sendError(error);
         end();
     }
@@ -234,6 +258,7 @@ class PendingStreamPublication implements StreamPublication, Runnable {
     public void onRefused(Refusal reason) {
         releaseContent();
         ApiError error = JetStreamError.ofRefusal(reason);
+        report(error);
         if (link == null) {
             sendError(error);
         } else if (ackTo != null) {
@@ -264,6 +289,7 @@ class PendingStreamPublication implements StreamPublication, Runnable {
 
     /** Called once, after the outcome. */
     void end() {
+        report("");
         if (link != null) {
             link.addPendingBytes(-linkBytes());
         }

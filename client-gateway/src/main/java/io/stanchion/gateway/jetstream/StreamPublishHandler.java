@@ -2,10 +2,13 @@ package io.stanchion.gateway.jetstream;
 
 import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.account.RequestInfoHeader;
+import io.stanchion.gateway.core.trace.MessageTrace;
+import io.stanchion.gateway.core.trace.TraceAware;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.jetstream.StreamConfig;
@@ -13,13 +16,15 @@ import io.stanchion.proto.jetstream.SubjectTransform;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.StreamCommand;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the messages on the subjects of one stream to the log; there may be a hundred thousand a second. Runs on the thread of the publisher.
  * Thread-safe.
  */
-final class StreamPublishHandler implements Subscriber {
+final class StreamPublishHandler implements Subscriber, TraceAware {
     /** The message that this thread has last passed to a stream with changed subjects. */
     private static final FastThreadLocal<Message> LATEST = new FastThreadLocal<>();
 
@@ -82,6 +87,11 @@ final class StreamPublishHandler implements Subscriber {
 
     @Override
     public boolean deliver(Message message) {
+        return deliver(message, null);
+    }
+
+    @Override
+    public boolean deliver(Message message, @Nullable MessageTrace trace) {
         Subject subject = message.subject();
         if (SubjectAuthorizer.isInternal(subject)
                 || context.router().streaming().isRequest(subject)) {
@@ -94,18 +104,55 @@ final class StreamPublishHandler implements Subscriber {
         Message rewritten = message.headerBytes() == 0 ? null : tryRewriteHeaders(message);
         if (rewritten != null) {
             try {
-                store(rewritten, fastBatch);
+                take(rewritten, fastBatch, trace);
             } finally {
                 rewritten.content().release();
             }
         } else {
-            store(message, fastBatch);
+            take(message, fastBatch, trace);
         }
         return true;
     }
 
+    /** A stored message must not be traced again when it is delivered. */
+    private void take(Message message, @Nullable Subject fastBatch, @Nullable MessageTrace trace) {
+        if (trace == null) {
+            store(message, fastBatch, null);
+        } else if (trace.isOnly()) {
+            awaitedBy(trace, message).accept(predictError(message));
+        } else {
+            trace.endAt(message, copy -> {
+                store(copy, fastBatch, trace);
+                return true;
+            });
+        }
+    }
+
+    private Consumer<String> awaitedBy(MessageTrace trace, Message message) {
+        return trace.awaitStream(command.getName(), transform(message.subject()));
+    }
+
+    /** Why the stream would refuse a message, as far as its configuration tells; empty if it would not. */
+    private String predictError(Message message) {
+        try {
+            Permissions user = Objects.requireNonNull(message.sender()).permissions();
+            ApiException.refuseIf(
+                    !context.channelAccess().mayPublish(user, command.getName()), JetStreamError.CHANNEL_NOT_PERMITTED);
+            ApiException.refuseIf(config.getSealed(), JetStreamError.STREAM_SEALED);
+            int messageBytesMax = config.getMaxMsgSize();
+            ApiException.refuseIf(
+                    messageBytesMax > 0 && message.content().readableBytes() > messageBytesMax,
+                    JetStreamError.MESSAGE_TOO_LARGE);
+            PublishConditions.Builder conditions = check(message);
+            ApiException.refuseIf(conditions != null && conditions.getWrongStream(), JetStreamError.WRONG_STREAM);
+            return "";
+        } catch (ApiException e) {
+            return JetStreamError.describe(e.error());
+        }
+    }
+
     /** @param fastBatch the reply subject that the client has named, if it is that of a fast batch */
-    private void store(Message message, @Nullable Subject fastBatch) {
+    private void store(Message message, @Nullable Subject fastBatch, @Nullable MessageTrace trace) {
         context.traffic().onPublish(message.content().readableBytes());
         ReplyAddress ackTo = config.getNoAck() ? null : ReplyAddress.of(message);
         try {
@@ -121,9 +168,21 @@ final class StreamPublishHandler implements Subscriber {
             } else if (atomic != null) {
                 context.atomicBatches().onMessage(this, message, atomic, ackTo);
             } else {
-                new PendingStreamPublication(this, message, ackTo, check(message)).submit();
+                PendingStreamPublication publication =
+                        new PendingStreamPublication(this, message, ackTo, check(message));
+                if (trace != null) {
+                    publication.reportTo(awaitedBy(trace, message));
+                }
+                publication.submit();
+                return;
+            }
+            if (trace != null) {
+                awaitedBy(trace, message).accept(""); // the trace does not wait for the outcome of a batch
             }
         } catch (ApiException e) {
+            if (trace != null) {
+                awaitedBy(trace, message).accept(JetStreamError.describe(e.error()));
+            }
             if (ackTo != null) {
                 context.responses().send(ackTo, acks.refused(e.error()));
             }

@@ -6,10 +6,10 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.stanchion.gateway.core.HeaderBlocks;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.account.RequestInfoHeader;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.TimerHeaders;
@@ -58,7 +58,7 @@ final class TimerHeaderValidator {
         }
         return added.isEmpty()
                 ? null
-                : RequestInfoHeader.withHeaders(
+                : HeaderBlocks.replace(
                         message, headers.replace(replaced, added).toString(StandardCharsets.ISO_8859_1));
     }
 

@@ -53,6 +53,9 @@ import org.slf4j.LoggerFactory;
  * <p>Owned by its event loop. Any thread may read its properties, send, bind and close.
  */
 public final class Link {
+    /** The version of the protocol between servers. 2 has accounts, and INFO at any time. 3 adds message tracing. */
+    public static final int PROTOCOL_VERSION = 3;
+
     private static final Logger log = LoggerFactory.getLogger(Link.class);
 
     /** Is charged for the buffers and large messages of routes and super-cluster links, which have all accounts. No account has this name. */
@@ -81,6 +84,7 @@ public final class Link {
     private final AtomicReference<@Nullable CloseReason> closeReason = new AtomicReference<>();
 
     private volatile LinkIdentity identity = LinkIdentity.UNKNOWN;
+    private volatile boolean doesPeerTrace;
     private volatile Supplier<String> streaming = () -> "";
     private volatile boolean wasEstablished;
     private @Nullable LinkDialect dialect;
@@ -257,9 +261,15 @@ public final class Link {
         return streaming.get();
     }
 
-    /** Takes {@code headers}, {@code max_payload} and the kind of receipts from an INFO or CONNECT. Unsupported headers are cut off. */
+    /** Takes {@code headers}, {@code max_payload}, the protocol version and the kind of receipts from an INFO or CONNECT. Unsupported headers are cut off. */
     public void acceptPeerLimits(LinkJson infoOrConnect) {
         output.acceptPeerLimits(infoOrConnect, gateway.limits().payloadMaxBytes());
+        doesPeerTrace = infoOrConnect.flag("headers")
+                && Math.max(infoOrConnect.number("proto"), infoOrConnect.number("protocol")) >= PROTOCOL_VERSION;
+    }
+
+    boolean doesPeerTrace() {
+        return doesPeerTrace;
     }
 
     /** From now on, {@code LS-} on this route names the spoke cluster in both directions ({@code lnocu}). */

@@ -3,6 +3,7 @@ package io.stanchion.gateway.link;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.ImporterResubscribeLimit;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionOwner;
@@ -17,6 +18,10 @@ import io.stanchion.gateway.core.router.LinkPeer;
 import io.stanchion.gateway.core.router.RouterLink;
 import io.stanchion.gateway.core.router.SendWindows;
 import io.stanchion.gateway.core.router.SubjectMatch;
+import io.stanchion.gateway.core.trace.MessageTrace;
+import io.stanchion.gateway.core.trace.TraceEndpoint;
+import io.stanchion.gateway.core.trace.TraceHeaders;
+import io.stanchion.gateway.core.trace.Tracer;
 import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.MessageFrame;
@@ -101,6 +106,12 @@ public final class LinkAccountBinding {
         public void send(Message message, List<Subject> queueGroups, String spokeCluster) {
             beforeSend.accept(message);
             link.output().send(windows.windowOf(message), onWire(spokeCluster), nameOnWire, message, queueGroups);
+        }
+
+        @Override
+        public void send(Message message, List<Subject> queueGroups, String spokeCluster, MessageTrace trace) {
+            trace.forward(
+                    traceEndpoint(), link.doesPeerTrace(), message, copy -> send(copy, queueGroups, spokeCluster));
         }
 
         @Override
@@ -259,7 +270,30 @@ public final class LinkAccountBinding {
         SubjectMatch match = match(subject);
         Subject cluster = frame.spokeCluster();
         Message message = new Message(match.subject(), reply, frame.headerBytes(), frame.content(), null, sender);
-        accountLink.deliver(message, match, frame.queues(), cluster == null ? "" : nameOf(cluster));
+        String clusterName = cluster == null ? "" : nameOf(cluster);
+        Tracer tracer = accountLink.account().tracer();
+        TraceHeaders traced = tracer.read(message);
+        if (traced == null) {
+            accountLink.deliver(message, match, frame.queues(), clusterName);
+        } else {
+            // A server without tracing has not checked whether its client may publish to the destination.
+            Permissions publisher = link.doesPeerTrace() ? sender.permissions() : Permissions.NONE;
+            tracer.run(
+                    message,
+                    traced,
+                    traceEndpoint(),
+                    publisher,
+                    trace -> accountLink.deliver(message, frame.queues(), clusterName, trace));
+        }
+    }
+
+    private TraceEndpoint traceEndpoint() {
+        TraceEndpoint.Kind kind = switch (accountLink.kind()) {
+            case LEAF, HUB -> TraceEndpoint.Kind.LEAF;
+            case SUPER_CLUSTER -> TraceEndpoint.Kind.GATEWAY;
+            default -> TraceEndpoint.Kind.ROUTE;
+        };
+        return new TraceEndpoint(kind, link.id(), link.identity().serverName());
     }
 
     private String nameOf(Subject cluster) {

@@ -109,6 +109,7 @@ public final class LinkContext {
                 .put("server_name", info.serverName())
                 .put("version", info.version())
                 .put("go", "java")
+                .put("proto", Link.PROTOCOL_VERSION)
                 .put(LinkReceipts.INFO_FLAG, true)
                 .put("headers", true)
                 .put("max_payload", limits().payloadMaxBytes());

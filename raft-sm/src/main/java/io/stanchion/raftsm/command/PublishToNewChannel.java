@@ -32,6 +32,11 @@ record PublishToNewChannel(CommandProto proto, Command publish) implements Comma
         return CommandResult.of(stored.reply(), out);
     }
 
+    @Override
+    public boolean mayChange() {
+        return publish.mayChange();
+    }
+
     /** Returns null if the stream exists now. */
     private @Nullable CommandResult open(EntryMetadata context, MachineState state, EffectCollector out) {
         StreamCommand command = proto.getStream();

@@ -24,6 +24,7 @@ final class StreamPublisher {
     /** One in this many messages is large enough for a blob file of the database. */
     private static final int LARGE_EVERY = 8;
 
+    private static final int TRACED_EVERY = 16;
     private static final int LARGE_BYTES = 1500;
     private static final int SMALL_BYTES = 100;
 
@@ -96,6 +97,9 @@ final class StreamPublisher {
                 Action.STREAM_PUBLISH,
                 event -> event.on(channel, "writer-" + writer).message(writer, number));
         try {
+            if (number % TRACED_EVERY == 0) {
+                trace(headers);
+            }
             PublishAck ack = jetStream.publish(subject, headers, payload);
             request.append(
                     Phase.OK,
@@ -105,5 +109,12 @@ final class StreamPublisher {
             request.fail(e);
             return 0;
         }
+    }
+
+    /** Also sends a message that is only traced. It has no stamp, so the checkers report it if a stream stores it. */
+    private void trace(Headers headers) {
+        headers.put("Nats-Trace-Dest", "traces");
+        Headers only = new Headers(headers).put("Nats-Trace-Only", "true");
+        var unused = jetStream.publishAsync(Streams.subjectOf(channel, writer), only, new byte[0]);
     }
 }

@@ -1,14 +1,22 @@
 package io.stanchion.gateway.core.account;
 
 import io.stanchion.gateway.core.ImporterResubscribeLimit;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.HopKind;
+import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.LinkPeer;
+import io.stanchion.gateway.core.router.LinkServingMode;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.core.trace.TraceEndpoint;
+import io.stanchion.gateway.core.trace.TraceHeaders;
+import io.stanchion.gateway.core.trace.Tracer;
+import io.stanchion.gateway.core.trace.TracingServer;
 import io.stanchion.proto.Login;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,6 +43,8 @@ public final class Account {
 
     private final String name;
     private final Router router;
+    private final TracingServer tracing;
+    private final Tracer tracer;
     private final ClientMemoryQuota evictableMemory;
     private final AtomicInteger clients = new AtomicInteger();
     private final Set<AccountLink> links = ConcurrentHashMap.newKeySet();
@@ -51,10 +61,12 @@ public final class Account {
     private volatile @Nullable String defaultJetStreamDomain;
 
     /** @param onPeerBytes called with the change in the memory that the subscriptions of other nodes use on this node */
-    Account(String name, LongConsumer onPeerBytes, ClientMemoryQuota evictableMemory) {
+    Account(String name, LongConsumer onPeerBytes, ClientMemoryQuota evictableMemory, TracingServer tracing) {
         this.name = name;
         this.evictableMemory = evictableMemory;
         this.router = new Router(onPeerBytes, newCharge(), System::nanoTime);
+        this.tracing = tracing;
+        this.tracer = new Tracer(name, tracing, router::publishTraceEvent, this::newCharge);
     }
 
     public String name() {
@@ -63,6 +75,28 @@ public final class Account {
 
     public Router router() {
         return router;
+    }
+
+    public Tracer tracer() {
+        return tracer;
+    }
+
+    /** Delivers a message of another node if it is traced. Otherwise returns false, and the caller passes it to the router. */
+    public boolean tryTraceFromPeer(String nodeId, Message message, List<Subject> queueGroups, IngressOrigin origin) {
+        TraceHeaders headers = message.sender() == null ? null : tracer.read(message);
+        if (headers == null) {
+            return false;
+        }
+        // A node that has checked the destination has also numbered the hop. A node of an older version has done
+        // neither.
+        Permissions publisher = tracing.doPeersTrace() && !headers.hop().isEmpty() ? Permissions.ALL : Permissions.NONE;
+        tracer.run(
+                message,
+                headers,
+                TraceEndpoint.ofNode(nodeId),
+                publisher,
+                trace -> router.receive(message, queueGroups, origin, LinkServingMode.OFF, trace));
+        return true;
     }
 
     /** For each {@link io.stanchion.gateway.core.memory.MemoryBoundedMap}. All accounts share it. */
@@ -191,6 +225,7 @@ public final class Account {
     boolean change(AccountLimitsAndImports changed, Accounts accounts) {
         AccountLimitsAndImports before = rules;
         rules = changed;
+        tracer.setSampling(changed.traceSampling());
         if (changed.limits().connectionsMax() < Integer.MAX_VALUE) {
             limited = true;
         }
@@ -219,7 +254,7 @@ public final class Account {
         if (hasChanged) {
             streams = wantedStreams.stream()
                     .map(each -> new ImportedStream(
-                            each, accounts.named(each.exporter()).router()))
+                            each, name, accounts.named(each.exporter()).router()))
                     .toList();
             links.forEach(AccountLink::subscribeToImports);
         }

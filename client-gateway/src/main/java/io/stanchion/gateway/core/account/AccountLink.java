@@ -11,6 +11,7 @@ import io.stanchion.gateway.core.router.LinkPeer;
 import io.stanchion.gateway.core.router.LinkServingMode;
 import io.stanchion.gateway.core.router.RouterLink;
 import io.stanchion.gateway.core.router.SubjectMatch;
+import io.stanchion.gateway.core.trace.MessageTrace;
 import io.stanchion.proto.Login;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -80,6 +81,11 @@ public final class AccountLink implements AutoCloseable {
      */
     public void deliver(Message message, @Nullable SubjectMatch match, List<Subject> queueGroups, String spokeCluster) {
         link.deliver(message, match, queueGroups, spokeCluster);
+    }
+
+    /** The same for a traced message. */
+    public void deliver(Message message, List<Subject> queueGroups, String spokeCluster, MessageTrace trace) {
+        link.deliver(message, queueGroups, spokeCluster, trace);
     }
 
     /** Calls the listener for all present interest before this method returns, and then for every change. May be called once. */

@@ -3,6 +3,7 @@ package io.stanchion.gateway.core.account;
 import io.stanchion.gateway.core.ListenerRegistration;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
+import io.stanchion.gateway.core.trace.TracingServer;
 import io.stanchion.memory.MemoryPlan;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,6 +35,7 @@ public final class Accounts {
     private final AtomicLong peerInterestBytes = new AtomicLong();
     private final ClientMemoryQuota evictableMemory;
     private final MemoryPlan memoryPlan;
+    private final TracingServer tracing = new TracingServer();
     private final Account global;
     private final Account system;
 
@@ -53,6 +55,10 @@ public final class Accounts {
     /** The memory of the node, which all accounts share. */
     public MemoryPlan memoryPlan() {
         return memoryPlan;
+    }
+
+    public TracingServer tracing() {
+        return tracing;
     }
 
     /** The default account, for users without an explicit account. */
@@ -78,7 +84,7 @@ public final class Accounts {
             if (known != null) {
                 return known;
             }
-            Account added = new Account(name, peerInterestBytes::addAndGet, evictableMemory);
+            Account added = new Account(name, peerInterestBytes::addAndGet, evictableMemory, tracing);
             terms.values().forEach(added.router()::onNewTerm);
             listeners.forEach(listener -> listener.accept(added));
             byName.put(name, added);

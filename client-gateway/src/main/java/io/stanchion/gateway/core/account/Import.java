@@ -8,8 +8,13 @@ import io.stanchion.gateway.core.SubjectMapping;
  * @param exporter name of the exporting account
  * @param mapping from the exporter's subject to the importer's subject
  * @param responses ignored for a stream
+ * @param allowsTrace whether a trace follows the message. The account that receives the message decides that
  */
-public record Import(Kind kind, String exporter, SubjectMapping mapping, Responses responses) {
+public record Import(Kind kind, String exporter, SubjectMapping mapping, Responses responses, boolean allowsTrace) {
+    public Import(Kind kind, String exporter, SubjectMapping mapping, Responses responses) {
+        this(kind, exporter, mapping, responses, false);
+    }
+
     /** What is imported. */
     public enum Kind {
         /** Messages that are published in the exporting account. */

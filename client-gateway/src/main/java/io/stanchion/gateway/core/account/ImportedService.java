@@ -14,6 +14,8 @@ import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.core.trace.MessageTrace;
+import io.stanchion.gateway.core.trace.TraceAware;
 import io.stanchion.proto.Login;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -23,7 +25,11 @@ import org.jspecify.annotations.Nullable;
  * Forwards requests that this node's clients publish in one account to a service of another account. Each node does that for its own
  * clients. Thread-safe.
  */
-final class ImportedService implements Subscriber, AutoCloseable {
+final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
+    /** Each server sends one event, when its streams have answered. */
+    private static final Import.Responses TRACE_EVENTS = new Import.Responses(false, 30_000, false);
+
+    private final String exporterName;
     private final String importerName;
     private final Router importer;
     private final Router exporter;
@@ -31,6 +37,9 @@ final class ImportedService implements Subscriber, AutoCloseable {
     private final Import.Responses rules;
     private final ImportReplyRouter replies;
     private final SubscriptionHandle requests;
+
+    /** Brings back the events of other servers; null unless the export allows tracing. */
+    private final @Nullable ImportReplyRouter traceEvents;
 
     /**
      * The requester as the exporting account sees it: a name without permissions. Its permissions refer to the subjects and channels of its
@@ -98,6 +107,10 @@ final class ImportedService implements Subscriber, AutoCloseable {
         this.there = definition.mapping().reversed();
         this.rules = definition.responses();
         this.replies = new ImportReplyRouter(exporter, importer, rules, newCharge, nanoTime);
+        this.exporterName = definition.exporter();
+        this.traceEvents = definition.allowsTrace()
+                ? new ImportReplyRouter(exporter, importer, TRACE_EVENTS, newCharge, nanoTime)
+                : null;
         this.requests = importer.subscribe(definition.mapping().target(), null, SubscriptionScope.IMPORT, this);
     }
 
@@ -109,6 +122,15 @@ final class ImportedService implements Subscriber, AutoCloseable {
      */
     @Override
     public boolean deliver(Message request) {
+        return forward(request, null);
+    }
+
+    @Override
+    public boolean deliver(Message request, MessageTrace trace) {
+        return forward(request, trace);
+    }
+
+    private boolean forward(Message request, @Nullable MessageTrace trace) {
         PublishingClient sender = request.sender();
         if (sender == null || importer.streaming().isRequest(request.subject())) {
             return false;
@@ -130,14 +152,25 @@ final class ImportedService implements Subscriber, AutoCloseable {
         Message passedOn = passedOn(request, crossing, requester);
         boolean isTaken;
         try {
-            isTaken = exporter.publish(passedOn);
+            isTaken = trace == null ? exporter.publish(passedOn) : publishTraced(request, passedOn, trace);
         } finally {
             passedOn.content().release();
         }
-        if (!isTaken && crossing != null) {
+        if (crossing != null && (!isTaken || (trace != null && trace.isOnly()))) {
             replies.close(crossing);
         }
         return isTaken;
+    }
+
+    /** The publisher has no right to its destination in the other account, so the destination crosses like a reply subject. */
+    private boolean publishTraced(Message request, Message passedOn, MessageTrace trace) {
+        trace.onServiceImport(exporterName, request.subject(), passedOn.subject());
+        Subject destination = trace.destination();
+        if (traceEvents == null || destination == null) {
+            return trace.endAt(passedOn, exporter::publish);
+        }
+        MessageTrace inside = trace.inAccount(exporterName, traceEvents.open(destination, request.sender()));
+        return inside.continueAt(passedOn, copy -> exporter.publish(copy, inside));
     }
 
     private Message passedOn(Message request, @Nullable Subject crossing, Requester requester) {
@@ -148,11 +181,17 @@ final class ImportedService implements Subscriber, AutoCloseable {
 
     void removeExpiredReplyPaths() {
         replies.removeExpired();
+        if (traceEvents != null) {
+            traceEvents.removeExpired();
+        }
     }
 
     @Override
     public void close() {
         requests.close();
         replies.close();
+        if (traceEvents != null) {
+            traceEvents.close();
+        }
     }
 }

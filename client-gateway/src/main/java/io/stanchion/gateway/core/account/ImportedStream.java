@@ -12,6 +12,8 @@ import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.ExportFanOutLimiter;
 import io.stanchion.gateway.core.memory.ShrinkingMap;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.core.trace.MessageTrace;
+import io.stanchion.gateway.core.trace.TraceAware;
 import io.stanchion.proto.Login;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -26,6 +28,7 @@ final class ImportedStream {
     private static final int GROUPS_MAX = 2048;
 
     private final Import definition;
+    private final String importerName;
     private final SubjectMapping back;
     private final Router exporter;
 
@@ -37,7 +40,8 @@ final class ImportedStream {
 
     private record Mapped(Subject exported, Subject local) {}
 
-    ImportedStream(Import definition, Router exporter) {
+    ImportedStream(Import definition, String importerName, Router exporter) {
+        this.importerName = importerName;
         this.definition = definition;
         this.back = definition.mapping().reversed();
         this.exporter = exporter;
@@ -122,6 +126,12 @@ final class ImportedStream {
         return message.withSubjects(localSubject(message.subject()), message.reply());
     }
 
+    /** Records that a traced message enters this account. The result ends on this node, because the destination is in the exporter. */
+    MessageTrace follow(MessageTrace trace, Message imported) {
+        trace.onStreamExport(importerName, imported.subject());
+        return definition.allowsTrace() ? trace.inAccount(importerName, null) : trace.unreported();
+    }
+
     private Subject localSubject(Subject exported) {
         Mapped known = last;
         if (known == null || !known.exported.equals(exported)) {
@@ -131,7 +141,7 @@ final class ImportedStream {
         return known.local;
     }
 
-    private final class Importing implements Subscriber {
+    private final class Importing implements Subscriber, TraceAware {
         private final Subscriber subscriber;
         private final @Nullable SubscriptionOwner receiver;
 
@@ -147,6 +157,17 @@ final class ImportedStream {
             }
             ExportFanOutLimiter.onExported(message, receiver, 1);
             return exports(message) && Backpressure.tryExport(() -> subscriber.deliver(imported(message)));
+        }
+
+        @Override
+        public boolean deliver(Message message, MessageTrace trace) {
+            if (isDisconnected() || !exports(message)) {
+                return false;
+            }
+            ExportFanOutLimiter.onExported(message, receiver, 1);
+            Message imported = imported(message);
+            MessageTrace inside = follow(trace, imported);
+            return Backpressure.tryExport(() -> inside.deliver(subscriber, imported));
         }
 
         @Override

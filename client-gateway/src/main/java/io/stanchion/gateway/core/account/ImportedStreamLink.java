@@ -10,6 +10,7 @@ import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.core.router.LinkPeer;
 import io.stanchion.gateway.core.router.LoopMarker;
 import io.stanchion.gateway.core.router.RouterLink;
+import io.stanchion.gateway.core.trace.MessageTrace;
 import io.stanchion.proto.Login;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +74,14 @@ final class ImportedStreamLink implements LinkPeer {
     public void send(Message message, List<Subject> queueGroups, String spokeCluster) {
         ExportFanOutLimiter.onExported(message, peer.receiver(), Math.max(1, queueGroups.size()));
         Backpressure.export(() -> peer.send(stream.imported(message), queueGroups, ""));
+    }
+
+    @Override
+    public void send(Message message, List<Subject> queueGroups, String spokeCluster, MessageTrace trace) {
+        ExportFanOutLimiter.onExported(message, peer.receiver(), Math.max(1, queueGroups.size()));
+        Message imported = stream.imported(message);
+        MessageTrace inside = stream.follow(trace, imported);
+        Backpressure.export(() -> peer.send(imported, queueGroups, "", inside));
     }
 
     @Override

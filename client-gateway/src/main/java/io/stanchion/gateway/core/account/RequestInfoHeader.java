@@ -1,10 +1,9 @@
 package io.stanchion.gateway.core.account;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.memory.ChunkedBuffer;
+import io.stanchion.gateway.core.trace.HeaderBlocks;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +41,7 @@ public final class RequestInfoHeader {
                 : client.substring(0, client.length() - 1) + (client.equals("{}") ? "" : ",") + REPLY_FIELD
                         + NEEDS_ESCAPING.matcher(reply.toString()).replaceAll("_") + "\"}";
         String value = new String(info.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
-        return withHeaders(request, otherLines(request) + INFO + value + LINE_END + LINE_END);
+        return HeaderBlocks.replace(request, otherLines(request) + INFO + value + LINE_END + LINE_END);
     }
 
     /**
@@ -96,7 +95,7 @@ public final class RequestInfoHeader {
     /** The message as its client has sent it. */
     public static Message remove(Message request) {
         String lines = otherLines(request);
-        return withHeaders(request, lines.equals(VERSION + LINE_END) ? "" : lines + LINE_END);
+        return HeaderBlocks.replace(request, lines.equals(VERSION + LINE_END) ? "" : lines + LINE_END);
     }
 
     /** The header block without this header, and without the empty line at its end. */
@@ -109,25 +108,5 @@ public final class RequestInfoHeader {
                 .filter(line -> !line.isEmpty() && !line.regionMatches(true, 0, INFO, 0, INFO.length() - 1))
                 .forEach(line -> headers.append(line).append(LINE_END));
         return headers.toString();
-    }
-
-    /** A copy with another header block, which has one character for each byte. The caller must release its content. */
-    public static Message withHeaders(Message request, String block) {
-        byte[] headers = block.getBytes(StandardCharsets.ISO_8859_1);
-        return new Message(
-                request.subject(), request.reply(), headers.length, content(headers, request), null, request.sender());
-    }
-
-    private static ByteBuf content(byte[] headers, Message request) {
-        ByteBuf old = request.content();
-        int payloadStart = old.readerIndex() + request.headerBytes();
-        int payloadBytes = old.readableBytes() - request.headerBytes();
-        if (ChunkedBuffer.isChunked(old)) {
-            return ChunkedBuffer.join(headers, old.slice(payloadStart, payloadBytes));
-        }
-        byte[] content = new byte[headers.length + payloadBytes];
-        System.arraycopy(headers, 0, content, 0, headers.length);
-        old.getBytes(payloadStart, content, headers.length, payloadBytes);
-        return Unpooled.wrappedBuffer(content);
     }
 }

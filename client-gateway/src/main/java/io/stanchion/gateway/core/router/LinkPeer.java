@@ -3,6 +3,7 @@ package io.stanchion.gateway.core.router;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionOwner;
+import io.stanchion.gateway.core.trace.MessageTrace;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,14 @@ public interface LinkPeer {
      * @param spokeCluster the cluster of the leaf node that has sent the message; empty if there is none
      */
     void send(Message message, List<Subject> queueGroups, String spokeCluster);
+
+    /** The same for a traced message. By default, the trace ends here. */
+    default void send(Message message, List<Subject> queueGroups, String spokeCluster, MessageTrace trace) {
+        trace.endAt(message, copy -> {
+            send(copy, queueGroups, spokeCluster);
+            return true;
+        });
+    }
 
     /** False while the backlog of the link is so large that publishers should apply back-pressure. */
     boolean isWritable();

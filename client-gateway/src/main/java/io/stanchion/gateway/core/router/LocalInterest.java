@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.gateway.core.trace.MessageTrace;
 import io.stanchion.proto.Login;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -77,8 +78,15 @@ final class LocalInterest implements SubscriptionHandle {
      * subject of a second request as the reply inbox of a first one, and the reply would then do what the client itself may not.
      */
     boolean deliver(Message message) {
-        return (scope == SubscriptionScope.CLUSTER || (message.sender() != null && !message.isPrivate()))
-                && subscriber().deliver(message);
+        return isReachedBy(message) && subscriber().deliver(message);
+    }
+
+    boolean trace(Message message, MessageTrace trace) {
+        return isReachedBy(message) && trace.deliver(subscriber(), message);
+    }
+
+    private boolean isReachedBy(Message message) {
+        return scope == SubscriptionScope.CLUSTER || (message.sender() != null && !message.isPrivate());
     }
 
     /** A page comes from the leader or from another node, so a service of this node does not receive it. */

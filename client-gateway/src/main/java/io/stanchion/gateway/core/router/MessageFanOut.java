@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.gateway.core.trace.MessageTrace;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -32,6 +33,7 @@ final class MessageFanOut {
     private boolean reachesLinks = true;
     private long interestNanos = Router.ALL_INTEREST;
     private boolean isTaken;
+    private @Nullable MessageTrace trace;
 
     /** The next hops that must serve queue groups, as a linked list. */
     private @Nullable Assignment assigned;
@@ -103,6 +105,11 @@ final class MessageFanOut {
     /** Skips the plain subscribers that were not {@link LocalInterest#isKnownAt known} to the sender. */
     void excludeNewerThan(long nanos) {
         interestNanos = nanos;
+    }
+
+    /** @param changed null for an ordinary message */
+    void traceWith(@Nullable MessageTrace changed) {
+        trace = changed;
     }
 
     /** Gives the subscribers of this node another form of the message than the next hops. */
@@ -225,7 +232,7 @@ final class MessageFanOut {
         SubscriptionScope scope = local.scope();
         return (scope == SubscriptionScope.CLUSTER || (reachesServices && ForwardingTable.allows(origin.hop(), scope)))
                 && (reachesStreaming || scope != SubscriptionScope.SERVICE)
-                && local.deliver(forSubscribers);
+                && (trace == null ? local.deliver(forSubscribers) : local.trace(forSubscribers, trace));
     }
 
     private boolean isReachable(LinkInterest interest) {
@@ -279,15 +286,22 @@ final class MessageFanOut {
         }
         for (Assignment each = assigned; each != null; each = each.earlier) {
             if (!each.groups.isEmpty()) {
-                each.next.forward(message, each.take(), origin);
-                isTaken = true;
+                forwardTo(each.next, each.take());
             }
         }
     }
 
     private void forwardTo(NextHop next) {
         Assignment assignment = assignmentOf(next);
-        next.forward(message, assignment == null ? List.of() : assignment.take(), origin);
+        forwardTo(next, assignment == null ? List.of() : assignment.take());
+    }
+
+    private void forwardTo(NextHop next, List<Subject> groups) {
+        if (trace == null) {
+            next.forward(message, groups, origin);
+        } else {
+            next.forward(message, groups, origin, trace);
+        }
         isTaken = true;
     }
 

@@ -3,6 +3,7 @@ package io.stanchion.gateway.core.router;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.trace.MessageTrace;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,9 @@ public interface NextHop {
      * Must not block; the message is borrowed, see {@link Message}.
      */
     void forward(Message message, List<Subject> queueGroups, IngressOrigin origin);
+
+    /** The same for a traced message, see {@link MessageTrace#forward}. */
+    void forward(Message message, List<Subject> queueGroups, IngressOrigin origin, MessageTrace trace);
 
     /** Sends messages to the matching plain subscribers of the other side. */
     void forward(MessagePage page);

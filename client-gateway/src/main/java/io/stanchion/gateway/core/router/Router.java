@@ -14,6 +14,7 @@ import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.flow.FanOutQueue;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
+import io.stanchion.gateway.core.trace.MessageTrace;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
@@ -123,6 +124,22 @@ public final class Router implements MessageBus {
         return publishNow(message);
     }
 
+    /** Publishes the event of a trace. Having no sender, it reaches no service and no import. Only a stream gets it, from a client without permissions. */
+    public void publishTraceEvent(Message event) {
+        publishOrQueue(event);
+        SubscriberSet interests = tryMatch(event.subject());
+        if (interests != null && interests.plain().hasStream()) {
+            Message stored = new Message(event.subject(), null, 0, event.content(), null, PublishingClient.remote(""));
+            interests
+                    .plain()
+                    .anyMatch(
+                            0,
+                            interests.plain().size(),
+                            stored,
+                            (local, message) -> local.scope() == SubscriptionScope.STREAM && local.deliver(message));
+        }
+    }
+
     /** Delivers to the plain subscribers of this node only. Returns false if there is none. */
     public boolean publishOnNode(Message message) {
         MessageFanOut delivery = new MessageFanOut(message, IngressOrigin.LOCAL, match(message.subject()));
@@ -204,14 +221,22 @@ public final class Router implements MessageBus {
         return publish(message, match.interests());
     }
 
+    /** Publishes a traced message of a client. */
+    public boolean publish(Message message, MessageTrace trace) {
+        if (!trace.isOnly() && replies.isRemembering() && trace.endAt(message, replies::tryAnswer)) {
+            return true;
+        }
+        return deliver(message, match(message.subject()), null, IngressOrigin.LOCAL, LinkServingMode.SERVED, trace);
+    }
+
     private boolean publish(Message message, SubscriberSet interests) {
         if (replies.isRemembering() && replies.tryAnswer(message)) {
             return true;
         }
         if (!interests.links().isEmpty() || sharesRequests) {
-            return deliver(message, interests, null, IngressOrigin.LOCAL, LinkServingMode.SERVED);
+            return deliver(message, interests, null, IngressOrigin.LOCAL, LinkServingMode.SERVED, null);
         }
-        boolean isTaken = offerToFallback(message, interests);
+        boolean isTaken = offerToFallback(message, interests, null);
         return deliverInCluster(message, interests) || isTaken;
     }
 
@@ -223,14 +248,14 @@ public final class Router implements MessageBus {
         streamFallback = fallback;
     }
 
-    private boolean offerToFallback(Message message, SubscriberSet interests) {
+    private boolean offerToFallback(Message message, SubscriberSet interests, @Nullable MessageTrace trace) {
         Subscriber fallback = message.reply() == null ? null : streamFallback;
         return fallback != null
                 && message.sender() != null
                 && !message.isPrivate()
                 && !interests.hasService()
                 && !interests.plain().hasStream()
-                && fallback.deliver(message);
+                && (trace == null ? fallback.deliver(message) : trace.deliver(fallback, message));
     }
 
     /** Whether a subject has a queue group, or a plain subscriber that does not listen to all of a wider pattern. Streams do not count. */
@@ -276,12 +301,30 @@ public final class Router implements MessageBus {
             IngressOrigin origin,
             LinkServingMode services) {
         if (!RoutedReplyPrefix.isIn(message.subject())) {
-            deliver(message, interests, queueGroups, origin, services);
+            deliver(message, interests, queueGroups, origin, services, null);
             return;
         }
         Message reply = replies.receive(message, origin);
         if (reply != null && !RoutedReplyPrefix.isReserved(reply.subject())) {
-            deliver(reply, trie().match(reply.subject()), null, origin.republished(), LinkServingMode.OFF);
+            deliver(reply, trie().match(reply.subject()), null, origin.republished(), LinkServingMode.OFF, null);
+        }
+    }
+
+    /** The same for a traced message. The trace of a routed reply ends here. */
+    public void receive(
+            Message message,
+            List<Subject> queueGroups,
+            IngressOrigin origin,
+            LinkServingMode services,
+            MessageTrace trace) {
+        SubscriberSet interests = match(message.subject());
+        if (RoutedReplyPrefix.isIn(message.subject())) {
+            trace.endAt(message, copy -> {
+                receive(copy, interests, queueGroups, origin, services);
+                return true;
+            });
+        } else {
+            deliver(message, interests, queueGroups, origin, services, trace);
         }
     }
 
@@ -291,8 +334,10 @@ public final class Router implements MessageBus {
             SubscriberSet interests,
             @Nullable List<Subject> queueGroups,
             IngressOrigin origin,
-            LinkServingMode services) {
+            LinkServingMode services,
+            @Nullable MessageTrace trace) {
         MessageFanOut delivery = new MessageFanOut(message, origin, interests);
+        delivery.traceWith(trace);
         if (services == LinkServingMode.SERVED) {
             delivery.includeServices();
         }
@@ -310,7 +355,7 @@ public final class Router implements MessageBus {
         if (reply != null && RoutedReplyPrefix.isIn(reply) && interests.hasClients()) {
             delivery.showSubscribers(replies.forSubscribers(message, reply, origin));
         }
-        boolean isTaken = services == LinkServingMode.SERVED && offerToFallback(message, interests);
+        boolean isTaken = services == LinkServingMode.SERVED && offerToFallback(message, interests, trace);
         return delivery.run(queueGroups) || isTaken;
     }
 

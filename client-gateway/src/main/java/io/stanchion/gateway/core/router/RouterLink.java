@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ShrinkingMap;
+import io.stanchion.gateway.core.trace.MessageTrace;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
 import java.nio.file.Path;
@@ -146,6 +147,13 @@ public final class RouterLink implements AutoCloseable {
         }
     }
 
+    /** The same for a traced message. */
+    public void deliver(Message message, List<Subject> queueGroups, String spokeCluster, MessageTrace trace) {
+        if (!isClosed) {
+            router.receive(message, queueGroups, origin.withSpokeCluster(spokeCluster), serviceMode, trace);
+        }
+    }
+
     /**
      * Calls the listener for all present interest before this method returns, and then for every change.
      *
@@ -261,8 +269,16 @@ public final class RouterLink implements AutoCloseable {
 
         @Override
         public void forward(Message message, List<Subject> queueGroups, IngressOrigin from) {
-            Message sent = kind() == HopKind.SUPER_CLUSTER ? router.replies().forOtherCluster(message) : message;
-            peer.send(sent, queueGroups, from.spokeCluster());
+            peer.send(asSent(message), queueGroups, from.spokeCluster());
+        }
+
+        @Override
+        public void forward(Message message, List<Subject> queueGroups, IngressOrigin from, MessageTrace trace) {
+            peer.send(asSent(message), queueGroups, from.spokeCluster(), trace);
+        }
+
+        private Message asSent(Message message) {
+            return kind() == HopKind.SUPER_CLUSTER ? router.replies().forOtherCluster(message) : message;
         }
 
         /** The protocol of links has no pages. */

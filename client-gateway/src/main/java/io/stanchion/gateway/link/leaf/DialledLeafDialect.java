@@ -123,6 +123,7 @@ final class DialledLeafDialect implements LinkDialect {
                 .put("name", context.serverName())
                 .put("cluster", context.clusterName())
                 .put("headers", true)
+                .put("protocol", Link.PROTOCOL_VERSION)
                 .put("remote_account", remote.account())
                 .putIfSet(
                         "deny_pub",

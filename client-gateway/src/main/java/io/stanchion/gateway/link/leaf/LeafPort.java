@@ -128,7 +128,6 @@ final class LeafPort {
     LinkJson newInfo(long linkId, List<String> urls) {
         TlsSettings tls = config().tls();
         return context.newInfo()
-                .put("proto", 1)
                 .put("client_id", linkId)
                 .put("auth_required", true)
                 .putIfSet("tls_required", tls.isOn())

@@ -14,8 +14,6 @@ import java.util.Set;
  * @param port the bound port for routes
  */
 record RouteHandshake(LinkContext context, LoadedRouteConfig settings, int port, boolean isLameDuck) {
-    /** Interest has accounts, and INFO may come at any time. 3 would promise message tracing. */
-    private static final int PROTOCOL_VERSION = 2;
 
     RouteHandshake with(LoadedRouteConfig changed) {
         return new RouteHandshake(context, changed, port, isLameDuck);
@@ -46,7 +44,6 @@ record RouteHandshake(LinkContext context, LoadedRouteConfig settings, int port,
                 ? ClientAddresses.NONE
                 : context.server().addresses();
         return withAddress(context.newInfo())
-                .put("proto", PROTOCOL_VERSION)
                 .put("cluster", context.clusterName())
                 .put(RouteInfo.CLUSTER_IDENTITY, context.clusterIdentity())
                 .put("lnoc", true)

@@ -37,7 +37,11 @@ final class ImportValidator {
             TrustedOperators trustedOperators, AccountJwtCache accounts, Instant now, AccountJwt importer) {
         ImportValidator check = new ImportValidator(trustedOperators, accounts, now, importer);
         importer.importsExports().imports().forEach(check::add);
-        return new JwtAuthenticator.Imports(List.copyOf(check.found), List.copyOf(check.refusals), check.until);
+        return new JwtAuthenticator.Imports(
+                List.copyOf(check.found),
+                List.copyOf(check.refusals),
+                check.until,
+                importer.importsExports().tracing());
     }
 
     private void add(ImportClaim importClaim) {
@@ -78,7 +82,8 @@ final class ImportValidator {
                 importClaim.kind(),
                 importClaim.exporter(),
                 mapping,
-                new Import.Responses(export.isSingle(), export.responseMillis(), importClaim.sharesClientInfo()));
+                new Import.Responses(export.isSingle(), export.responseMillis(), importClaim.sharesClientInfo()),
+                importClaim.kind() == Import.Kind.STREAM ? importClaim.allowsTrace() : export.allowsTrace());
     }
 
     /** An export of exactly this subject takes precedence over all others. */

@@ -3,6 +3,8 @@ package io.stanchion.gateway.security.jwt;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.account.Import.Kind;
+import io.stanchion.gateway.core.trace.TraceSampling;
+import io.stanchion.gateway.core.trace.Tracer;
 import io.stanchion.gateway.security.JwtException;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,8 +12,11 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The exports and imports in the JWT of an account, as the account has written them. */
-record ImportsExports(List<Export> exports, List<ImportClaim> imports) {
+/** The exports, the imports and the trace destination in the JWT of an account, as the account has written them. */
+record ImportsExports(
+        List<Export> exports,
+        List<ImportClaim> imports,
+        @Nullable TraceSampling tracing) {
     private static final long ANSWER_MILLIS = TimeUnit.MINUTES.toMillis(2);
 
     /**
@@ -30,7 +35,8 @@ record ImportsExports(List<Export> exports, List<ImportClaim> imports) {
             Map<String, Long> revocations,
             int accountToken,
             boolean isSingle,
-            long responseMillis) {
+            long responseMillis,
+            boolean allowsTrace) {
         private static Export read(ClaimFields fields) throws JwtException {
             long nanos = fields.number("response_threshold", 0);
             String answers = fields.text("response_type");
@@ -41,7 +47,8 @@ record ImportsExports(List<Export> exports, List<ImportClaim> imports) {
                     fields.object("revocations").numbers(),
                     (int) Math.max(0, Math.min(fields.number("account_token_position", 0), Integer.MAX_VALUE)),
                     answers.isEmpty() || answers.equalsIgnoreCase("singleton"),
-                    nanos <= 0 ? ANSWER_MILLIS : Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanos)));
+                    nanos <= 0 ? ANSWER_MILLIS : Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanos)),
+                    fields.flag("allow_trace"));
         }
     }
 
@@ -53,7 +60,12 @@ record ImportsExports(List<Export> exports, List<ImportClaim> imports) {
      * @param activation a JWT of the exporter; empty for none
      */
     record ImportClaim(
-            Kind kind, String exporter, @Nullable SubjectMapping mapping, boolean sharesClientInfo, String activation) {
+            Kind kind,
+            String exporter,
+            @Nullable SubjectMapping mapping,
+            boolean sharesClientInfo,
+            String activation,
+            boolean allowsTrace) {
         /**
          * The legacy field {@code to} depends on the import type: a local subject prefix for a stream, and the exporter's subject for a
          * service.
@@ -74,7 +86,13 @@ record ImportsExports(List<Export> exports, List<ImportClaim> imports) {
                 SubjectMapping back = map(subject, to);
                 mapping = back == null ? null : back.reversed();
             }
-            return new ImportClaim(kind, fields.text("account"), mapping, fields.flag("share"), fields.text("token"));
+            return new ImportClaim(
+                    kind,
+                    fields.text("account"),
+                    mapping,
+                    fields.flag("share"),
+                    fields.text("token"),
+                    fields.flag("allow_trace"));
         }
 
         private static @Nullable SubjectMapping map(String from, String to) {
@@ -103,6 +121,16 @@ record ImportsExports(List<Export> exports, List<ImportClaim> imports) {
         for (ClaimFields each : account.objects("imports")) {
             imports.add(ImportClaim.read(each));
         }
-        return new ImportsExports(List.copyOf(exports), List.copyOf(imports));
+        return new ImportsExports(List.copyOf(exports), List.copyOf(imports), readTracing(account.object("trace")));
+    }
+
+    /** As in nats-server, an invalid destination is ignored, and an invalid percentage means all. */
+    private static @Nullable TraceSampling readTracing(ClaimFields fields) throws JwtException {
+        Subject destination = Subject.of(fields.text("dest"));
+        long percent = fields.number("sampling", 0);
+        return Tracer.isDestination(destination)
+                ? new TraceSampling(
+                        destination, percent > 0 && percent < TraceSampling.ALL ? (int) percent : TraceSampling.ALL)
+                : null;
     }
 }

@@ -2,6 +2,7 @@ package io.stanchion.gateway.security.jwt;
 
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.account.Import;
+import io.stanchion.gateway.core.trace.TraceSampling;
 import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.JwtException.Failure;
 import io.stanchion.gateway.security.JwtPrincipal;
@@ -46,9 +47,19 @@ public final class JwtAuthenticator implements JwtVerifier {
      *
      * @param refusals the rejected imports with their reasons, for the log
      * @param until when the imports must be validated again; {@link Instant#MAX} if only an account update can change them
+     * @param tracing the trace destination of the account, which is applied with its imports; null for none
      */
-    public record Imports(List<Import> allowed, List<String> refusals, Instant until) {
-        private static final Imports NONE = new Imports(List.of(), List.of(), Instant.MAX);
+    public record Imports(
+            List<Import> allowed,
+            List<String> refusals,
+            Instant until,
+            @Nullable TraceSampling tracing) {
+        private static final Imports NONE = new Imports(List.of(), List.of(), Instant.MAX, null);
+
+        /** Whether the router of the account needs any of this. */
+        public boolean hasRules() {
+            return !allowed.isEmpty() || tracing != null;
+        }
     }
 
     public JwtAuthenticator(TrustedOperators trustedOperators, AccountJwtCache accounts, InstantSource clock) {

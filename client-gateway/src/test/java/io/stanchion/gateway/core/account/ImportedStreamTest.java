@@ -35,7 +35,7 @@ class ImportedStreamTest {
                 new Import(Kind.STREAM, "NEWS", SubjectMapping.of("news.*", "from.news.*"), Responses.DEFAULT);
         List<String> received = new ArrayList<>();
 
-        SubscriptionHandle interest = new ImportedStream(definition, news)
+        SubscriptionHandle interest = new ImportedStream(definition, "SHOP", news)
                 .subscribe(
                         Subject.of("from.>"),
                         null,
@@ -53,7 +53,7 @@ class ImportedStreamTest {
         Router news = new Accounts().named("NEWS").router();
         Import definition = new Import(Kind.STREAM, "NEWS", SubjectMapping.of(">", "from.>"), Responses.DEFAULT);
         List<Message> received = new ArrayList<>();
-        assertThat(new ImportedStream(definition, news).subscribe(Subject.of("from.>"), null, received::add))
+        assertThat(new ImportedStream(definition, "SHOP", news).subscribe(Subject.of("from.>"), null, received::add))
                 .isNotNull();
         Login ann = new Login("ann", false);
         Subject inbox = Subject.of("_INBOX.ann");
@@ -101,7 +101,7 @@ class ImportedStreamTest {
     void shouldStopServingAClientWhoseSubscriptionsHoldUpTheExporter() {
         Router news = new Accounts().named("NEWS").router();
         Import definition = new Import(Kind.STREAM, "NEWS", SubjectMapping.of("a", "a"), Responses.DEFAULT);
-        ImportedStream stream = new ImportedStream(definition, news);
+        ImportedStream stream = new ImportedStream(definition, "SHOP", news);
         Client client = new Client();
         for (int i = 0; i < 1_000; i++) {
             assertThat(stream.subscribe(Subject.of("a"), null, client)).isNotNull();

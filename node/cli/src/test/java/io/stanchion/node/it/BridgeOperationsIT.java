@@ -4,6 +4,8 @@ import static io.stanchion.node.it.JetStreamClient.eventually;
 import static io.stanchion.node.it.RawSubscription.sequences;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nats.client.Connection;
+import io.nats.client.Nats;
 import io.stanchion.node.cli.command.CommandTree;
 import io.stanchion.node.sql.SqlDialect;
 import io.stanchion.node.sql.TestDatabase;
@@ -12,6 +14,7 @@ import io.stanchion.proto.stan.StartPosition;
 import io.stanchion.proto.stan.SubscriptionRequest;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.Timeouts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -176,5 +179,65 @@ class BridgeOperationsIT {
         }
         eventually(() -> js.api("STREAM.INFO.later").fails(404, 10059));
         old.subscribe("later", BridgeOperationsIT::fromStart).awaitNew("one", "two");
+    }
+
+    @Test
+    void shouldCreateAChannelForAPublishUnlessItsSubjectHasAResponder() throws Exception {
+        Connection plain = Nats.connect("nats://127.0.0.1:" + follower.clientPort());
+        try {
+            plain.subscribe("open.>");
+            plain.createDispatcher(request -> plain.publish(request.getReplyTo(), new byte[0]))
+                    .subscribe("open.service.*");
+            eventually(() -> js.publish("open.new", "first").succeeds());
+            assertThat(plain.request("open.service.a", new byte[0], Timeouts.TIMEOUT)
+                            .getData())
+                    .isEmpty();
+            assertThat(plain.jetStream().publish("open.watched", new byte[0]).getStream())
+                    .isEqualTo("open:watched");
+        } finally {
+            plain.close();
+        }
+        js.api("STREAM.INFO.open:service:a").fails(404, 10059);
+        assertThat(old.subscribe("open.new", BridgeOperationsIT::fromStart)
+                        .take()
+                        .getData()
+                        .toStringUtf8())
+                .isEqualTo("first");
+    }
+
+    @Test
+    void shouldConvertAChannelIntoAStreamThatCanBeCopied() throws IOException {
+        old.publish("open.done", "one", "two", "three", "four");
+        RawSubscription worker =
+                old.subscribe("open.done", options -> fromStart(options).setDurableName("d"));
+        worker.take(4);
+        worker.ack(1);
+        assertThat(Shell.run(follower, "convert-channel", "--yes", "LAB/open.done")
+                        .err())
+                .contains("stop them first");
+        worker.close();
+        assertThat(Shell.run(follower, "convert-channel", "--dry-run", "LAB/open.done")
+                        .out())
+                .contains("permanently");
+        assertThat(Shell.run(follower, "convert-channel", "--yes", "LAB/open.done")
+                        .out())
+                .contains("into stream open:done");
+
+        js.api("STREAM.MSG.DELETE.open:done", "'seq':3").succeeds();
+        old.publish("open.done", "five");
+        JetStreamInbox rest = pull("open:done.old:d");
+        rest.next().isDelivery(2, 2);
+        rest.next().isDelivery(4, 2);
+        rest.receives(5);
+        js.api("STREAM.CREATE.COPY", "'name':'COPY','mirror':{'name':'open:done'}")
+                .succeeds();
+        js.api(
+                        "CONSUMER.CREATE.COPY.c",
+                        "'stream_name':'COPY','config':{'durable_name':'c','ack_policy':'explicit','filter_subject':'open.done'}")
+                .succeeds();
+        pull("COPY.c").receives(1, 2, 4, 5);
+        assertThat(sequences(old.subscribe("open.done", BridgeOperationsIT::fromStart)
+                        .take(4)))
+                .containsExactly(1L, 2L, 4L, 5L);
     }
 }

@@ -10,6 +10,7 @@ import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
+import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.jetstream.LeaderFrame;
@@ -219,8 +220,8 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
             inboxes.add(routed.getAccount(), () -> onRouted(from, routed));
             return;
         }
-        RoutedBatchReader batch =
-                new RoutedBatchReader(routed, queueGroupsOf(routed), mesh.routerOf(routed.getAccount()));
+        RoutedBatchReader batch = new RoutedBatchReader(
+                routed, queueGroupsOf(routed), mesh.accountOf(routed.getAccount()), from.nodeId());
         inboxes.addSteps(routed.getAccount(), () -> mayDeliver(from) && batch.deliverNext());
     }
 
@@ -306,8 +307,11 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
                 routed.getByClient() ? PublishingClient.remote(routed.getUser(), routed.getRestricted()) : null,
                 recipientOf(routed));
         IngressOrigin origin = routed.hasOrigin() ? OriginCodec.relayed(routed.getOrigin()) : IngressOrigin.MESH;
-        mesh.routerOf(routed.getAccount())
-                .deliverFromPeer(message, queueGroupsOf(routed), origin, routed.getInterestNanos());
+        Account account = mesh.accountOf(routed.getAccount());
+        List<Subject> queueGroups = queueGroupsOf(routed);
+        if (!account.tryTraceFromPeer(caller == null ? "" : caller.nodeId(), message, queueGroups, origin)) {
+            account.router().deliverFromPeer(message, queueGroups, origin, routed.getInterestNanos());
+        }
     }
 
     @Override

@@ -227,7 +227,11 @@ public final class PeerMesh implements AutoCloseable {
 
     /** @param account empty for the global one */
     Router routerOf(String account) {
-        return (account.isEmpty() ? accounts.global() : accounts.named(account)).router();
+        return accountOf(account).router();
+    }
+
+    Account accountOf(String name) {
+        return name.isEmpty() ? accounts.global() : accounts.named(name);
     }
 
     /** Why a peer's stream is refused, in a sentence; empty if it is accepted. */

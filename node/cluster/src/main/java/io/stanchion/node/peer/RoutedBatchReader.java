@@ -7,6 +7,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.peer.RoutedMessage;
@@ -20,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class RoutedBatchReader {
     private final RoutedMessage routed;
     private final List<Subject> queueGroups;
+    private final Account account;
     private final Router router;
+    private final String nodeId;
     private final PublishingClient sender;
 
     /** For each message: its subject, its reply subject and the length of its headers. */
@@ -31,10 +34,12 @@ final class RoutedBatchReader {
     private int contentStart;
     private int index;
 
-    RoutedBatchReader(RoutedMessage routed, List<Subject> queueGroups, Router router) {
+    RoutedBatchReader(RoutedMessage routed, List<Subject> queueGroups, Account account, String nodeId) {
         this.routed = routed;
         this.queueGroups = queueGroups;
-        this.router = router;
+        this.account = account;
+        this.router = account.router();
+        this.nodeId = nodeId;
         this.sender = PublishingClient.remote(routed.getUser(), routed.getRestricted());
         this.descriptors = routed.getBatch().toByteArray();
     }
@@ -59,8 +64,10 @@ final class RoutedBatchReader {
         boolean beginsPage = reply == null && headerBytes == 0 && queueGroups.isEmpty() && repeatsDescriptor(1);
         if (!beginsPage || !router.tryDeliverFromPeer(subject, () -> takePage(subject))) {
             ByteBuf content = Unpooled.wrappedBuffer(take(1, routed.getLengths(index)));
-            router.deliverFromPeer(
-                    new Message(subject, reply, headerBytes, content, null, sender), queueGroups, IngressOrigin.MESH);
+            Message message = new Message(subject, reply, headerBytes, content, null, sender);
+            if (!account.tryTraceFromPeer(nodeId, message, queueGroups, IngressOrigin.MESH)) {
+                router.deliverFromPeer(message, queueGroups, IngressOrigin.MESH);
+            }
         }
     }
 

@@ -10,6 +10,7 @@ import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.Router;
@@ -24,7 +25,8 @@ import org.junit.jupiter.api.Test;
 class MeshQueueTest {
     private long nanos;
     private final MeshQueue queue = new MeshQueue(1 << 20, () -> nanos);
-    private final Router router = new Accounts().global().router();
+    private final Account account = new Accounts().global();
+    private final Router router = account.router();
     private final PageRecorder client = new PageRecorder();
 
     private static final class PageRecorder implements Subscriber {
@@ -98,7 +100,7 @@ class MeshQueueTest {
     }
 
     private void deliver(RoutedMessage batch) {
-        RoutedBatchReader reader = new RoutedBatchReader(batch, List.of(), router);
+        RoutedBatchReader reader = new RoutedBatchReader(batch, List.of(), account, "a");
         while (reader.deliverNext()) {}
     }
 

@@ -102,7 +102,7 @@ public final class AccountImports {
     private void apply(JwtAuthenticator source, String key) {
         JwtAuthenticator.Imports changed = source.importsOf(key);
         JwtAuthenticator.Imports before = present.get(key);
-        if (changed.allowed().isEmpty() && changed.refusals().isEmpty()) {
+        if (!changed.hasRules() && changed.refusals().isEmpty()) {
             present.remove(key);
         } else {
             present.put(key, changed);
@@ -110,9 +110,12 @@ public final class AccountImports {
         if (before == null || !before.refusals().equals(changed.refusals())) {
             changed.refusals().forEach(reason -> log.warn("the account {} cannot import {}", key, reason));
         }
-        boolean hadSome = before != null && !before.allowed().isEmpty();
-        if (hadSome || !changed.allowed().isEmpty()) {
-            gateway.accept(key, new AccountLimitsAndImports(AccountLimitsAndImports.Limits.NONE, changed.allowed()));
+        boolean hadSome = before != null && before.hasRules();
+        if (hadSome || changed.hasRules()) {
+            gateway.accept(
+                    key,
+                    new AccountLimitsAndImports(
+                            AccountLimitsAndImports.Limits.NONE, changed.allowed(), changed.tracing()));
         }
     }
 }

@@ -111,6 +111,7 @@ public final class StanchionNode implements AutoCloseable {
         this.links = new ClusterPeers(config, accounts, storage.data().incarnation());
 
         this.replica = LocalReplica.build(config, storage, links, reports, closeStack);
+        accounts.tracing().checkPeersWith(() -> replica.machine().featureLevel() >= FeatureLevel.NATS_2_15);
         this.member = new MembershipServices(config, storage, links, replica, reports, events, timers, closeStack);
         this.lines = new StartupBanner(
                 config, () -> replica.machine().view().totals().channels());

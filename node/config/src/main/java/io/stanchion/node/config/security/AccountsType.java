@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports.Limits;
+import io.stanchion.gateway.core.trace.TraceSampling;
 import io.stanchion.gateway.security.User;
 import io.stanchion.node.config.security.ConfiguredAccounts.ConfiguredAccount;
 import io.stanchion.node.config.syntax.ConfigMap.Entry;
@@ -38,8 +39,9 @@ public final class AccountsType extends NestedType<ConfiguredAccounts> {
             Limits limits,
             List<Export> exports,
             @Nullable ConfigValue imports,
-            @Nullable JetStreamAccountLimits jetStream) {
-        static final Draft EMPTY = new Draft(List.of(), Limits.NONE, List.of(), null, null);
+            @Nullable JetStreamAccountLimits jetStream,
+            @Nullable TraceSampling tracing) {
+        static final Draft EMPTY = new Draft(List.of(), Limits.NONE, List.of(), null, null, null);
     }
 
     public AccountsType() {
@@ -100,9 +102,9 @@ public final class AccountsType extends NestedType<ConfiguredAccounts> {
                 "mappings maps",
                 "subjects are not mapped here; remove it, and let clients use the mapped subject");
         JetStreamAccountLimits jetStream = JetStreamLimitsReader.read(entry.key(), block.take("jetstream"), faults);
-        refuseEach(block, "msg_trace trace_dest", "messages are not traced here; remove it");
+        TraceSampling tracing = TraceSamplingReader.read(block.take("msg_trace trace_dest"), faults);
         block.finish();
-        return new Draft(List.copyOf(users), limits, exports, imports, jetStream);
+        return new Draft(List.copyOf(users), limits, exports, imports, jetStream, tracing);
     }
 
     private static void refuseEach(BlockReader block, String names, String reason) {
@@ -161,7 +163,7 @@ public final class AccountsType extends NestedType<ConfiguredAccounts> {
                 name,
                 draft.users,
                 draft.exports,
-                new AccountLimitsAndImports(draft.limits, imports.of(name)),
+                new AccountLimitsAndImports(draft.limits, imports.of(name), draft.tracing),
                 draft.jetStream)));
         return new ConfiguredAccounts(List.copyOf(accounts));
     }

@@ -2,6 +2,7 @@ package io.stanchion.node.config.security;
 
 import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports.Limits;
+import io.stanchion.gateway.core.trace.TraceSampling;
 import io.stanchion.gateway.security.User;
 import io.stanchion.node.config.type.ValueTypes;
 import io.stanchion.proto.command.JetStreamAccountLimits;
@@ -34,6 +35,10 @@ public record ConfiguredAccounts(List<ConfiguredAccount> accounts) {
             if (!rules.imports().isEmpty()) {
                 parts.add("imports: "
                         + rules.imports().stream().map(ImportsReader::show).toList());
+            }
+            TraceSampling tracing = rules.traceSampling();
+            if (tracing != null) {
+                parts.add("msg_trace: " + TraceSamplingReader.show(tracing));
             }
             String limits = show(rules.limits());
             if (!limits.isEmpty()) {

@@ -13,7 +13,13 @@ import java.util.List;
  * @param accountToken the 1-based position of the subject token that must be the importer's name; 0 for none
  * @param responses the reply limits of a service
  */
-record Export(Import.Kind kind, Subject subject, List<String> accounts, int accountToken, Import.Responses responses) {
+record Export(
+        Import.Kind kind,
+        Subject subject,
+        List<String> accounts,
+        int accountToken,
+        Import.Responses responses,
+        boolean allowsTrace) {
     /** Whether an account may import this subject, or pattern. */
     boolean admits(String importer, Import.Kind wanted, Subject imported) {
         if (kind != wanted || !subject.covers(imported)) {
@@ -36,6 +42,9 @@ record Export(Import.Kind kind, Subject subject, List<String> accounts, int acco
         }
         if (accountToken > 0) {
             parts.add("account_token_position: " + accountToken);
+        }
+        if (allowsTrace) {
+            parts.add("allow_trace: true");
         }
         if (!responses.isSingle()) {
             parts.add("response_type: stream");

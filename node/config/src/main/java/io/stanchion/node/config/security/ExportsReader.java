@@ -56,7 +56,10 @@ final class ExportsReader {
         if (block.take("latency") != null) {
             block.fault("latency: is not measured here; remove it");
         }
-        block.take("allow_trace"); // messages are not traced, so there is nothing to allow
+        boolean allowsTrace = block.takeFlag("allow_trace");
+        if (allowsTrace && stream != null) {
+            block.fault("allow_trace: the importer of a stream decides that; move it to the import");
+        }
         block.finish();
         if ((stream == null) == (service == null)) {
             block.fault("an export is a stream or a service: {stream: \"news.>\"}");
@@ -72,7 +75,8 @@ final class ExportsReader {
                 subject,
                 accounts,
                 token == null ? 0 : token.intValue(),
-                responses);
+                responses,
+                allowsTrace);
     }
 
     private List<String> names(@Nullable ConfigValue value) {

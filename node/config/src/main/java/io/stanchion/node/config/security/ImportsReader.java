@@ -62,7 +62,10 @@ final class ImportsReader {
         String prefix = block.takeText("prefix");
         String to = block.takeText("to");
         boolean isShared = block.takeFlag("share");
-        block.take("allow_trace"); // messages are not traced, so there is nothing to allow
+        boolean allowsTrace = block.takeFlag("allow_trace");
+        if (allowsTrace && service != null) {
+            block.fault("allow_trace: the exporter of a service decides that; move it to the export");
+        }
         block.finish();
         if ((stream == null) == (service == null)) {
             block.fault("an import is a stream or a service: {stream: {account: NEWS, subject: \"news.>\"}}");
@@ -82,7 +85,11 @@ final class ImportsReader {
             return null;
         }
         String local = to != null ? to : prefix == null ? subject : prefix.replaceFirst("\\.$", "") + "." + subject;
-        return resolve(importer, stream == null ? Kind.SERVICE : Kind.STREAM, account, subject, local, isShared, block);
+        Import resolved = resolve(
+                importer, stream == null ? Kind.SERVICE : Kind.STREAM, account, subject, local, isShared, block);
+        return resolved != null && allowsTrace
+                ? new Import(resolved.kind(), account, resolved.mapping(), resolved.responses(), true)
+                : resolved;
     }
 
     private @Nullable Import resolve(
@@ -109,7 +116,7 @@ final class ImportsReader {
         try {
             Responses responses = new Responses(
                     export.responses().isSingle(), export.responses().millisMax(), isShared);
-            return new Import(kind, account, SubjectMapping.of(subject, local), responses);
+            return new Import(kind, account, SubjectMapping.of(subject, local), responses, export.allowsTrace());
         } catch (IllegalArgumentException e) {
             block.fault("to: " + e.getMessage());
             return null;
@@ -171,6 +178,7 @@ final class ImportsReader {
         return (isStream ? "{ stream: { account: " : "{ service: { account: ") + ValueTypes.TEXT.show(value.exporter())
                 + ", subject: " + ValueTypes.TEXT.show(value.mapping().source().toString()) + " }, to: "
                 + ValueTypes.TEXT.show(value.mapping().targetText())
+                + (isStream && value.allowsTrace() ? ", allow_trace: true" : "")
                 + (value.responses().sharesClientInfo() ? ", share: true }" : " }");
     }
 }

@@ -1,0 +1,136 @@
+package io.stanchion.gateway.core.trace;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.util.concurrent.FastThreadLocal;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Subject;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the {@link TraceHeaders} in a header block of any size. It allocates nothing for other headers. Each thread has its own. */
+final class TraceHeaderScanner {
+    private static final FastThreadLocal<TraceHeaderScanner> OWN = new FastThreadLocal<>() {
+        @Override
+        protected TraceHeaderScanner initialValue() {
+            return new TraceHeaderScanner();
+        }
+    };
+
+    private static final String PARENT = "traceparent:";
+
+    /** Version, trace ID, parent ID, and flags whose lowest bit is set. */
+    private static final Pattern SAMPLED = Pattern.compile("([^-]*-){3}\\p{XDigit}[13579bdfBDF]");
+
+    private static final Set<String> TRUE = Set.of("1", "true", "on");
+    private static final int WINDOW_BYTES = 4 << 10;
+    private static final int LOWER_CASE_BIT = 0x20;
+
+    /** Each trace header is decoded, so a message must not have millions. With more, it is not delivered. */
+    private static final int LINES_MAX = 64;
+
+    private final byte[] window = new byte[WINDOW_BYTES];
+
+    /** The beginning of the present line, without the blanks that follow a colon. It has room for more than a valid destination. */
+    private final byte[] line = new byte[2 * Tracer.DESTINATION_BYTES_MAX];
+
+    private @Nullable Subject destination;
+    private String hop = "";
+    private boolean isOnly;
+    private boolean isSampled;
+    private boolean isDisabled;
+    private boolean readsParent;
+    private int lines;
+
+    /** Returns null if the headers ask for nothing. */
+    static @Nullable TraceHeaders scan(Message message, boolean readsParent) {
+        TraceHeaderScanner scanner = OWN.get();
+        scanner.reset(readsParent);
+        scanner.read(message.content(), message.headerBytes());
+        return scanner.result();
+    }
+
+    private void reset(boolean withParent) {
+        destination = null;
+        hop = "";
+        isOnly = false;
+        isSampled = false;
+        isDisabled = false;
+        readsParent = withParent;
+        lines = 0;
+    }
+
+    private void read(ByteBuf content, int headerBytes) {
+        int length = 0;
+        for (int start = 0; start < headerBytes && lines <= LINES_MAX; start += WINDOW_BYTES) {
+            int count = Math.min(WINDOW_BYTES, headerBytes - start);
+            content.getBytes(content.readerIndex() + start, window, 0, count);
+            for (int i = 0; i < count; i++) {
+                byte b = window[i];
+                if (b == '\r' || b == '\n') {
+                    onLine(length);
+                    length = 0;
+                } else if (length < line.length
+                        && !((b == ' ' || b == '\t') && length > 0 && line[length - 1] == ':')) {
+                    line[length++] = b;
+                }
+            }
+        }
+        onLine(length);
+    }
+
+    private void onLine(int length) {
+        if (length <= PARENT.length()) {
+            return;
+        }
+        if (startsWith(TraceHeaders.PREFIX, 0)) {
+            onTraceHeader(decode(length));
+        } else if (readsParent && startsWith(PARENT, LOWER_CASE_BIT)) {
+            isSampled |=
+                    SAMPLED.matcher(decode(length).substring(PARENT.length())).matches();
+        }
+    }
+
+    private boolean startsWith(String name, int ignoredBit) {
+        for (int i = 0; i < name.length(); i++) {
+            if ((line[i] | ignoredBit) != name.charAt(i)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private String decode(int length) {
+        lines++;
+        int end = length;
+        while (line[end - 1] == ' ' || line[end - 1] == '\t') {
+            end--;
+        }
+        return new String(line, 0, end, StandardCharsets.ISO_8859_1);
+    }
+
+    private void onTraceHeader(String text) {
+        String value = text.substring(text.indexOf(':') + 1);
+        if (text.startsWith(TraceHeaders.ONLY)) {
+            isOnly |= TRUE.contains(value.toLowerCase(Locale.ROOT));
+        } else if (text.startsWith(TraceHeaders.HOP)) {
+            hop = value;
+        } else if (text.startsWith(TraceHeaders.DESTINATION) && value.equals(TraceHeaders.DISABLED)) {
+            isDisabled = true;
+        } else if (text.startsWith(TraceHeaders.DESTINATION) && destination == null && !value.isEmpty()) {
+            destination = Subject.ofBytes(value.getBytes(StandardCharsets.ISO_8859_1));
+        }
+    }
+
+    private @Nullable TraceHeaders result() {
+        if (lines > LINES_MAX) {
+            return new TraceHeaders(Subject.of(TraceHeaders.DISABLED), true, "", false);
+        }
+        isSampled &= !isDisabled && !isOnly && destination == null;
+        return destination != null || isOnly || isSampled
+                ? new TraceHeaders(destination, isOnly, hop, isSampled)
+                : null;
+    }
+}

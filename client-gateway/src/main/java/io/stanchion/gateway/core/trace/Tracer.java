@@ -1,0 +1,116 @@
+package io.stanchion.gateway.core.trace;
+
+import io.stanchion.gateway.core.JetStreamDelivery;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.memory.MemoryCharge;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which of the messages that enter this node in one account are traced, and where their events go. Thread-safe. */
+public final class Tracer {
+    static final int DESTINATION_BYTES_MAX = 512;
+
+    /** Enough for 32 servers in a row. */
+    private static final int HOP_LENGTH_MAX = 64;
+
+    /** Another server would take an event on these subjects for a request, with the rights of its link. */
+    private static final List<Subject> RESERVED = List.of(Subject.of("$"), Subject.of("_STAN."), Subject.of("_GR_."));
+
+    private final String account;
+    private final TracingServer server;
+    private final Consumer<Message> events;
+    private final Supplier<MemoryCharge> newCharge;
+    private volatile @Nullable TraceSampling sampling;
+
+    /**
+     * @param events publishes an event, on any thread
+     * @param newCharge for an event that waits for a stream
+     */
+    public Tracer(String account, TracingServer server, Consumer<Message> events, Supplier<MemoryCharge> newCharge) {
+        this.account = account;
+        this.server = server;
+        this.events = events;
+        this.newCharge = newCharge;
+    }
+
+    /** @param changed null if the account ignores {@code traceparent} */
+    public void setSampling(@Nullable TraceSampling changed) {
+        sampling = changed;
+    }
+
+    /** Whether events may be sent to this subject at all. */
+    public static boolean isDestination(Subject subject) {
+        return isWellFormed(subject) && RESERVED.stream().noneMatch(subject::startsWith);
+    }
+
+    /** A blank would end up in the control lines of other clients. */
+    private static boolean isWellFormed(Subject subject) {
+        return subject.length() <= DESTINATION_BYTES_MAX
+                && subject.isPattern()
+                && subject.isLiteral()
+                && subject.toString().chars().allMatch(c -> c > ' ');
+    }
+
+    /** Whether a publisher gets a permissions violation for this destination. A malformed one only turns tracing off, as in nats-server. */
+    public static boolean isForbidden(Subject destination, Permissions publisher) {
+        return isWellFormed(destination)
+                && !(isDestination(destination) && publisher.publish().permits(destination));
+    }
+
+    /** Returns null for an ordinary message. Any other one must be routed through {@link #run}. */
+    public @Nullable TraceHeaders read(Message message) {
+        int bytes = message.headerBytes();
+        TraceHeaders found = bytes == 0
+                ? null
+                : TraceHeaderScanner.scan(message, sampling != null && bytes <= TraceHeaders.BYTES_MAX);
+        Subject reply = message.reply();
+        // nats-server stores a message with Nats-Trace-Only and no destination. Its delivery must arrive.
+        boolean isStored =
+                found != null && found.destination() == null && reply != null && JetStreamDelivery.isAckSubject(reply);
+        return isStored ? null : found;
+    }
+
+    /**
+     * Routes a message of a client, a link or another node, and sends the event of this node.
+     *
+     * @param publisher without the permission to publish to the destination, there is no event here or on a later server
+     */
+    public void run(
+            Message message,
+            TraceHeaders read,
+            TraceEndpoint ingress,
+            Permissions publisher,
+            Consumer<MessageTrace> routing) {
+        boolean isFirst = ingress.kind() == TraceEndpoint.Kind.CLIENT;
+        String hop = isFirst ? "" : read.hop();
+        Subject destination = read.isSampled() ? sample(hop) : read.destination();
+        TraceEvent event = null;
+        if (destination != null
+                && isDestination(destination)
+                && publisher.publish().permits(destination)
+                && hop.length() <= HOP_LENGTH_MAX
+                && (isFirst || TraceHeaders.areUnambiguous(message))) {
+            event = new TraceEvent(server, account, message, ingress, newCharge.get(), destination, events);
+        }
+        MessageTrace trace = new MessageTrace(
+                server, new TraceHeaders(read.destination(), read.isOnly(), hop, read.isSampled()), event, "");
+        if (message.headerBytes() > TraceHeaders.BYTES_MAX) {
+            trace.onRefused("Not delivered because a traced message can have 64 KB of headers at most");
+        } else if (event != null || !read.isOnly()) {
+            routing.accept(trace);
+        }
+        if (event != null) {
+            event.onRouted();
+        }
+    }
+
+    /** The first server decides for all. */
+    private @Nullable Subject sample(String hop) {
+        TraceSampling present = sampling;
+        return present != null && (!hop.isEmpty() || present.draw()) ? present.destination() : null;
+    }
+}
