@@ -27,7 +27,6 @@ public enum JetStreamError {
     INSUFFICIENT_RESOURCES(10023, 0, 503, "insufficient resources"),
     RESOURCES_EXHAUSTED(10023, 1, 503, "insufficient resources: {}"),
     INVALID_JSON(10025, 0, 400, "invalid JSON: {}"),
-    NOT_SUPPORTED_IN_CLUSTER(10036, 0, 503, "not currently supported in clustered mode"),
     EMPTY_REQUEST_EXPECTED(10038, 0, 400, "expected an empty request payload"),
     NOT_ENABLED_FOR_ACCOUNT(10039, 0, 503, "JetStream not enabled for account"),
     NOT_ENABLED(10076, 0, 503, "JetStream not enabled"),
@@ -58,6 +57,18 @@ public enum JetStreamError {
     MAX_STREAM_BYTES_EXCEEDED(10122, 0, 400, "stream max bytes exceeds account limit max stream bytes"),
     STREAM_NAME_HAS_PATH_SEPARATORS(10128, 0, 400, "Stream name can not contain path separators"),
     NEGATIVE_REPLICAS(10133, 0, 400, "replicas count cannot be negative"),
+
+    // Backup, restore and import
+    INVALID_SNAPSHOT_SUBJECT(10015, 0, 400, "deliver subject not valid"),
+    STREAM_BEING_RESTORED(10058, 70, 400, "stream name already in use by a restore; wait for its end"),
+    STREAM_BEING_IMPORTED(
+            10058,
+            71,
+            400,
+            "stream name already in use by an import; end it with stanchion import --finish or --discard"),
+    RESTORE_FAILED(10062, 0, 500, "restore failed: {}"),
+    SNAPSHOT_FAILED(10064, 0, 500, "snapshot failed: {}"),
+    RESTORE_NAME_IN_USE(10130, 0, 400, "stream name already in use, cannot restore"),
 
     // Channels of NATS Streaming
     CHANNEL_NOT_PERMITTED(10003, 30, 400, "permissions violation for this channel or client ID of NATS Streaming"),

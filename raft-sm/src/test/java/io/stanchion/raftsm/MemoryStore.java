@@ -3,6 +3,7 @@ package io.stanchion.raftsm;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.proto.record.ChannelRecord;
+import io.stanchion.proto.stream.StreamRow;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.IndexKey;
@@ -87,26 +88,25 @@ public final class MemoryStore implements RunIndex, IndexStore {
     }
 
     /** An import may skip sequences once its channel is empty. The trim that has emptied it comes after the runs of the same write.
-     * Only a mirror may skip sequences at any time. */
+     * Only a mirror or a loaded stream may skip sequences at any time. */
     private void checkGapsAreTrimmed() {
         afterGap.forEach((channelId, first) -> {
             Long before = runs(channelId).lowerKey(first);
-            if (before != null && !isMirror(channelId)) {
+            if (before != null && !maySkip(channelId)) {
                 throw new AssertionError("run " + first + " does not follow " + before + ", which was not trimmed");
             }
         });
         afterGap.clear();
     }
 
-    private boolean isMirror(long channelId) {
+    private boolean maySkip(long channelId) {
         ChangeSet.Row row =
                 tables.getOrDefault(ChangeSet.Table.CHANNELS, new TreeMap<>()).get(hex(RowKeys.of(channelId)));
         try {
-            return row != null
-                    && ChannelRecord.parseFrom(row.value())
-                            .getStream()
-                            .getConfig()
-                            .hasMirror();
+            StreamRow stream = row == null
+                    ? StreamRow.getDefaultInstance()
+                    : ChannelRecord.parseFrom(row.value()).getStream();
+            return stream.getConfig().hasMirror() || stream.hasLoad();
         } catch (InvalidProtocolBufferException e) {
             throw new AssertionError(e);
         }

@@ -61,6 +61,8 @@ record Guide(String text) {
 
     private String sideWithout(String sign) {
         return blocks("diff")
+                .stripTrailing()
+                .stripIndent()
                 .lines()
                 .skip(2) // the names of the files
                 .filter(line -> !line.startsWith(sign))

@@ -24,14 +24,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the machines 10.0.0.1, 10.0.0.2 and 10.0.0.3 of the guides. A directory stands for its file system, and loopback ports for its address.
+ * One of the machines 10.0.0.1, 10.0.0.2 and so on of the guides. A directory stands for its file system, and loopback ports for its address.
  * Commands and files are used as printed, except for absolute paths, addresses and ports. {@code scp} becomes {@code cp}, and {@code systemctl}
  * starts and stops the command of the unit file. A machine runs one server at a time.
  */
 final class GuideHost {
     private static final Pattern PLACE =
             Pattern.compile("(?:10\\.0\\.0\\.(\\d):)?(/var/lib/|/etc/|/backup/|\\b[468]222\\b)");
-    private static final Pattern STARTS_NODE = Pattern.compile("bin/stanchion -(?!.* -t$).*");
+    private static final Pattern STARTS_NODE = Pattern.compile("(bin/stanchion|nats-server) -(?!.* -t$).*");
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private final List<GuideHost> network;
@@ -50,10 +50,10 @@ final class GuideHost {
         }
     }
 
-    /** The machines of the nodes a, b and c. */
-    static List<GuideHost> createThree(Path directory) throws IOException {
+    /** The machines of the nodes with these IDs. */
+    static List<GuideHost> create(Path directory, String... nodeIds) throws IOException {
         List<GuideHost> network = new ArrayList<>();
-        for (String nodeId : List.of("a", "b", "c")) {
+        for (String nodeId : nodeIds) {
             network.add(new GuideHost(network, nodeId, directory.resolve(nodeId)));
         }
         return network;
@@ -102,7 +102,17 @@ final class GuideHost {
         ChildProcess.run(shell(script));
     }
 
-    private void control(String command) throws Exception {
+    /** Runs the only command of a guide in the background. */
+    ChildProcess begin(Guide guide) throws IOException {
+        assertThat(guide.commands()).hasSize(1);
+        return new ChildProcess(shell("exec " + guide.commands().get(0)));
+    }
+
+    int raftPort() {
+        return firstPort + 3;
+    }
+
+    void control(String command) throws Exception {
         switch (command) {
             case "systemctl stop stanchion" -> stopServer();
             case "systemctl start stanchion" -> startService();

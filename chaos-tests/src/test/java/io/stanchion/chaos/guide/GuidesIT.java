@@ -32,7 +32,7 @@ class GuidesIT {
 
     @BeforeEach
     void createMachines(@TempDir Path directory) throws IOException {
-        machines = GuideHost.createThree(directory);
+        machines = GuideHost.create(directory, "a", "b", "c");
         first = machines.get(0);
     }
 

@@ -18,6 +18,7 @@ public enum ExternalProgram {
     DOCKER_COMPOSE("docker-compose"),
     HELM("helm"),
     MARIADB("mariadbd"),
+    NATS("nats"),
     NATS_SERVER("nats-server"),
     NATS_STREAMING_SERVER("nats-streaming-server"),
     POSTGRES("postgres"),

@@ -44,7 +44,7 @@ final class ApiCall {
     private static final int OVERHEAD_BYTES = 1024;
 
     /** The body is also kept as a command, and as the bytes of a log entry. */
-    private static final int BODY_COPIES = 3;
+    static final int BODY_COPIES = 3;
 
     /** A command waits for its turn as long as it would wait for a leader. Its client has timed out by then. */
     private static final long QUEUED_NANOS_MAX = TimeUnit.SECONDS.toNanos(25);
@@ -124,7 +124,7 @@ final class ApiCall {
         });
     }
 
-    private Owner user() {
+    Owner user() {
         return Owner.of(service.account(), login.user(), source);
     }
 
@@ -323,7 +323,7 @@ final class ApiCall {
         }
     }
 
-    private void fail(ApiError error) {
+    void fail(ApiError error) {
         context.counters().onError();
         charge.release();
         if (replyTo != null) {

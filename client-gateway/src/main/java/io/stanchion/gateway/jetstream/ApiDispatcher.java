@@ -144,7 +144,8 @@ final class ApiDispatcher {
             case CONSUMER_INFO -> ConsumerApi.info(call);
             case CONSUMER_NAMES, CONSUMER_LIST -> ListApi.consumers(call);
             case CONSUMER_DELETE -> ConsumerApi.delete(call);
-            case STREAM_SNAPSHOT, STREAM_RESTORE -> throw new ApiException(JetStreamError.NOT_SUPPORTED_IN_CLUSTER);
+            case STREAM_SNAPSHOT -> StreamBackup.start(call);
+            case STREAM_RESTORE -> StreamRestore.start(call);
             case STREAM_PEER_REMOVE,
                     STREAM_PEER_EVACUATE,
                     STREAM_CANCEL_MOVE,

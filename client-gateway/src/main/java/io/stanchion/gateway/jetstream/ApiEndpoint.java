@@ -15,6 +15,8 @@ enum ApiEndpoint {
     STREAM_LIST("STREAM.LIST", 0, "stream_list"),
     STREAM_DELETE("STREAM.DELETE", 1, "stream_delete"),
     STREAM_PURGE("STREAM.PURGE", 1, "stream_purge"),
+    STREAM_SNAPSHOT("STREAM.SNAPSHOT", 1, "stream_snapshot"),
+    STREAM_RESTORE("STREAM.RESTORE", 1, "stream_restore"),
     STREAM_STEP_DOWN("STREAM.LEADER.STEPDOWN", 1, "stream_leader_stepdown"),
     MESSAGE_GET("STREAM.MSG.GET", 1, "stream_msg_get"),
     MESSAGE_DELETE("STREAM.MSG.DELETE", 1, "stream_msg_delete"),
@@ -31,8 +33,6 @@ enum ApiEndpoint {
     CONSUMER_STEP_DOWN("CONSUMER.LEADER.STEPDOWN", 2, "consumer_leader_stepdown"),
 
     // These are always refused.
-    STREAM_SNAPSHOT("STREAM.SNAPSHOT", 1, "stream_snapshot"),
-    STREAM_RESTORE("STREAM.RESTORE", 1, "stream_restore"),
     STREAM_PEER_REMOVE("STREAM.PEER.REMOVE", 1, "stream_remove_peer"),
     STREAM_PEER_EVACUATE("STREAM.PEER.EVACUATE", 1, "stream_evacuate_peer"),
     STREAM_CANCEL_MOVE("STREAM.CANCEL_MOVE", 1, "stream_cancel_move"),

@@ -16,7 +16,7 @@ final class JetStreamFieldRules {
     /** About 146 years. A time plus a duration must fit into 64 bits. */
     private static final long DURATION_NANOS_MAX = 1L << 62;
 
-    private static final int SUBJECT_BYTES_MAX = 4096;
+    static final int SUBJECT_BYTES_MAX = 4096;
 
     /** Checking n subjects with wildcards for overlaps may take n * n comparisons, here and in the state machine. */
     private static final int SUBJECTS_MAX = 1024;

@@ -85,7 +85,7 @@ final class StreamApi {
                                 .pedantic());
     }
 
-    private static void checkChannels(ApiCall call, StreamConfig config) throws ApiException {
+    static void checkChannels(ApiCall call, StreamConfig config) throws ApiException {
         ChannelAuthorizer channels = call.context().service().channelAccess();
         if (!call.permissions().areAll() && channels.canAffectStreaming(config)) {
             rules(call, call.permissions()).checkPermissions(config);
@@ -95,7 +95,7 @@ final class StreamApi {
     }
 
     /** In nats-server, the permission for the subject of the request is enough. */
-    private static StreamConfigValidator rules(ApiCall call) {
+    static StreamConfigValidator rules(ApiCall call) {
         return rules(call, call.hasStrictPermissions() ? call.permissions() : Permissions.ALL);
     }
 
@@ -105,7 +105,7 @@ final class StreamApi {
                 service.settings().get(), service.cluster().get(), user);
     }
 
-    private static void advise(ApiCall call, Advisory.Kind kind) {
+    static void advise(ApiCall call, Advisory.Kind kind) {
         call.context()
                 .advisories()
                 .publish(Advisory.newBuilder()
@@ -115,7 +115,7 @@ final class StreamApi {
     }
 
     /** As in nats-server, a single node reports no cluster in these replies. */
-    private static StreamInfoJson infoOf(ApiCall call, StreamConfig config, StreamReply reply) {
+    static StreamInfoJson infoOf(ApiCall call, StreamConfig config, StreamReply reply) {
         StreamInfo info = withOrigins(config)
                 .setConfig(config.toBuilder()
                         .mergeFrom(reply.getLimits())

@@ -18,7 +18,8 @@ import io.stanchion.raftsm.model.row.ChunkedData;
  */
 record AppendLarge(UploadProto upload, Message message) implements Command {
     /** A command that can store a large message. */
-    sealed interface Message permits AdvanceSchedules, ChannelAppend, CopyMessages, ImportMessages, StreamAppend {
+    sealed interface Message
+            permits AdvanceSchedules, ChannelAppend, CopyMessages, ImportMessages, LoadStream, StreamAppend {
         ByteString records();
 
         /** The same command with other records. */
@@ -31,7 +32,10 @@ record AppendLarge(UploadProto upload, Message message) implements Command {
     static String check(CommandProto proto) {
         ByteString records = switch (proto.getCommandCase()) {
             case APPEND -> proto.getAppend().getRecords();
-            case STREAM -> proto.getStream().getPublish().getRecords();
+            case STREAM ->
+                proto.getStream().hasLoad()
+                        ? proto.getStream().getLoad().getMessages().getRun().getRecords()
+                        : proto.getStream().getPublish().getRecords();
             default -> proto.getImportMessages().getRecords();
         };
         return RunRecordCursor.count(records) == 1 ? "" : "an upload for anything but one message";

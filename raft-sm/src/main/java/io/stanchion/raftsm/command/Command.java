@@ -11,6 +11,7 @@ public sealed interface Command
                 CreateStream,
                 UpdateStream,
                 DeleteStream,
+                LoadStream,
                 PurgeStream,
                 ExpectStream,
                 DeleteMessage,

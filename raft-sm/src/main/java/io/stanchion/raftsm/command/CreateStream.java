@@ -30,8 +30,10 @@ record CreateStream(String account, StreamConfig config, BudgetOwner creator) im
                             StreamReplies.describe(known).setExisted(true).build(), out)
                     : StreamReplies.error(JetStreamError.STREAM_NAME_IN_USE.toProto());
         }
-        ApiError error =
-                state.streams().check(account, null, config, state.settings().jetStream());
+        ApiError error = state.streams().staged().checkName(account, config.getName());
+        error = error != null
+                ? error
+                : state.streams().check(account, null, config, state.settings().jetStream());
         ChannelStreamBridge bridge = state.bridge();
         error = error != null ? error : bridge.check(account, null, config);
         String channel = bridge.channelFor(account, config);

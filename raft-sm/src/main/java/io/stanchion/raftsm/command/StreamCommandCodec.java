@@ -19,6 +19,7 @@ final class StreamCommandCodec {
             case PUBLISH -> check(command.getPublish());
             case PAUSE_CONSUMER, RESET_CONSUMER, CONVERT_CHANNEL -> "";
             case CREATE -> check(command.getName(), command.getCreate());
+            case LOAD -> LoadStream.check(command.getName(), command.getLoad());
             case UPDATE -> check(command.getName(), command.getUpdate());
             case DELETE, PURGE, DELETE_MESSAGE, MOVE_CONSUMER -> "";
             case ACTION_NOT_SET -> "a command for a stream that this version does not know";
@@ -68,6 +69,13 @@ final class StreamCommandCodec {
             case CREATE -> new CreateStream(account, command.getCreate(), ownerOf(command));
             case UPDATE -> new UpdateStream(account, command.getUpdate());
             case CONVERT_CHANNEL -> new ConvertChannel(account, name);
+            case LOAD ->
+                CommandCodec.withUpload(
+                        proto,
+                        new LoadStream(
+                                command,
+                                ownerOf(command),
+                                command.getLoad().getMessages().getRun().getRecords()));
             case DELETE -> new DeleteStream(account, name);
             case PURGE -> new PurgeStream(account, name, command.getPurge());
             case DELETE_MESSAGE -> new DeleteMessage(account, name, command.getDeleteMessage());

@@ -82,12 +82,20 @@ public final class CopySources {
         }
     }
 
+    /** Sets a position outside of a step, and makes the steps in flight obsolete. */
+    void move(CopySource origin, CopyPosition position) {
+        origin.position = position;
+        version++;
+        stream.channel().changed();
+    }
+
     List<CopySource> all() {
         return origins;
     }
 
     /** A channel of NATS Streaming is never copied: it has permissions of its own, and may be exposed after the copy was configured. */
-    private @Nullable Stream streamOf(CopySource origin) {
+    @Nullable
+    Stream streamOf(CopySource origin) {
         Stream named = streams.get(stream.account(), origin.source.getName());
         return named instanceof ChannelBackedStream || origin.isRemote() ? null : named;
     }

@@ -51,7 +51,7 @@ public final class DigestComparison {
             header.digestsSince = index;
             header.changed();
             channels.all().forEach(channel -> channel.messages().beginChain());
-            streams.all().forEach(stream -> stream.channel().messages().beginChain());
+            streams.stored().forEach(stream -> stream.channel().messages().beginChain());
         }
     }
 

@@ -34,6 +34,11 @@ public final class EffectCollector {
         return delivering;
     }
 
+    /** For the changes of a staged stream. The leader does not know that stream, so the effects are dropped. */
+    EffectCollector withoutDelivery() {
+        return new EffectCollector(timeNanos, activeNanos, false);
+    }
+
     public void add(Effect effect) {
         effects.add(effect);
     }

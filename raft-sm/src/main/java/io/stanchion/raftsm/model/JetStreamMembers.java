@@ -69,6 +69,10 @@ public final class JetStreamMembers implements StreamConsumers {
         return byName.values();
     }
 
+    Collection<JetStreamMember> after(String name) {
+        return byName.tailMap(name, false).values();
+    }
+
     int featureLevel() {
         return state.featureLevel();
     }
@@ -332,7 +336,7 @@ public final class JetStreamMembers implements StreamConsumers {
         }
     }
 
-    private void remove(JetStreamMember member) {
+    void remove(JetStreamMember member) {
         byName.remove(member.name());
         directCount -= member.config().getDirect() ? 1 : 0;
         removeFilter(member);

@@ -217,7 +217,7 @@ public final class MachineState {
     public void raiseFeatureLevel(int level, String version) {
         header.raise(level, version);
         header.changed();
-        for (Stream stream : streams.all()) {
+        for (Stream stream : streams.stored()) {
             if (stream.consumers() instanceof JetStreamMembers members) {
                 members.all().forEach(JetStreamMember::recharge);
             }
@@ -273,6 +273,7 @@ public final class MachineState {
 
     /** Deletes messages beyond the limits in all channels and streams. Returns whether nothing is left. */
     public boolean enforceLimits(EffectCollector out) {
+        streams.staged().abandoned(out).forEach(stream -> deleteStream(stream, out.withoutDelivery()));
         return enforceLimits(channels.all(), out) && streams.enforceLimits(out);
     }
 

@@ -9,6 +9,7 @@ import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamConfig.Retention;
 import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.proto.jetstream.StreamState;
+import io.stanchion.proto.stream.LoadRow;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamReply;
@@ -51,6 +52,7 @@ public sealed class Stream permits ChannelBackedStream {
 
     private StreamConfig config;
     private StreamContent content;
+    private LoadRow load;
     private StreamConsumers consumers = StreamConsumers.noneOf(this);
 
     /** The sequences that the sweep has yet to examine; 0 if there are none. */
@@ -72,6 +74,7 @@ public sealed class Stream permits ChannelBackedStream {
         account = stored.getAccount();
         createdNanos = stored.getCreatedNanos();
         isConverted = stored.getConverted();
+        load = stored.getLoad();
         config = stored.getConfig();
         content = new StreamContent(streams.index(), stored.getContent());
         ids = new MessageDeduplicationIndex(streams.index(), streams::newId, stored.getMessageIds());
@@ -94,6 +97,9 @@ public sealed class Stream permits ChannelBackedStream {
                 .setMessageIds(ids.toRow())
                 .setSweepFirst(sweepFirst)
                 .setSweepLast(sweepLast);
+        if (load.getSerializedSize() > 0) {
+            row.setLoad(load);
+        }
         origins.addTo(row);
         if (fastBatches.bytes() > 0) {
             row.setFastBatches(fastBatches.toRow());
@@ -103,6 +109,16 @@ public sealed class Stream permits ChannelBackedStream {
 
     public Channel channel() {
         return channel;
+    }
+
+    /** The default instance unless the stream comes from a backup or an import. */
+    public LoadRow load() {
+        return load;
+    }
+
+    void setLoad(LoadRow changed) {
+        load = changed;
+        channel.changed();
     }
 
     public String account() {
@@ -468,7 +484,7 @@ public sealed class Stream permits ChannelBackedStream {
         channel.changed();
     }
 
-    private StreamContentEditor edit(Cause cause, EffectCollector out) {
+    final StreamContentEditor edit(Cause cause, EffectCollector out) {
         return new StreamContentEditor(this, streams.work(account), cause, out);
     }
 

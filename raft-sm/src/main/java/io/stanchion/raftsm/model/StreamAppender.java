@@ -169,7 +169,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
             if (!record.hasSubject(subject)) {
                 subject = record.subject();
             }
-            size = sizeOf(record);
+            size = sizeOfMessage(config, subject, record);
             CopyProto mirrored = config.hasMirror() ? copy : null;
             sequence = mirrored == null ? editor.content().last + 1 : mirrored.getSequences(index);
             timeNanos = mirrored == null ? out.timeNanos() : mirrored.getTimesNanos(index);
@@ -191,7 +191,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
         return reply.build();
     }
 
-    private int sizeOf(StreamRecordCursor record) {
+    static int sizeOfMessage(StreamConfig config, ByteString subject, StreamRecordCursor record) {
         int content = subject.size() + record.headersBytes() + record.dataBytes();
         if (config.getStorage() == StreamConfig.Storage.MEMORY) {
             return MEMORY_OVERHEAD_BYTES + content;
@@ -254,7 +254,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
 
     private void replaceBy(CounterMessage.@Nullable Result result) {
         sum = result;
-        size = result == null ? size : sizeOf(result.read());
+        size = result == null ? size : sizeOfMessage(config, subject, result.read());
     }
 
     private @Nullable ApiError checkMessage(PublishConditions conditions) {

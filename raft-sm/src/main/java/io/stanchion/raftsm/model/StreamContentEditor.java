@@ -149,6 +149,12 @@ final class StreamContentEditor {
         }
     }
 
+    /** As {@link #continueAt}, but the timestamp may be before the previous one, as after a leader change of nats-server. */
+    void continueExactlyAt(long sequence, long timeNanos) {
+        continueAt(sequence, timeNanos);
+        timestampNanos = timeNanos;
+    }
+
     /**
      * Stores a message under the next sequence, and returns the row of its subject.
      *

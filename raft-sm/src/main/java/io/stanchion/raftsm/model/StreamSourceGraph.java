@@ -39,7 +39,7 @@ final class StreamSourceGraph {
         return byOrigin.isEmpty() ? List.of() : byOrigin.getOrDefault(new QualifiedName(account, name), List.of());
     }
 
-    private List<CopySource> readersOf(Stream stream) {
+    List<CopySource> readersOf(Stream stream) {
         return readersOf(stream.account(), stream.config().getName());
     }
 

@@ -10,6 +10,8 @@ import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamConfig.Retention;
 import io.stanchion.proto.record.ChannelRecord;
+import io.stanchion.proto.stream.LoadProto;
+import io.stanchion.proto.stream.LoadRow;
 import io.stanchion.proto.stream.StreamRow;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.effect.Effect.MessageExpiresAt;
@@ -63,6 +65,7 @@ public final class Streams {
     /** The IDs of the streams of each account. No index is empty. */
     private final Map<String, SortedSubjectIndex> bySubject = new TreeMap<>();
 
+    private final StagedStreams staged = new StagedStreams();
     private final StorageQuota quota = new StorageQuota();
     private final StreamSourceGraph copies = new StreamSourceGraph(this);
     private final StoreTotals totals = new StoreTotals();
@@ -94,8 +97,21 @@ public final class Streams {
         return byName.get(new Name(account, name));
     }
 
+    public StagedStreams staged() {
+        return staged;
+    }
+
+    /** Also finds a staged stream. */
     public @Nullable Stream byId(long channelId) {
-        return byId.get(channelId);
+        Stream active = byId.get(channelId);
+        return active != null ? active : staged.byId(channelId);
+    }
+
+    /** The active streams, and then the staged ones. */
+    List<Stream> stored() {
+        List<Stream> stored = new ArrayList<>(byId.values());
+        stored.addAll(staged.all());
+        return stored;
     }
 
     /** The oldest first. */
@@ -105,7 +121,7 @@ public final class Streams {
 
     /** The channels of the streams, except for those of NATS Streaming. */
     public List<Channel> ownChannels() {
-        return byId.values().stream()
+        return stored().stream()
                 .map(Stream::channel)
                 .filter(Channel::isOfJetStream)
                 .toList();
@@ -260,10 +276,48 @@ public final class Streams {
                 ? new Stream(this, channel, row)
                 : new ChannelBackedStream(this, channel, row);
         channel.attach(stream);
-        addToIndexes(stream);
-        byId.put(channel.id(), stream);
-        byName.put(new Name(row.getAccount(), row.getConfig().getName()), stream);
+        if (row.getLoad().getStaged()) {
+            staged.add(stream);
+        } else {
+            register(stream);
+        }
         return stream;
+    }
+
+    private void register(Stream stream) {
+        addToIndexes(stream);
+        byId.put(stream.channel().id(), stream);
+        byName.put(new Name(stream.account(), stream.config().getName()), stream);
+    }
+
+    /** Adds an empty stream that no client sees until {@link #activate}. Its configuration has passed {@link #check}. */
+    public Stream stage(
+            String account, LoadProto.Begin begin, BudgetOwner creator, long logIndex, EffectCollector out) {
+        boolean isImport = begin.getCreatedNanos() != 0;
+        String name = channelName(account, begin.getConfig().getName());
+        Channel channel = new Channel(changeLog, runs, totals, newId(), name, creator, logIndex);
+        channel.changed();
+        StreamRow row = StreamRow.newBuilder()
+                .setAccount(account)
+                .setConfig(begin.getConfig())
+                .setCreatedNanos(isImport ? begin.getCreatedNanos() : out.timeNanos())
+                .setContent(StreamContent.emptyRow(newId(), 0, 0))
+                .setLoad(LoadRow.newBuilder()
+                        .setStaged(true)
+                        .setImported(isImport)
+                        .setActiveNanos(out.activeNanos()))
+                .build();
+        Stream stream = add(channel, row);
+        staged.requestTicks(out);
+        return stream;
+    }
+
+    void activate(Stream stream, EffectCollector out) {
+        staged.remove(stream);
+        register(stream);
+        stream.requestTicks(out);
+        out.add(new TrimUnfinished()); // no limit has applied so far
+        announce(stream, stream.config());
     }
 
     /**
@@ -402,6 +456,11 @@ public final class Streams {
 
     /** Removes the stream part of a channel that is being deleted, or is not exposed any more. */
     public void remove(Stream stream) {
+        if (stream.load().getStaged()) {
+            staged.remove(stream);
+            stream.delete();
+            return;
+        }
         removeFromIndexes(stream);
         stream.delete();
         byId.remove(stream.channel().id());
@@ -463,6 +522,7 @@ public final class Streams {
 
     /** Tells a new leader which ticks the streams need. */
     public void beginTerm(EffectCollector out) {
+        staged.requestTicks(out);
         for (Stream stream : byId.values()) {
             stream.channel().markAllDeliverable();
             stream.requestTicks(out);

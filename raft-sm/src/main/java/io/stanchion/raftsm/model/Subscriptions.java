@@ -98,7 +98,9 @@ public final class Subscriptions {
                         .filter(Consumer::hasSubscriptions)
                         .map(Consumer::snapshot)
                         .toList()));
-        jetStreamMembers().forEach(member -> out.add(member.toEffect(false)));
+        jetStreamMembers().stream()
+                .filter(member -> !member.stream().load().getStaged())
+                .forEach(member -> out.add(member.toEffect(false)));
     }
 
     /** Of all streams, the oldest first. */

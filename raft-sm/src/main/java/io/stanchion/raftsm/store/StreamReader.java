@@ -5,6 +5,8 @@ import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.Wildcards;
 import io.stanchion.proto.jetstream.AccountUsage;
+import io.stanchion.proto.jetstream.ExportPage;
+import io.stanchion.proto.jetstream.ExportQuery;
 import io.stanchion.proto.jetstream.MessageQuery;
 import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.proto.jetstream.StoredMessage;
@@ -13,10 +15,12 @@ import io.stanchion.proto.jetstream.StreamState;
 import io.stanchion.proto.jetstream.SubjectCount;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.CopyStep;
+import io.stanchion.raftsm.model.ExportedConsumers;
 import io.stanchion.raftsm.model.FilterMatches;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.RemoteOrigin;
 import io.stanchion.raftsm.model.ScheduleStep;
+import io.stanchion.raftsm.model.SourcePositions;
 import io.stanchion.raftsm.model.Stream;
 import io.stanchion.raftsm.model.StreamContent;
 import io.stanchion.raftsm.model.StreamSchedules;
@@ -47,6 +51,7 @@ public final class StreamReader {
     private static final int DETAILS_MAX = 100_000;
 
     private static final int SUBJECT_BYTES_MAX = 8 << 20;
+    private static final int STAGED_NAMES_MAX = 1_024;
     private static final int RANGE_MESSAGES = 1 << 20;
 
     private final MachineState state;
@@ -99,6 +104,40 @@ public final class StreamReader {
 
     private static StreamDescriptor entryOf(Stream stream) {
         return new StreamDescriptor(stream.account(), stream.channel().id(), stream.config());
+    }
+
+    /** One page for a backup; null if there is no such stream. */
+    public @Nullable ExportPage export(String account, String name, ExportQuery query) {
+        long id = query.getStreamId();
+        ExportPage.Builder page = ExportPage.newBuilder();
+        return switch (query.getPartCase()) {
+            case DESCRIBE ->
+                query(
+                        () -> lookUp(account, name, query.getDescribe()),
+                        stream -> page.setStreamId(stream.channel().id())
+                                .setInfo(stream.info())
+                                .addAllPositions(SourcePositions.of(stream))
+                                .build());
+            case CONSUMERS_AFTER ->
+                query(
+                        () -> state.streams().byId(id),
+                        stream -> page.addAllConsumers(ExportedConsumers.page(stream, query.getConsumersAfter()))
+                                .build());
+            case MESSAGES_FROM -> new MessagePageExporter(this, messages, query, subjectOfChannel(id)).read();
+            case STAGED_AFTER ->
+                page.addAllStaged(locked(() -> state.streams()
+                                .staged()
+                                .importedAfter(account, query.getStagedAfter(), STAGED_NAMES_MAX)))
+                        .build();
+            case PART_NOT_SET -> null;
+        };
+    }
+
+    private @Nullable Stream lookUp(String account, String name, ExportQuery.Lookup among) {
+        Stream staged = among == ExportQuery.Lookup.ACTIVE_OR_STAGED
+                ? state.streams().staged().get(account, name)
+                : null;
+        return staged != null ? staged : state.streams().get(account, name);
     }
 
     public AccountUsage usage(String account) {

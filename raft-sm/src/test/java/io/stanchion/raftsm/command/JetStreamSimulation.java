@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.command;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -13,11 +14,16 @@ import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.PullRequest;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamConfig.Retention;
+import io.stanchion.proto.stream.LoadProto;
 import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.JetStreamLeader;
 import io.stanchion.raftsm.JetStreamLeader.Sent;
+import io.stanchion.raftsm.StreamCommands;
+import io.stanchion.raftsm.StreamImage;
 import io.stanchion.raftsm.StreamLog;
+import io.stanchion.raftsm.model.ExportedConsumers;
+import io.stanchion.raftsm.model.JetStreamMembers;
 import io.stanchion.raftsm.model.StreamContent;
 import io.stanchion.raftsm.model.WorkBudget;
 import io.stanchion.raftsm.model.version.FeatureLevel;
@@ -162,6 +168,7 @@ final class JetStreamSimulation {
                 case 7, 8, 9 -> withClient(this::answer);
                 case 10, 11, 12, 13 -> report();
                 case 14 -> failOverSometimes();
+                case 23 -> restoreSometimes();
                 case 15 -> withClient(this::changeFilterSometimes);
                 case 16 -> withClient(this::pauseOrResetSometimes);
                 default -> work();
@@ -387,6 +394,41 @@ final class JetStreamSimulation {
                 covered.forEach(Runnable::run);
             }
         });
+    }
+
+    /** Replaces the stream with its backup, while leaders change. Unless a position is inexact, clients must notice no more than an election. */
+    private void restoreSometimes() {
+        if (report != null || random.nextInt(4) > 0) {
+            work();
+            return;
+        }
+        leader.runUntilIdle();
+        beginReport().accept(true);
+        var stream = requireNonNull(log.state().streams().get(StreamLog.ACCOUNT, StreamLog.STREAM));
+        JetStreamMembers members = JetStreamMembers.of(log.state(), stream);
+        boolean isExact = ExportedConsumers.page(stream, "").stream()
+                .allMatch(consumer -> consumer.getDelivered()
+                                == members.get(consumer.getName()).consumer().lastSent()
+                        && consumer.getDelivered() + 1 >= clients.get(consumer.getName()).start
+                        && clients.get(consumer.getName()).unreported.isEmpty());
+        if (!isExact || !uncommitted.isEmpty()) {
+            return;
+        }
+        StreamImage image = StreamImage.of(log);
+        leader.apply(StreamCommands.delete());
+        long id = leader.apply(image.begin(0)).getStream().getStreamId();
+        int election = random.nextInt(image.steps().size());
+        for (LoadProto.Builder step : image.steps()) {
+            if (election-- == 0) {
+                log.term++;
+                leader = new JetStreamLeader(log, this::receive);
+            }
+            assertThat(leader.apply(StreamImage.command(step.setStreamId(id)))
+                            .getStream()
+                            .hasError())
+                    .isFalse();
+        }
+        leader.takeEffects();
     }
 
     private void failOverSometimes() {

@@ -30,6 +30,7 @@ final class StreamContents implements Checker {
         for (NodeStore store : input.stores()) {
             checkLog(store, publishes, findings);
             checkCopy(store, findings);
+            Streams.RESTORED.forEach(restored -> checkRestored(store, restored, findings));
             List<StoredMessage> jobs = store.stream(Streams.JOBS).messages();
             if (!jobs.isEmpty()) {
                 findings.add(new Finding(
@@ -56,6 +57,18 @@ final class StreamContents implements Checker {
                         "node " + store.node() + " has skipped or repeated a message at " + Streams.COPY + " "
                                 + (i + 1),
                         List.of())));
+    }
+
+    /** A restored stream exists completely or not at all. */
+    private void checkRestored(NodeStore store, String name, List<Finding> findings) {
+        NodeStore.StoredChannel restored = store.stream(name);
+        List<StoredMessage> expected = store.stream(Streams.LOG).messages().stream()
+                .filter(message -> message.sequence() <= restored.last())
+                .toList();
+        if (!restored.messages().equals(expected)) {
+            String what = "on node " + store.node() + ", " + name + " differs from the beginning of " + Streams.LOG;
+            findings.add(new Finding(name(), what, List.of()));
+        }
     }
 
     private void checkLog(NodeStore store, List<Operation> publishes, List<Finding> findings) {

@@ -149,6 +149,7 @@ public final class JetStreamWorkload {
         startReader(ConsumerPlan.pushTo(plan.number()));
         if (plan.number() == 0) {
             startReader(ConsumerPlan.SERIAL);
+            threads.execute(new BackupClient(connection, loadOptions, stopped));
         }
         if (plan.number() == BridgePlan.PULLING_PROCESS) {
             startReader(ConsumerPlan.SHARED);

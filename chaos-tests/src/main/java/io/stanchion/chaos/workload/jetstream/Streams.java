@@ -34,6 +34,9 @@ public final class Streams {
     /** Has {@link #LOG} as a source, and reads it through the domain, as another server would. */
     public static final String COPY = "COPY";
 
+    /** Restored from backups of {@link #LOG}. */
+    public static final List<String> RESTORED = List.of("RESTORED-1", "RESTORED-2", "RESTORED-3", "RESTORED-4");
+
     /** A work queue. */
     public static final String JOBS = "JOBS";
 

@@ -454,6 +454,11 @@ public final class Router implements MessageBus {
         return InboxResolver.find(trie(), subject, recipient);
     }
 
+    /** As {@link #hasInterest}, without the subscriptions that have wildcards. */
+    public boolean hasExactInterest(Subject subject) {
+        return !trie().exactly(subject).isEmpty();
+    }
+
     /** Whether more than one node has a subscriber to exactly this subject. Each link counts as a node. */
     public boolean isOnSeveralNodes(Subject subject) {
         SubscriberSet interests = trie().exactly(subject);

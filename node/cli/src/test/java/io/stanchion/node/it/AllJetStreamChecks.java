@@ -8,6 +8,9 @@ abstract class AllJetStreamChecks {
     class Acks extends JetStreamAcksIT {}
 
     @Nested
+    class Backup extends JetStreamBackupIT {}
+
+    @Nested
     class Batches extends JetStreamBatchesIT {}
 
     @Nested

@@ -94,12 +94,17 @@ final class ApplyTimeLimiter {
 
     private static long nanosMinOf(CommandProto command) {
         StreamCommand stream = command.getStream();
-        if (command.hasPutConsumer() || stream.hasCreate() || stream.hasUpdate()) {
+        if (command.hasPutConsumer()
+                || stream.hasCreate()
+                || stream.hasUpdate()
+                || stream.getLoad().hasBegin()
+                || stream.getLoad().hasConsumer()) {
             return CONFIG_NANOS + CONFIG_BYTE_NANOS * command.getSerializedSize();
         }
         return switch (command.getCommandCase()) {
             case STREAM ->
                 SEARCH_NANOS
+                        + COPIED_MESSAGE_NANOS * stream.getLoad().getMessages().getSequencesCount()
                         + COPIED_MESSAGE_NANOS * stream.getPublish().getCopy().getSequencesCount();
             case CLOSE_SUBSCRIPTION, CLOSE_SESSION -> CLOSE_NANOS;
             case SUBSCRIBE, DELETE_CONSUMER -> SEARCH_NANOS;

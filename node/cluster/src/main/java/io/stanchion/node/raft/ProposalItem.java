@@ -198,7 +198,7 @@ sealed interface ProposalItem {
             };
         }
 
-        /** Only mirrors and sources propose the chunks of an account as commands. */
+        /** Only mirrors, sources and restores propose the chunks of an account as commands. */
         boolean isOfJetStream() {
             return proto.hasStream() || proto.hasPutConsumer() || proto.hasDeleteConsumer() || proto.hasChunk();
         }

@@ -160,7 +160,12 @@ public final class AdminCommands {
 
     private String beginImport(ImportRequest request) throws AdminException {
         String account = request.getAccount();
-        if (!account.isEmpty() && !accounts.get().contains(account)) {
+        String objection = request.getJetstream() ? level.rejectionReason(FeatureLevel.NATS_2_15) : "";
+        if (!objection.isEmpty()) {
+            throw new AdminException(Refused.INVALID, objection);
+        } else if (!request.getJetstream()
+                && !account.isEmpty()
+                && !accounts.get().contains(account)) {
             throw new AdminException(
                     Refused.INVALID, "\"" + account + "\" is not among the \"more_accounts\" of the configuration");
         }

@@ -81,6 +81,7 @@ public final class AdminQueries {
             case STREAMS -> streams.listStreams(request.getStreams().getStream(), reply);
             case STREAM_CONSUMERS -> streams.listConsumers(request.getStreamConsumers(), reply);
             case IMPORT_LIMITS -> ImportLimits.list(request.getImportLimits(), replica, reply);
+            case EXPORT_STREAM -> streams.export(request.getExportStream(), reply);
             case EXPLAIN -> explain(request.getExplain(), reply);
             case PEEK -> peek(request, reply);
             default ->

@@ -1,11 +1,20 @@
 package io.stanchion.node.admin;
 
 import io.stanchion.proto.admin.AdminReply;
+import io.stanchion.proto.admin.ExportStreamRequest;
 import io.stanchion.proto.admin.Refused;
 import io.stanchion.proto.admin.StreamConsumerSummary;
 import io.stanchion.proto.admin.StreamConsumersRequest;
+import io.stanchion.proto.command.JetStreamAccountLimits;
+import io.stanchion.proto.command.JetStreamSettings;
+import io.stanchion.proto.jetstream.LeaderReply;
+import io.stanchion.proto.jetstream.LeaderRequest;
+import io.stanchion.proto.jetstream.Query;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Answers the admin requests about the streams and consumers of JetStream. */
@@ -13,10 +22,52 @@ final class StreamQueries {
     /** Further consumers of a list have no explanation, so that the reply stays small. */
     private static final int EXPLAINED_MAX = 1_000;
 
+    private static final int ACCOUNTS_NAMED_MAX = 20;
+    private static final long EXPORT_SECONDS_MAX = 10;
+
     private final StreamInventory inventory;
 
     StreamQueries(StreamInventory inventory) {
         this.inventory = inventory;
+    }
+
+    void export(ExportStreamRequest request, AdminReply.Builder reply) throws AdminException, InterruptedException {
+        JetStreamSettings settings = inventory.view().limits().settings();
+        JetStreamAccountLimits account = accountOf(request.getAccount(), settings);
+        BlockingQueue<LeaderReply> answer = new ArrayBlockingQueue<>(1);
+        LeaderRequest read = LeaderRequest.newBuilder()
+                .setAccount(account.getAccount())
+                .setRead(Query.newBuilder().setStream(request.getStream()).setExportPart(request.getQuery()))
+                .build();
+        inventory.view().leader().call(read, answer::add);
+        LeaderReply found = answer.poll(EXPORT_SECONDS_MAX, TimeUnit.SECONDS);
+        if (found == null || found.getFailure() != LeaderReply.Failure.NONE) {
+            throw new AdminException(Refused.UNAVAILABLE, AdminQueries.NO_LEADER);
+        } else if (found.getRead().hasExported()) {
+            reply.setExported(found.getRead().getExported());
+        }
+        reply.setJetstreamSettings(settings.toBuilder().clearAccounts().addAccounts(account));
+    }
+
+    private static JetStreamAccountLimits accountOf(String name, JetStreamSettings settings) throws AdminException {
+        List<JetStreamAccountLimits> all = settings.getAccountsList();
+        List<JetStreamAccountLimits> meant = all.stream()
+                .filter(each -> name.isEmpty() || each.getAccount().equals(name))
+                .toList();
+        if (!settings.getEnabled()) {
+            throw new AdminException(
+                    Refused.INVALID,
+                    "this cluster does not serve JetStream; turn it on in the configuration of all nodes");
+        } else if (meant.size() != 1) {
+            throw new AdminException(
+                    Refused.INVALID,
+                    "--account must name one of the accounts with JetStream: "
+                            + all.stream()
+                                    .limit(ACCOUNTS_NAMED_MAX)
+                                    .map(JetStreamAccountLimits::getAccount)
+                                    .toList());
+        }
+        return meant.get(0);
     }
 
     boolean exists(String name) {

@@ -1,16 +1,23 @@
 package io.stanchion.node.cli.command;
 
+import static io.stanchion.node.admin.HumanFormat.count;
+
 import io.stanchion.gateway.security.tls.NativeCryptography;
 import io.stanchion.node.cli.importer.ImportVerifier;
+import io.stanchion.node.cli.importer.JetStreamImport;
+import io.stanchion.node.cli.importer.JetStreamVerifier;
 import io.stanchion.node.cli.importer.LiveImport;
 import io.stanchion.node.cli.importer.LiveSourceServer;
 import io.stanchion.node.cli.importer.OldSqlStore;
 import io.stanchion.node.cli.importer.OldStore;
 import io.stanchion.node.cli.importer.ReadOptions;
+import io.stanchion.node.cli.importer.RunningServer;
+import io.stanchion.node.cli.importer.SourceJetStream;
 import io.stanchion.node.cli.importer.StoreImporter;
 import io.stanchion.node.cli.importer.TargetLimits;
 import io.stanchion.node.cli.importer.TargetLogAppender;
 import io.stanchion.node.cli.importer.TargetReader;
+import io.stanchion.node.cli.importer.TargetStreams;
 import io.stanchion.node.sql.SqlSource;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
@@ -35,7 +42,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Moves the data of a stopped nats-streaming-server (FILE or SQL store) into this running cluster or node.",
             "Messages keep their sequences and timestamps, durables their positions. The old data is only read.",
-            "With --from, it follows a running server with any store instead.",
+            "With --from, it follows a running server with any store instead, or the JetStream of a nats-server.",
             "An import that was interrupted can be repeated: it continues where it was."
         },
         mixinStandardHelpOptions = true,
@@ -99,7 +106,8 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
     @Option(
             names = "--account",
             paramLabel = "NAME",
-            description = "One of \"more_accounts\" in the configuration, whose clients are to find the data.")
+            description =
+                    "The account whose clients are to find the data: one of \"more_accounts\", or one with JetStream.")
     private String account = "";
 
     @Option(names = "--any-cluster-id", description = "Also moves data of a server with another cluster ID.")
@@ -113,15 +121,26 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
             description = "Changes nothing: compares the messages and durables of the old server with those here.")
     private boolean isVerify;
 
+    @Option(names = "--discard", description = "Deletes the streams of an import from JetStream that has not ended.")
+    private boolean discards;
+
     @Mixin
     private final LiveImportOptions source = new LiveImportOptions();
 
-    private record Target(AdminConnector connection, StatusReply status) {}
+    private record Target(AdminConnector connection, StatusReply status) {
+        TargetLogAppender openLog() {
+            return new TargetLogAppender(connection.tls(), connection.nodes().get(0), status);
+        }
+    }
 
     @Override
     public Integer call() throws InterruptedException {
-        source.check(commandLine());
         try {
+            if (discards) {
+                discard();
+                return CommandLine.ExitCode.OK;
+            }
+            source.check(commandLine());
             return (source.isGiven() ? moveFromServer() : move()) ? CommandLine.ExitCode.OK : STATUS_REFUSED;
         } catch (IOException e) {
             err().println(e.getMessage());
@@ -171,7 +190,10 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
         }
         if (isVerify) {
             required.check();
-            return verify((target, results) -> ImportVerifier.compare(store, options, target, results));
+            return verify(
+                    ImportKind.CHANNELS,
+                    (cluster, results) ->
+                            ImportVerifier.compare(store, options, new TargetReader(cluster, account), results));
         }
         boolean needsTarget = !isCheck || connectionOptions.isGiven();
         Optional<Target> target = findTarget(
@@ -191,8 +213,7 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
         AdminConnector connection = target.orElseThrow().connection;
         TargetLimits limits = checkLimits(connection, store, options);
         noteInAuditLog(connection, String.join(" and ", places) + ", the store of", store.clusterId());
-        try (TargetLogAppender log =
-                new TargetLogAppender(connection.tls(), connection.nodes().get(0), target.orElseThrow().status)) {
+        try (TargetLogAppender log = target.orElseThrow().openLog()) {
             if (!table.print(StoreImporter.move(store, options, account, log, limits, table), false)) {
                 return false;
             }
@@ -252,46 +273,99 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
 
     /** Returns whether the move has ended, or whether the comparison has found no difference. */
     private boolean moveFromServer() throws IOException, InterruptedException {
-        LiveImportPrinter table = new LiveImportPrinter(out(), err());
         try (InterruptOnExit interrupt = new InterruptOnExit();
-                LiveSourceServer server = source.connect(commandLine())) {
-            if (isCheck) {
-                return table.print(LiveImport.check(server), "Found");
-            } else if (isVerify) {
-                return verify((target, results) -> ImportVerifier.compare(server, target, results));
-            }
-            NativeCryptography.begin();
-            AdminConnector connection = adminConnection();
-            StatusReply seen = connection.firstAnswer();
-            Optional<String> mismatch = mismatch(server.clusterId(), seen.getClusterId());
-            if (mismatch.isPresent()) {
-                throw new IOException(mismatch.get());
-            }
-            noteInAuditLog(connection, source.shownUrls(commandLine()) + ",", server.clusterId());
-            try (TargetLogAppender log =
-                    new TargetLogAppender(connection.tls(), connection.nodes().get(0), seen)) {
-                if (!table.print(LiveImport.follow(server, account, log, source.end(), table), "Stored")) {
-                    return false;
-                }
-            } catch (InterruptedException e) {
-                table.onWarning("Interrupted: the move has not ended. Repeat this command to continue, and add"
-                        + " --finish to end the move.");
-                return false;
-            }
-            end.finish(connection, true, out());
-            return true;
+                RunningServer server = source.connect(commandLine())) {
+            return server instanceof SourceJetStream jetStream
+                    ? moveStreams(jetStream)
+                    : moveChannels((LiveSourceServer) server);
         }
     }
 
-    private interface Comparison {
-        void run(TargetReader target, VerificationPrinter results) throws IOException, InterruptedException;
+    private boolean moveChannels(LiveSourceServer server) throws IOException, InterruptedException {
+        LiveImportPrinter table = new LiveImportPrinter(ImportKind.CHANNELS, out(), err());
+        if (isCheck) {
+            return table.print(LiveImport.check(server), "Found");
+        } else if (isVerify) {
+            return verify(
+                    ImportKind.CHANNELS,
+                    (cluster, results) -> ImportVerifier.compare(server, new TargetReader(cluster, account), results));
+        }
+        Target target = connectTarget();
+        Optional<String> mismatch = mismatch(server.clusterId(), target.status.getClusterId());
+        if (mismatch.isPresent()) {
+            throw new IOException(mismatch.get());
+        }
+        noteInAuditLog(target.connection, source.shownUrls(commandLine()) + ",", server.clusterId());
+        return follow(target, table, log -> LiveImport.follow(server, account, log, source.end(), table));
     }
 
-    private boolean verify(Comparison comparison) throws IOException, InterruptedException {
+    private boolean moveStreams(SourceJetStream server) throws IOException, InterruptedException {
+        LiveImportPrinter table = new LiveImportPrinter(ImportKind.STREAMS, out(), err());
+        if (isCheck) {
+            return table.print(JetStreamImport.check(server), "Found");
+        } else if (isVerify) {
+            return verify(
+                    ImportKind.STREAMS,
+                    (cluster, results) ->
+                            JetStreamVerifier.compare(server, new TargetStreams(cluster, account), results));
+        }
+        Target target = connectTarget();
+        try (PersistentAdminConnection cluster = new PersistentAdminConnection(target.connection)) {
+            TargetStreams streams = new TargetStreams(cluster, account);
+            ImportRequest.Builder begun = ImportRequest.newBuilder()
+                    .setStore("the JetStream of " + source.shownUrls(commandLine()))
+                    .setAccount(streams.account())
+                    .setJetstream(true);
+            ask(target.connection, AdminRequest.newBuilder().setImport(begun));
+            return follow(target, table, log -> JetStreamImport.follow(server, streams, log, source.end(), table));
+        }
+    }
+
+    private void discard() throws IOException, InterruptedException {
+        LiveImportOptions.refuse(
+                commandLine(), List.of("--check", "--verify", "--finish"), "cannot be combined with --discard");
+        Target target = connectTarget();
+        try (PersistentAdminConnection cluster = new PersistentAdminConnection(target.connection);
+                TargetLogAppender log = target.openLog()) {
+            out().println("Discarded "
+                    + count(JetStreamImport.discard(new TargetStreams(cluster, account), log), "stream"));
+            out().flush();
+        }
+    }
+
+    private Target connectTarget() throws IOException {
         NativeCryptography.begin();
-        VerificationPrinter printer = new VerificationPrinter(out());
+        AdminConnector connection = adminConnection();
+        return new Target(connection, connection.firstAnswer());
+    }
+
+    private interface LiveCopy {
+        List<LiveImport.Result> run(TargetLogAppender log) throws IOException, InterruptedException;
+    }
+
+    private boolean follow(Target target, LiveImportPrinter table, LiveCopy copy) throws IOException {
+        try (TargetLogAppender log = target.openLog()) {
+            if (!table.print(copy.run(log), "Stored")) {
+                return false;
+            }
+        } catch (InterruptedException e) {
+            table.onWarning("Interrupted: the move has not ended. Repeat this command to continue, and add"
+                    + " --finish to end the move.");
+            return false;
+        }
+        end.finish(target.connection, true, out());
+        return true;
+    }
+
+    private interface Comparison {
+        void run(TargetReader.Queries cluster, VerificationPrinter results) throws IOException, InterruptedException;
+    }
+
+    private boolean verify(ImportKind kind, Comparison comparison) throws IOException, InterruptedException {
+        NativeCryptography.begin();
+        VerificationPrinter printer = new VerificationPrinter(kind, out());
         try (PersistentAdminConnection cluster = new PersistentAdminConnection(adminConnection())) {
-            comparison.run(new TargetReader(cluster, account), printer);
+            comparison.run(cluster, printer);
         }
         return printer.printSummary();
     }

@@ -67,7 +67,7 @@ final class ImportPrinter implements StoreImporter.Progress {
                 Locale.ROOT,
                 "%n%s %s, in %.1f s%n",
                 isCheck ? "Found" : "Moved",
-                new ImportTotals(
+                ImportKind.CHANNELS.totals(
                         channels.stream().filter(ChannelImportResult::isMoved).count(), messages, durables),
                 (System.nanoTime() - beganNanos) / 1e9);
         printAdvice(failed, isCheck);

@@ -4,6 +4,8 @@ import io.stanchion.gateway.external.ExternalNatsConfig;
 import io.stanchion.gateway.external.ServerUrl;
 import io.stanchion.node.cli.importer.LiveImport;
 import io.stanchion.node.cli.importer.LiveSourceServer;
+import io.stanchion.node.cli.importer.RunningServer;
+import io.stanchion.node.cli.importer.SourceJetStream;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -15,7 +17,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Option;
 
-/** The options of {@code stanchion import} that name a running nats-streaming-server. */
+/** The options of {@code stanchion import} that name a running nats-streaming-server or nats-server. */
 final class LiveImportOptions {
     private static final String PASSWORD_VARIABLE = "STANCHION_FROM_PASSWORD";
     private static final String TOKEN_VARIABLE = "STANCHION_FROM_TOKEN";
@@ -32,7 +34,7 @@ final class LiveImportOptions {
             "--encryption-key",
             "--not-encrypted");
     private static final List<String> SERVER_OPTIONS =
-            List.of("--monitor", "--finish", "--user", "--creds", "--nkey", "--tlsca", "--tlscert");
+            List.of("--monitor", "--jetstream", "--finish", "--user", "--creds", "--nkey", "--tlsca", "--tlscert");
 
     /** Maps the node setting that a file error names to the option of this command. */
     private static final Map<String, String> OPTIONS_BY_SETTING = Map.of(
@@ -55,6 +57,12 @@ final class LiveImportOptions {
             paramLabel = "URL",
             description = "The monitoring ports of all its nodes. Default: http://HOST:8222 for each host of --from.")
     private List<String> monitors = List.of();
+
+    @Option(
+            names = "--jetstream",
+            description =
+                    "Moves the streams and consumers of JetStream. The default if no NATS Streaming is found there.")
+    private boolean isJetStream;
 
     @Option(
             names = "--finish",
@@ -128,6 +136,9 @@ final class LiveImportOptions {
         } else if (finishes) {
             refuse(command, List.of("--check"), "cannot be combined with --finish");
         }
+        if (isJetStream) {
+            refuse(command, List.of("--monitor", "--any-cluster-id"), "is for NATS Streaming, not for --jetstream");
+        }
         if (ignoresClients && !finishes) {
             throw UsageErrors.error(command, "--ignore-clients needs --finish");
         } else if (certificateFile.isEmpty() != keyFile.isEmpty()) {
@@ -135,7 +146,7 @@ final class LiveImportOptions {
         }
     }
 
-    private static void refuse(CommandLine command, List<String> options, String reason) {
+    static void refuse(CommandLine command, List<String> options, String reason) {
         for (String option : options) {
             if (command.getParseResult().hasMatchedOption(option)) {
                 throw UsageErrors.error(command, option + " " + reason);
@@ -155,10 +166,30 @@ final class LiveImportOptions {
         return config(command).shownUrls();
     }
 
-    LiveSourceServer connect(CommandLine command) throws IOException, InterruptedException {
+    /** Without an option that decides, a streaming server has priority over the JetStream of its NATS server. */
+    private RunningServer connect(ExternalNatsConfig config, List<URI> monitorUrls)
+            throws IOException, InterruptedException {
+        try {
+            return isJetStream ? SourceJetStream.connect(config) : LiveSourceServer.connect(config, monitorUrls);
+        } catch (IOException noStreaming) {
+            if (isJetStream || !monitors.isEmpty()) {
+                throw noStreaming;
+            }
+            try {
+                return SourceJetStream.connect(config);
+            } catch (IOException e) {
+                throw new IOException(
+                        "found neither protocol.\n- JetStream: " + e.getMessage() + "\n- NATS Streaming: "
+                                + noStreaming.getMessage(),
+                        e);
+            }
+        }
+    }
+
+    RunningServer connect(CommandLine command) throws IOException, InterruptedException {
         ExternalNatsConfig config = config(command);
         try {
-            return LiveSourceServer.connect(config, monitors(config, command));
+            return connect(config, monitors(config, command));
         } catch (IOException e) {
             String problem = String.valueOf(e.getMessage());
             for (Map.Entry<String, String> option : OPTIONS_BY_SETTING.entrySet()) {

@@ -13,19 +13,21 @@ final class LiveImportPrinter implements LiveImport.Listener {
     private static final long LINE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int CLIENTS_NAMED_MAX = 3;
 
+    private final ImportKind kind;
     private final PrintWriter out;
     private final PrintWriter err;
     private long nextLineNanos = System.nanoTime();
     private String lastLine = "";
 
-    LiveImportPrinter(PrintWriter out, PrintWriter err) {
+    LiveImportPrinter(ImportKind kind, PrintWriter out, PrintWriter err) {
+        this.kind = kind;
         this.out = out;
         this.err = err;
     }
 
     @Override
     public void onProgress(int channels, long lag, List<String> clients) {
-        String line = "lag " + count(lag, "message", "messages") + " in " + count(channels, "channel", "channels")
+        String line = "lag " + count(lag, "message", "messages") + " in " + count(channels, kind.container)
                 + "; the old server has " + name(clients);
         if (!line.equals(lastLine) && System.nanoTime() - nextLineNanos >= 0) {
             nextLineNanos = System.nanoTime() + LINE_NANOS;
@@ -54,7 +56,11 @@ final class LiveImportPrinter implements LiveImport.Listener {
      * @param verb begins the summary
      */
     boolean print(List<LiveImport.Result> channels, String verb) {
-        Table table = new Table("CHANNEL", ":MESSAGES", ":SEQUENCES", ":DURABLES");
+        Table table = new Table(
+                kind.container.toUpperCase(Locale.ROOT),
+                ":MESSAGES",
+                ":SEQUENCES",
+                ":" + kind.reader.toUpperCase(Locale.ROOT) + "S");
         for (LiveImport.Result channel : channels) {
             String sequences = channel.messages() == 0 ? "-" : channel.first() + ".." + channel.last();
             String count = String.format(Locale.ROOT, "%,d", channel.messages());
@@ -71,12 +77,12 @@ final class LiveImportPrinter implements LiveImport.Listener {
             channel.notes().forEach(note -> out.println(TerminalSanitizer.of(channel.channel() + ": " + note)));
         }
         out.println(verb + " "
-                + new ImportTotals(
+                + kind.totals(
                         channels.size(),
                         channels.stream().mapToLong(LiveImport.Result::messages).sum(),
                         channels.stream().mapToLong(LiveImport.Result::durables).sum()));
         if (failed > 0) {
-            out.println(count(failed, "channel is", "channels are")
+            out.println(count(failed, kind.container + " is", kind.container + "s are")
                     + " not complete, so the move has not ended. The lines above say why."
                     + " Repeat this command afterwards.");
         }

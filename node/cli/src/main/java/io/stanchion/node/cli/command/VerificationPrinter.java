@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 
 /** Shows on a terminal how the channels of an old server compare with those of the cluster, each as soon as it is known. */
 final class VerificationPrinter implements Consumer<ImportVerifier.Result> {
+    private final ImportKind kind;
     private final PrintWriter out;
     private long channels;
     private long different;
@@ -16,7 +17,8 @@ final class VerificationPrinter implements Consumer<ImportVerifier.Result> {
     private long durables;
     private long uncertain;
 
-    public VerificationPrinter(PrintWriter out) {
+    public VerificationPrinter(ImportKind kind, PrintWriter out) {
+        this.kind = kind;
         this.out = out;
     }
 
@@ -33,7 +35,7 @@ final class VerificationPrinter implements Consumer<ImportVerifier.Result> {
                 TerminalSanitizer.of(channel.channel()),
                 verdict(channel),
                 count(channel.messages(), "message", "messages"),
-                count(channel.durables(), "durable", "durables"));
+                count(channel.durables(), kind.reader));
         channel.named().forEach(this::printIndented);
         if (channel.differences() > channel.named().size()) {
             printIndented("and " + count(channel.differences() - channel.named().size(), "more difference"));
@@ -62,8 +64,10 @@ final class VerificationPrinter implements Consumer<ImportVerifier.Result> {
         out.printf(
                 Locale.ROOT,
                 "%nCompared %s: %s%n",
-                new ImportTotals(channels, messages, durables),
-                different == 0 ? agreement : count(different, "channel differs", "channels differ"));
+                kind.totals(channels, messages, durables),
+                different == 0
+                        ? agreement
+                        : count(different, kind.container + " differs", kind.container + "s differ"));
         out.flush();
         return different == 0;
     }

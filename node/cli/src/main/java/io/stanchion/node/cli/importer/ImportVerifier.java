@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Compares the messages and durables of an old server with those of the cluster. It changes neither. */
 public final class ImportVerifier {
     /** The number of differences listed for each channel. The rest is only counted. */
-    private static final int NAMED_MAX = 10;
+    static final int NAMED_MAX = 10;
 
     private final TargetReader target;
     private final String channel;

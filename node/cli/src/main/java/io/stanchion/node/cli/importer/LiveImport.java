@@ -2,35 +2,20 @@ package io.stanchion.node.cli.importer;
 
 import io.stanchion.node.oldstore.ImportBatcher;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Follows a running server. Each round lists its channels, copies the new messages, deletes those that it has deleted, and stores the positions of
  * its durables. It can be interrupted and repeated at any time, because the log knows how far each channel has come.
  */
-public final class LiveImport {
-    private static final long PAUSE_MILLIS = 400;
-    private static final Duration OUTAGE_MAX = Duration.ofMinutes(15);
-
+public final class LiveImport extends ImportRounds {
     private final LiveSourceServer server;
     private final String account;
-    private final ImportBatcher importBatcher;
-    private final Listener listener;
     private final Map<String, LiveChannelImporter> copies = new TreeMap<>();
-    private final Set<String> failing = new TreeSet<>();
     private List<String> clients = List.of();
-    private long usedNanos = System.nanoTime();
-
-    /** Whether all channels were complete, and confirmed by the log, after the old server was used last. */
-    private boolean isConfirmed;
-
     /** When the import ends. */
     public enum End {
         /** When it is interrupted. */
@@ -40,7 +25,7 @@ public final class LiveImport {
         /** When its clients have done nothing for a while, and everything is copied. */
         WHEN_IDLE(10);
 
-        private final int idleSeconds;
+        final int idleSeconds;
 
         End(int idleSeconds) {
             this.idleSeconds = idleSeconds;
@@ -59,22 +44,23 @@ public final class LiveImport {
     }
 
     /**
-     * What the cluster has stored of a channel.
+     * What the cluster has stored of a channel or a stream.
      *
      * @param first {@code last + 1} if there are no messages
      * @param failure empty if the channel is complete
      */
-    public record Result(String channel, long first, long last, int durables, String failure, List<String> notes) {
-        public long messages() {
-            return Math.max(0, last - first + 1);
+    public record Result(
+            String channel, long first, long last, long messages, int durables, String failure, List<String> notes) {
+        /** For a channel, which has no gaps. */
+        Result(String channel, long first, long last, int durables, String failure, List<String> notes) {
+            this(channel, first, last, Math.max(0, last - first + 1), durables, failure, notes);
         }
     }
 
     private LiveImport(LiveSourceServer server, String account, ImportBatcher importBatcher, Listener listener) {
+        super(importBatcher, listener);
         this.server = server;
         this.account = account;
-        this.importBatcher = importBatcher;
-        this.listener = listener;
     }
 
     /**
@@ -111,52 +97,8 @@ public final class LiveImport {
         return results;
     }
 
-    private List<Result> follow(End end) throws IOException, InterruptedException {
-        long answeredNanos = System.nanoTime();
-        String outage = "";
-        while (true) {
-            try {
-                list(end);
-                if (!outage.isEmpty()) {
-                    listener.onWarning("the old server answers again");
-                    outage = "";
-                }
-                boolean isIdle =
-                        end != End.NEVER && System.nanoTime() - usedNanos > TimeUnit.SECONDS.toNanos(end.idleSeconds);
-                if (isIdle && isConfirmed) {
-                    return copies.values().stream()
-                            .map(LiveChannelImporter::result)
-                            .toList();
-                }
-                boolean hasMore = copy(isIdle);
-                isConfirmed = isIdle && copies.values().stream().allMatch(LiveChannelImporter::isSettled);
-                answeredNanos = System.nanoTime();
-                TimeUnit.MILLISECONDS.sleep(hasMore ? 0 : PAUSE_MILLIS);
-            } catch (SourceException e) {
-                outage = onOutage(e, outage, answeredNanos);
-            }
-        }
-    }
-
-    /** Returns the reason of the outage. */
-    private String onOutage(SourceException failure, String reported, long answeredNanos)
-            throws IOException, InterruptedException {
-        String reason = String.valueOf(failure.getMessage());
-        importBatcher.flush();
-        onUsed();
-        if (System.nanoTime() - answeredNanos > OUTAGE_MAX.toNanos()) {
-            throw new IOException(
-                    reason + ". Gave up after " + OUTAGE_MAX.toMinutes()
-                            + " minutes; repeat the import, which continues where it was",
-                    failure);
-        } else if (!reason.equals(reported)) {
-            listener.onWarning(reason + "; trying again");
-        }
-        TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-        return reason;
-    }
-
-    private void list(End end) throws SourceException, InterruptedException {
+    @Override
+    void list(End end) throws SourceException, InterruptedException {
         clients = server.clients(); // first, so that the list has all that a client did before it left
         Map<String, SourceChannel> listed = server.channels(
                 existing().stream().map(LiveChannelImporter::channel).toList());
@@ -178,25 +120,18 @@ public final class LiveImport {
         });
     }
 
-    private void onUsed() {
-        usedNanos = System.nanoTime();
-        isConfirmed = false;
+    @Override
+    boolean isSettled() {
+        return copies.values().stream().allMatch(LiveChannelImporter::isSettled);
     }
 
-    private void warnOnce(String channel, String failure) {
-        if (failure.isEmpty()) {
-            failing.remove(channel);
-        } else if (failing.add(channel)) {
-            listener.onWarning(channel + ": " + failure);
-        }
+    @Override
+    List<Result> finish() {
+        return copies.values().stream().map(LiveChannelImporter::result).toList();
     }
 
-    /**
-     * Returns whether a channel has left messages for the next round.
-     *
-     * @param mayBeLast whether to ask the log about all channels, so that the result says what is stored now
-     */
-    private boolean copy(boolean mayBeLast) throws IOException, InterruptedException {
+    @Override
+    boolean copy(boolean mayBeLast) throws IOException, InterruptedException {
         List<LiveChannelImporter> channels = existing();
         for (LiveChannelImporter copy : channels) {
             if (mayBeLast || copy.needsProbe()) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A nats-streaming-server that is in use: a single server, a cluster, or a fault-tolerance group. Its monitoring endpoint lists channels and
  * durables, and a client session reads messages. After a failure, the next call looks for the active node again. For one thread.
  */
-public final class LiveSourceServer implements AutoCloseable {
+public final class LiveSourceServer implements RunningServer {
     private static final String CLIENT_PREFIX = "stanchion-import-";
 
     private final ExternalNatsConfig nats;

@@ -105,7 +105,7 @@ public final class TargetReader {
                 .build();
     }
 
-    private static AdminReply accepted(AdminReply reply) throws IOException {
+    static AdminReply accepted(AdminReply reply) throws IOException {
         if (!reply.getRefusal().isEmpty()) {
             throw new IOException(reply.getRefusal());
         }

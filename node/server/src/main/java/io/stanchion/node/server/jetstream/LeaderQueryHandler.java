@@ -10,6 +10,7 @@ import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.ConsumerQuery;
 import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
+import io.stanchion.proto.jetstream.ExportPage;
 import io.stanchion.proto.jetstream.ListQuery;
 import io.stanchion.proto.jetstream.MessageQuery;
 import io.stanchion.proto.jetstream.Query;
@@ -84,7 +85,10 @@ final class LeaderQueryHandler implements LeaderRequestHandler {
         StreamConfig stream = query.getMessage().getDirect()
                 ? catalog.findForDirectGet(account, query.getStream())
                 : catalog.find(account, query.getStream());
-        if (query.hasAccountInfo() || query.hasStreams()) {
+        if (query.getExportPart().hasDescribe()) {
+            return leadership.afterAcksCommitted(
+                    account, readLater); // a backup reads consumers from the replicated state
+        } else if (query.hasAccountInfo() || query.hasStreams() || query.hasExportPart()) {
             readLater.run();
         } else if (stream == null) {
             onReply.accept(failure(JetStreamError.STREAM_NOT_FOUND.toProto()));
@@ -143,6 +147,7 @@ final class LeaderQueryHandler implements LeaderRequestHandler {
 
     private QueryReply answer(StreamReader reader, String account, Query query) {
         return switch (query.getQueryCase()) {
+            case EXPORT_PART -> export(reader, account, query);
             case ACCOUNT_INFO -> accountInfo(account);
             case STREAM_INFO -> streamInfo(reader, account, query.getStream(), query.getStreamInfo());
             case STREAMS -> streams(reader, account, query.getStreams());
@@ -150,6 +155,13 @@ final class LeaderQueryHandler implements LeaderRequestHandler {
             case STEP_DOWN -> stepDown(query.getStepDown().getPreferred());
             default -> failure(JetStreamError.UNAVAILABLE.toProto()); // a query of a later version
         };
+    }
+
+    private static QueryReply export(StreamReader reader, String account, Query query) {
+        ExportPage page = reader.export(account, query.getStream(), query.getExportPart());
+        return page == null
+                ? failure(JetStreamError.STREAM_NOT_FOUND.toProto())
+                : QueryReply.newBuilder().setExported(page).build();
     }
 
     private QueryReply accountInfo(String account) {

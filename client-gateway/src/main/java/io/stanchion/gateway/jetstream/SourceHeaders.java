@@ -1,0 +1,103 @@
+package io.stanchion.gateway.jetstream;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.LoadLimits;
+import io.stanchion.proto.StreamSources;
+import io.stanchion.proto.jetstream.SourcePosition;
+import io.stanchion.proto.jetstream.StoredMessage;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.StreamSource;
+import io.stanchion.proto.jetstream.SubjectTransform;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the header {@code Nats-Stream-Source} of the messages of one stream. Its fields are the origin, the sequence there, the filters, the
+ * destinations, the original subject and, from nats-server 2.15 on, the identity of the origin. An archive of nats-server has no other record of
+ * how far a source is copied. Immutable.
+ */
+final class SourceHeaders {
+    private static final Pattern HEADER =
+            Pattern.compile("\r\nNats-Stream-Source: *+([^ \r\n]++) (\\d{1,19})([^\r\n]*)");
+
+    /** The filters and destinations of each source, as nats-server writes them. All strings here have one character for each byte. */
+    private final List<String> transforms = new ArrayList<>();
+
+    /** The index of a source by its origin alone, and by its origin with each form of its transforms. */
+    private final Map<String, Integer> indexes = new HashMap<>();
+
+    SourceHeaders(StreamConfig config) {
+        for (StreamSource source : config.getSourcesList()) {
+            String origin = bytesOf(source.getName());
+            List<SubjectTransform> all = StreamSources.transformsOf(source);
+            indexes.putIfAbsent(origin, transforms.size());
+            all.forEach(one -> indexes.putIfAbsent(origin + textOf(List.of(one)), transforms.size()));
+            indexes.put(origin + textOf(all), transforms.size());
+            transforms.add(textOf(all));
+        }
+    }
+
+    private static String textOf(List<SubjectTransform> transforms) {
+        return bytesOf(" " + transforms.stream().map(SubjectTransform::getSrc).collect(Collectors.joining("\f")) + " "
+                + transforms.stream()
+                        .map(each ->
+                                each.getDest().isEmpty() ? ">" : each.getDest().replaceAll("\\s", ""))
+                        .collect(Collectors.joining("\f")));
+    }
+
+    private static String bytesOf(String text) {
+        return ByteString.copyFromUtf8(text).toString(StandardCharsets.ISO_8859_1);
+    }
+
+    private record Found(Matcher header, int index, String subject) {}
+
+    private @Nullable Found find(String headers) {
+        Matcher header = HEADER.matcher(headers);
+        if (!header.find()) {
+            return null;
+        }
+        String[] rest = header.group(3).split(" ", 5); // the first is empty
+        Integer index = indexes.get(header.group(1) + (rest.length < 3 ? "" : " " + rest[1] + " " + rest[2]));
+        return index == null ? null : new Found(header, index, rest.length < 4 ? "" : " " + rest[3]);
+    }
+
+    /** Null unless one of the sources has stored this message. */
+    @Nullable
+    SourcePosition positionOf(StoredMessage message) {
+        Found found = indexes.isEmpty() ? null : find(message.getHeaders().toString(StandardCharsets.ISO_8859_1));
+        long sequence = found == null ? -1 : NatsHeaderCursor.parseNumber(found.header.group(2));
+        return found == null || !LoadLimits.areInRange(sequence)
+                ? null
+                : SourcePosition.newBuilder()
+                        .setIndex(found.index)
+                        .setSequence(sequence)
+                        .setTimeNanos(message.getTimeNanos())
+                        .build();
+    }
+
+    /**
+     * The message with a header from which a nats-server resumes. A restored origin has another identity, and the server would copy all its
+     * messages again, so the identity is left out.
+     */
+    StoredMessage forBackup(StoredMessage message) {
+        String headers = indexes.isEmpty() ? "" : message.getHeaders().toString(StandardCharsets.ISO_8859_1);
+        Found found = headers.isEmpty() ? null : find(headers);
+        if (found == null) {
+            return message;
+        }
+        String changed = headers.substring(0, found.header.start(3))
+                + transforms.get(found.index)
+                + found.subject
+                + headers.substring(found.header.end());
+        return message.toBuilder()
+                .setHeaders(ByteString.copyFrom(changed, StandardCharsets.ISO_8859_1))
+                .build();
+    }
+}

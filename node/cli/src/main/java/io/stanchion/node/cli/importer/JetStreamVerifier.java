@@ -1,0 +1,120 @@
+package io.stanchion.node.cli.importer;
+
+import io.stanchion.proto.LoadLimits;
+import io.stanchion.proto.jetstream.ExportPage;
+import io.stanchion.proto.jetstream.ExportedConsumer;
+import io.stanchion.proto.jetstream.StoredMessage;
+import io.stanchion.proto.jetstream.StreamConfig;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Compares the streams and consumers of a nats-server with those of the cluster, whether they are staged or not. It changes neither. */
+public final class JetStreamVerifier {
+    private final SourceStream source;
+    private final TargetStreams target;
+    private final List<String> named = new ArrayList<>();
+    private long differences;
+    private long messages;
+    private int consumers;
+
+    private JetStreamVerifier(SourceStream source, TargetStreams target) {
+        this.source = source;
+        this.target = target;
+    }
+
+    /** @param results receives each stream's result as soon as the stream is compared */
+    public static void compare(SourceJetStream server, TargetStreams target, Consumer<ImportVerifier.Result> results)
+            throws IOException, InterruptedException {
+        for (SourceStream stream : server.streams().values()) {
+            results.accept(new JetStreamVerifier(stream, target).compare(server));
+        }
+    }
+
+    private ImportVerifier.Result compare(SourceJetStream server) throws IOException, InterruptedException {
+        ExportPage here = target.describe(source.name());
+        if (here.getStreamId() == 0) {
+            differ("the stream is missing here");
+        } else {
+            if (!here.getInfo().getConfig().equals(source.config(target.settings()))) {
+                differ("the configuration differs");
+            }
+            compareMessages(new SourceStreamReader(server, source.name(), 1, source.last()), here);
+            compareConsumers(target.consumers(here.getStreamId()));
+        }
+        return new ImportVerifier.Result(source.name(), messages, consumers, differences, named, List.of());
+    }
+
+    private void compareMessages(SourceStreamReader reader, ExportPage stream)
+            throws IOException, InterruptedException {
+        StreamConfig config = stream.getInfo().getConfig();
+        StoredMessage old = reader.next();
+        for (long from = 1; from != 0; ) {
+            ExportPage page = target.messages(stream.getStreamId(), from);
+            for (StoredMessage message : page.getMessagesList()) {
+                for (; old != null && old.getSequence() < message.getSequence(); old = reader.next()) {
+                    onUnmatched(old, config, "is missing here");
+                }
+                if (old == null || old.getSequence() > message.getSequence()) {
+                    onUnmatched(message, config, "is only here");
+                } else {
+                    messages++;
+                    if (!old.equals(message)) {
+                        differ("message " + old.getSequence() + " has another subject, timestamp, header or payload");
+                    }
+                    old = reader.next();
+                }
+            }
+            from = page.getNextSequence();
+        }
+        for (; old != null; old = reader.next()) {
+            onUnmatched(old, config, "is missing here");
+        }
+    }
+
+    /** The two servers do not expire a message at the same moment. */
+    private void onUnmatched(StoredMessage message, StreamConfig config, String problem) {
+        long ageNanos = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) - message.getTimeNanos();
+        if (config.getMaxAgeNanos() == 0 || ageNanos < config.getMaxAgeNanos()) {
+            differ("message " + message.getSequence() + " " + problem);
+        }
+    }
+
+    private void compareConsumers(Map<String, ExportedConsumer> here) throws IOException {
+        for (ExportedConsumer old : source.consumers(target.settings()).values()) {
+            ExportedConsumer found = here.remove(old.getName());
+            if (found == null) {
+                onUnmatchedConsumer(old, "is missing here");
+                continue;
+            }
+            consumers++;
+            if (!found.getConfig().equals(old.getConfig())) {
+                differ("consumer " + old.getName() + " has another configuration");
+            } else if (nextOf(found) != nextOf(old)) {
+                differ("consumer " + old.getName() + " continues at " + nextOf(found) + " here, and at " + nextOf(old)
+                        + " at the old server");
+            }
+        }
+        here.values().forEach(surplus -> onUnmatchedConsumer(surplus, "is only here"));
+    }
+
+    private long nextOf(ExportedConsumer consumer) {
+        return Math.max(source.first(), LoadLimits.ackFloorOf(consumer) + 1);
+    }
+
+    /** An ephemeral consumer may have expired. */
+    private void onUnmatchedConsumer(ExportedConsumer consumer, String problem) {
+        if (!consumer.getConfig().getDurableName().isEmpty()) {
+            differ("consumer " + consumer.getName() + " " + problem);
+        }
+    }
+
+    private void differ(String sentence) {
+        if (differences++ < ImportVerifier.NAMED_MAX) {
+            named.add(sentence);
+        }
+    }
+}
