@@ -434,6 +434,7 @@ public final class Streams {
                 former.toRow().toBuilder()
                         .setConfig(config)
                         .clearMessageIds()
+                        .clearFastBatches()
                         .setConverted(true)
                         .build());
         stream.succeed(former, indexed);
