@@ -16,6 +16,7 @@ public final class SourceNames {
     private static final String DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
     private static final int HASH_CHARS = 8;
     private static final int KEY_BYTES = 16;
+    private static final int TRANSFORMS_CHARS_MAX = 4096;
 
     private SourceNames() {}
 
@@ -34,6 +35,12 @@ public final class SourceNames {
     /** The third and the fourth field of that header. */
     public static String ofTransforms(StreamSource source) {
         return joined(source, SubjectTransform::getSrc) + " " + joined(source, SubjectTransform::getDest);
+    }
+
+    /** As {@link #ofTransforms}, but a hash stands for a long list, because each copy stores it. */
+    public static String ofTransformsInCopy(StreamSource source) {
+        String names = ofTransforms(source);
+        return names.length() <= TRANSFORMS_CHARS_MAX ? names : hash(names) + " >";
     }
 
     private static String joined(StreamSource source, Function<SubjectTransform, String> part) {

@@ -3,6 +3,7 @@ package io.stanchion.gateway.jetstream;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.ConsumerConfig;
@@ -13,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 /** Validates the configurations that come from a backup or from another server, by the rules of the API. */
 public final class LoadedConfigs {
     private static final int REPLICAS_MAX = 5;
-
-    record InternalFlags(boolean direct, boolean sourcing) {}
 
     private LoadedConfigs() {}
 
@@ -44,12 +43,11 @@ public final class LoadedConfigs {
     public static @Nullable ConsumerConfig consumer(String name, byte[] json, JetStreamSettings settings)
             throws IOException {
         try {
-            InternalFlags flags = ApiJson.read(json, InternalFlags.class);
-            if (flags.direct || flags.sourcing) {
-                return null;
-            }
             ConsumerConfig.Builder config =
                     ApiJson.read(json, ConsumerConfigJson.class).toProto().setName(name);
+            if (StreamSources.isForCopy(config.build())) {
+                return null;
+            }
             ApiException.refuseIf(
                     name.isEmpty()
                             || !(config.getDurableName().isEmpty()

@@ -2,6 +2,7 @@ package io.stanchion.gateway.jetstream;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.LoadLimits;
+import io.stanchion.proto.SourceNames;
 import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.jetstream.SourcePosition;
 import io.stanchion.proto.jetstream.StoredMessage;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,21 +35,19 @@ final class SourceHeaders {
 
     SourceHeaders(StreamConfig config) {
         for (StreamSource source : config.getSourcesList()) {
-            String origin = bytesOf(source.getName());
-            List<SubjectTransform> all = StreamSources.transformsOf(source);
-            indexes.putIfAbsent(origin, transforms.size());
-            all.forEach(one -> indexes.putIfAbsent(origin + textOf(List.of(one)), transforms.size()));
-            indexes.put(origin + textOf(all), transforms.size());
-            transforms.add(textOf(all));
+            String origin = bytesOf(SourceNames.ofOrigin(source));
+            String all = bytesOf(" " + SourceNames.ofTransforms(source));
+            int index = transforms.size();
+            indexes.putIfAbsent(origin, index);
+            for (SubjectTransform one : StreamSources.transformsOf(source)) { // earlier builds named only the match
+                StreamSource alone =
+                        StreamSource.newBuilder().addSubjectTransforms(one).build();
+                indexes.putIfAbsent(origin + bytesOf(" " + SourceNames.ofTransforms(alone)), index);
+            }
+            indexes.put(origin + bytesOf(" " + SourceNames.ofTransformsInCopy(source)), index);
+            indexes.put(origin + all, index);
+            transforms.add(all);
         }
-    }
-
-    private static String textOf(List<SubjectTransform> transforms) {
-        return bytesOf(" " + transforms.stream().map(SubjectTransform::getSrc).collect(Collectors.joining("\f")) + " "
-                + transforms.stream()
-                        .map(each ->
-                                each.getDest().isEmpty() ? ">" : each.getDest().replaceAll("\\s", ""))
-                        .collect(Collectors.joining("\f")));
     }
 
     private static String bytesOf(String text) {

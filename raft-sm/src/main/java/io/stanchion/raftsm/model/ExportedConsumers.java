@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.model;
 
 import io.stanchion.proto.LoadLimits;
+import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.jetstream.ExportedConsumer;
 import io.stanchion.proto.jetstream.JetStreamMemberRecord;
 import io.stanchion.proto.jetstream.JetStreamProgress;
@@ -31,6 +32,9 @@ public final class ExportedConsumers {
             Iterator<JetStreamMember> left = members.after(after).iterator();
             for (int bytes = 0; bytes < PAGE_BYTES && left.hasNext(); ) {
                 JetStreamMember member = left.next();
+                if (StreamSources.isForCopy(member.config())) {
+                    continue; // its mirror or source creates it again
+                }
                 ExportedConsumer consumer = of(member);
                 page.add(consumer);
                 bytes += consumer.getSerializedSize() + member.pending().rangeCount();

@@ -1,6 +1,7 @@
 package io.stanchion.node.cli.importer;
 
 import io.stanchion.proto.LoadLimits;
+import io.stanchion.proto.TimerHeaders;
 import io.stanchion.proto.jetstream.ExportPage;
 import io.stanchion.proto.jetstream.ExportedConsumer;
 import io.stanchion.proto.jetstream.StoredMessage;
@@ -78,7 +79,10 @@ public final class JetStreamVerifier {
     /** The two servers do not expire a message at the same moment. */
     private void onUnmatched(StoredMessage message, StreamConfig config, String problem) {
         long ageNanos = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) - message.getTimeNanos();
-        if (config.getMaxAgeNanos() == 0 || ageNanos < config.getMaxAgeNanos()) {
+        long ttlSeconds = config.getAllowMsgTtl() ? new TimerHeaders(message.getHeaders()).ttlSecondsIn(config) : 0;
+        boolean isExpired = (ttlSeconds > 0 && ageNanos >= TimeUnit.SECONDS.toNanos(ttlSeconds))
+                || (config.getMaxAgeNanos() > 0 && ageNanos >= config.getMaxAgeNanos());
+        if (!isExpired || ttlSeconds == TimerHeaders.NEVER) {
             differ("message " + message.getSequence() + " " + problem);
         }
     }

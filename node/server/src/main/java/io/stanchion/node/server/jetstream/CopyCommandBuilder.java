@@ -32,9 +32,6 @@ final class CopyCommandBuilder implements MessageReader.ReferenceSink {
     /** A batch ends with the message that reaches this size. */
     private static final int BYTES_MAX = 256 << 10;
 
-    /** Each copy names all filters of its source in a header. A hash stands for a longer list. */
-    private static final int TRANSFORM_NAMES_CHARS_MAX = 4096;
-
     private final CopyStep step;
     private final MessageReader messages;
     private final String originName;
@@ -54,8 +51,7 @@ final class CopyCommandBuilder implements MessageReader.ReferenceSink {
         this.messages = messages;
         this.step = step;
         originName = SourceNames.ofOrigin(step.source());
-        String names = SourceNames.ofTransforms(step.source());
-        transformNames = names.length() <= TRANSFORM_NAMES_CHARS_MAX ? names : SourceNames.hash(names) + " >";
+        transformNames = SourceNames.ofTransformsInCopy(step.source());
         transforms = StreamSources.transformsOf(step.source()).stream()
                 .map(StreamSubjectTransform::of)
                 .toList();
