@@ -8,9 +8,8 @@ import io.stanchion.proto.command.JetStreamSettings;
  * Terraform set that flag, because they would take an adjusted value for a change to undo. Plain defaults are no adjustment.
  */
 final class PedanticRules {
-    /** The flag, and the features of a stream that turn others on. */
-    record StreamFields(
-            boolean pedantic, long subjectDeleteMarkerTtl, boolean allowMsgTtl, boolean allowMsgSchedules) {}
+    /** What a request for a stream has besides the configuration. */
+    record StreamFields(boolean pedantic) {}
 
     private PedanticRules() {}
 
@@ -34,11 +33,11 @@ final class PedanticRules {
                     "duplicate window limits are higher than current limits");
             refuseIf(shortensWindow(config.maxAge()), "duplicate window cannot be bigger than max age");
         }
-        if (fields.subjectDeleteMarkerTtl > 0) {
-            requireEnabled(fields.allowMsgTtl, "subject delete marker", "message TTLs");
+        if (config.subjectDeleteMarkerTtl() > 0) {
+            requireEnabled(config.allowMsgTtl(), "subject delete marker", "message TTLs");
             requireEnabled(config.allowRollupHdrs(), "subject delete marker", "roll-ups");
         }
-        if (fields.allowMsgSchedules) {
+        if (config.allowMsgSchedules()) {
             requireEnabled(config.allowRollupHdrs(), "message scheduling", "roll-ups");
         }
         StreamConfigJson.RepublishJson republish = config.republish();

@@ -1,7 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
 import static io.stanchion.gateway.jetstream.ApiException.refuseIf;
-import static io.stanchion.proto.JetStreamError.NOT_SUPPORTED;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.stanchion.proto.JetStreamError;

@@ -20,7 +20,17 @@ final class VersionMetadata {
     }
 
     static ConsumerConfig addTo(ConsumerConfig config, ApiLevel level) {
-        return config.toBuilder().addAllMetadata(entries(level, 0)).build();
+        return config.toBuilder()
+                .addAllMetadata(entries(level, requiredBy(config)))
+                .build();
+    }
+
+    /** The other priority settings are valid only with a group. */
+    private static int requiredBy(ConsumerConfig config) {
+        if (config.getAckPolicy() == ConsumerConfig.AckPolicy.ACK_FLOW_CONTROL) {
+            return 4;
+        }
+        return config.getPauseUntilNanos() != 0 || config.getPriorityGroupsCount() > 0 ? 1 : 0;
     }
 
     private static int requiredBy(StreamConfig config) {
