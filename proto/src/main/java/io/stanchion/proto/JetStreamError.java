@@ -209,9 +209,13 @@ public enum JetStreamError {
     SCHEDULES_DISABLED(10188, 0, 400, "message schedules is disabled"),
     SCHEDULE_PATTERN_INVALID(10189, 0, 400, "message schedules pattern is invalid"),
     SCHEDULE_TARGET_INVALID(10190, 0, 400, "message schedules target is invalid"),
+    SCHEDULE_TARGET_NOT_PERMITTED(
+            10190, 40, 400, "the user needs the permission to publish to the target, or to the cancelled schedule"),
     SCHEDULE_TTL_INVALID(10191, 0, 400, "message schedules invalid per-message TTL"),
     SCHEDULE_ROLLUP_INVALID(10192, 0, 400, "message schedules invalid rollup"),
     SCHEDULE_SOURCE_INVALID(10203, 0, 400, "message schedules source is invalid"),
+    SCHEDULE_SOURCE_NOT_PERMITTED(
+            10203, 40, 400, "the user needs the permission to subscribe to the source of the schedule"),
     SCHEDULER_INVALID(10212, 0, 400, "message schedules invalid scheduler"),
     SCHEDULE_TIME_ZONE_INVALID(10223, 0, 400, "message schedules time zone is invalid"),
     MIRROR_WITH_SCHEDULES(10186, 0, 400, "stream mirrors can not also schedule messages"),

@@ -7,7 +7,9 @@ import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.proto.ExposedNames;
 import io.stanchion.proto.Login;
+import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.StreamSource;
 import java.util.function.Predicate;
 
 /**
@@ -57,8 +59,16 @@ record ChannelAuthorizer(Router router, JetStreamChannelView exposed) {
             }
         }
         return exposed.mayBeChannel(config.getName())
+                || StreamSources.of(config).stream().anyMatch(ChannelAuthorizer::hasInternalDeliverSubject)
                 || ((config.hasMirror() || config.getSourcesCount() > 0) && includesExposed(EVERYTHING))
                 || config.getSubjectsList().stream().map(Subject::of).anyMatch(this::includesExposed);
+    }
+
+    private static boolean hasInternalDeliverSubject(StreamSource source) {
+        String prefix = source.hasConsumer()
+                ? source.getConsumer().getDeliverSubject()
+                : source.getExternal().getDeliver();
+        return !prefix.isEmpty() && SubjectAuthorizer.isInternal(Subject.of(prefix + "."));
     }
 
     private boolean includesExposed(Subject pattern) {

@@ -53,9 +53,7 @@ final class ConsumerApi {
         refuseIf(
                 !service.channelAccess().mayConsume(call.channelPermissions(), call.stream(), config.getName()),
                 JetStreamError.CHANNEL_NOT_PERMITTED);
-        AuthorizedRecipient recipient = config.getDeliverSubject().isEmpty()
-                ? AuthorizedRecipient.ofJetStream(call.login(), false)
-                : recipientOfPush(call, Subject.of(config.getDeliverSubject()));
+        AuthorizedRecipient recipient = recipientOf(call, config);
         put(
                 call,
                 PutConsumerProto.newBuilder()
@@ -163,7 +161,11 @@ final class ConsumerApi {
      * As in nats-server, one user can create a push consumer for others. The deny lists of a link always apply, and so do the permissions for
      * the channels and inboxes of NATS Streaming.
      */
-    private static AuthorizedRecipient recipientOfPush(ApiCall call, Subject deliverSubject) {
+    static AuthorizedRecipient recipientOf(ApiCall call, ConsumerConfig config) {
+        if (config.getDeliverSubject().isEmpty()) {
+            return AuthorizedRecipient.ofJetStream(call.login(), false);
+        }
+        Subject deliverSubject = Subject.of(config.getDeliverSubject());
         JetStreamContext service = call.context().service();
         boolean isChecked = call.hasStrictPermissions()
                 || !call.login().isRestricted()

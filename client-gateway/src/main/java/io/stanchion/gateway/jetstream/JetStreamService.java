@@ -59,6 +59,7 @@ public final class JetStreamService implements AutoCloseable {
                 new FastBatches(context, responses),
                 context.resources().traffic(),
                 context.channelAccess(),
+                context.hasStrictPermissions(),
                 context.resources().plan());
     }
 

@@ -5,6 +5,7 @@ import io.stanchion.gateway.service.FencedRefusalSender;
 import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.memory.MemoryPlan;
+import java.util.function.BooleanSupplier;
 
 /**
  * What the streams of one account need to store messages.
@@ -23,4 +24,5 @@ record PublishContext(
         FastBatches fastBatches,
         MessageCounters traffic,
         ChannelAuthorizer channelAccess,
+        BooleanSupplier hasStrictPermissions,
         MemoryPlan memory) {}

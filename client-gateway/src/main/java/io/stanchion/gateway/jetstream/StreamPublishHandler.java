@@ -47,7 +47,7 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
         String name = target.getName();
         this.context = context;
         this.command = target.setAccount(context.account()).build();
-        this.timers = new TimerHeaderValidator(StreamConfig.getDefaultInstance(), context.channelAccess());
+        this.timers = new TimerHeaderValidator(StreamConfig.getDefaultInstance(), context);
         this.fullName = context.account() + "/" + name;
         this.acks = new JetStreamPubAckEncoder(name, context.domain());
         this.config = StreamConfig.newBuilder().setName(name).build();
@@ -55,7 +55,7 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
 
     /** To be called by one thread at a time, before the subscriptions change. */
     void configure(StreamConfig config) {
-        timers = new TimerHeaderValidator(config, context.channelAccess());
+        timers = new TimerHeaderValidator(config, context);
         if (!subjects.isEmpty() && !subjects.equals(config.getSubjectsList())) {
             hasChangedSubjects = true;
         }

@@ -3,7 +3,6 @@ package io.stanchion.gateway.jetstream;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Nuid;
-import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.jetstream.archive.ArchiveReader;
 import io.stanchion.gateway.jetstream.archive.ArchiveSink;
@@ -218,16 +217,13 @@ final class StreamRestore extends StreamTransfer implements ArchiveSink {
         state = archived;
     }
 
-    /** The restoring user becomes the owner, so an archive cannot make JetStream publish where that user may not. */
+    /** The restoring user becomes the owner, so an archive can make JetStream publish only where a new consumer of that user could. */
     @Override
     public void onConsumer(String name, byte[] configJson, ConsumerPosition position) throws IOException {
         ConsumerConfig consumer =
                 LoadedConfigs.consumer(name, configJson, service.settings().get());
         if (consumer != null) {
-            AuthorizedRecipient recipient = consumer.getDeliverSubject().isEmpty()
-                    ? AuthorizedRecipient.ofJetStream(call.login(), false)
-                    : SubjectAuthorizer.recipient(
-                            call.login(), call.permissions(), Subject.of(consumer.getDeliverSubject()));
+            AuthorizedRecipient recipient = ConsumerApi.recipientOf(call, consumer);
             commands.add(LoadProto.newBuilder()
                     .setConsumer(position.toProto(name, consumer, Math.max(state.last(), commands.last())))
                     .setRequester(recipient.toRequester()));

@@ -6,10 +6,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.stanchion.gateway.core.HeaderBlocks;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.trace.HeaderBlocks;
+import io.stanchion.gateway.service.Caller;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.TimerHeaders;
@@ -21,19 +22,22 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the TTL and the schedule of the messages for one configuration of a stream, and completes their headers. Immutable. */
 final class TimerHeaderValidator {
     private final StreamConfig config;
     private final ChannelAuthorizer channelAccess;
+    private final BooleanSupplier hasStrictPermissions;
 
     /** Only needed for schedules. */
     private final SubjectFilter subjects;
 
-    TimerHeaderValidator(StreamConfig config, ChannelAuthorizer channelAccess) {
+    TimerHeaderValidator(StreamConfig config, PublishContext context) {
         this.config = config;
-        this.channelAccess = channelAccess;
+        channelAccess = context.channelAccess();
+        hasStrictPermissions = context.hasStrictPermissions();
         subjects = config.getAllowMsgSchedules() ? SubjectFilter.of(config.getSubjectsList()) : SubjectFilter.ALL;
     }
 
@@ -80,7 +84,6 @@ final class TimerHeaderValidator {
     void check(Message message, Subject stored, PublishConditions.Builder conditions) throws ApiException {
         TimerHeaders headers = headersOf(message);
         ByteString subject = UnsafeByteOperations.unsafeWrap(stored.array());
-        Permissions user = Objects.requireNonNull(message.sender()).permissions();
         conditions.clearTimers(); // only a stream that allows timers implies the feature level of this field
         long ttl = headers.ttlSeconds(TimerHeaders.TTL);
         if (ttl != 0) {
@@ -89,12 +92,12 @@ final class TimerHeaderValidator {
         }
         if (isSchedule(headers)) {
             requireSchedules(conditions);
-            checkSchedule(new MessageSchedule(subject, headers), user, conditions);
+            checkSchedule(new MessageSchedule(subject, headers), message, conditions);
         }
-        checkCancellation(headers, subject, user, conditions);
+        checkCancellation(headers, subject, message, conditions);
     }
 
-    private void checkSchedule(MessageSchedule schedule, Permissions user, PublishConditions.Builder conditions)
+    private void checkSchedule(MessageSchedule schedule, Message message, PublishConditions.Builder conditions)
             throws ApiException {
         refuseIf(
                 schedule.firstNanos(TimerHeaders.nanosOf(Instant.now())) == 0, JetStreamError.SCHEDULE_PATTERN_INVALID);
@@ -102,17 +105,17 @@ final class TimerHeaderValidator {
             requireTtl(conditions);
         }
         refuseIf(!subjects.matches(schedule.target()), JetStreamError.SCHEDULE_TARGET_INVALID);
-        checkChannel(user, schedule.target());
+        checkWrite(message, schedule.target());
         if (!schedule.source().isEmpty()) {
             refuseIf(!subjects.matches(schedule.source()), JetStreamError.SCHEDULE_SOURCE_INVALID);
-            checkChannel(user, schedule.source());
+            checkRead(message, schedule.source());
         }
         refuseIf(conditions.getRollup() != Rollup.SUBJECT, JetStreamError.SCHEDULE_ROLLUP_INVALID);
     }
 
     /** A client may use the headers of a produced message only to delete a schedule. */
     private void checkCancellation(
-            TimerHeaders headers, ByteString subject, Permissions user, PublishConditions.Builder conditions)
+            TimerHeaders headers, ByteString subject, Message message, PublishConditions.Builder conditions)
             throws ApiException {
         ByteString scheduler = headers.value(TimerHeaders.SCHEDULER);
         String next = headers.text(TimerHeaders.SCHEDULE_NEXT);
@@ -123,12 +126,33 @@ final class TimerHeaderValidator {
                             || scheduler.equals(subject),
                     JetStreamError.SCHEDULER_INVALID);
             requireSchedules(conditions);
-            checkChannel(user, scheduler);
+            checkWrite(message, scheduler);
             conditions.getTimersBuilder().setCancelledSchedule(scheduler);
         }
     }
 
-    private void checkChannel(Permissions user, ByteString subject) throws ApiException {
+    private void checkWrite(Message message, ByteString subject) throws ApiException {
+        checkChannel(message, subject);
+        boolean isPermitted = strictPermissionsOf(message).publish().permits(Subject.ofBytes(subject.toByteArray()));
+        refuseIf(!isPermitted, JetStreamError.SCHEDULE_TARGET_NOT_PERMITTED);
+    }
+
+    private void checkRead(Message message, ByteString subject) throws ApiException {
+        checkChannel(message, subject);
+        refuseIf(
+                !SubjectAuthorizer.mayCapture(strictPermissionsOf(message), Subject.ofBytes(subject.toByteArray())),
+                JetStreamError.SCHEDULE_SOURCE_NOT_PERMITTED);
+    }
+
+    /** In nats-server, the permission for the subject of the schedule is enough. The restrictions of a link always apply. */
+    private Permissions strictPermissionsOf(Message message) {
+        return Caller.linkOf(message) != null || hasStrictPermissions.getAsBoolean()
+                ? SubjectAuthorizer.permissionsOf(Objects.requireNonNull(message.sender()))
+                : Permissions.ALL;
+    }
+
+    private void checkChannel(Message message, ByteString subject) throws ApiException {
+        Permissions user = Objects.requireNonNull(message.sender()).permissions();
         refuseIf(!channelAccess.mayNameInSchedule(user, subject.toStringUtf8()), JetStreamError.CHANNEL_NOT_PERMITTED);
     }
 

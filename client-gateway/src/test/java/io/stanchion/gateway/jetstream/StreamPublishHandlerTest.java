@@ -17,6 +17,7 @@ import io.stanchion.proto.Refusals;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.jetstream.Advisory;
+import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.PublishConditions;
 import java.util.List;
 import java.util.stream.Stream;
@@ -71,6 +72,23 @@ class StreamPublishHandlerTest {
 
         assertThat(js.publications).isEmpty();
         assertThat(js.answer()).contains("'err_code':" + code).endsWith("'stream':'S','seq':0}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, t.out, t.in, 1", "true, t.x, t.in, 0", "true, t.out, t.y, 0", "false, t.x, t.y, 1"})
+    void shouldApplyStrictPermissionsToASchedule(boolean isStrict, String target, String source, int stored) {
+        js.hasStrictPermissions = isStrict;
+        js.service.onStream(StreamConfig.newBuilder()
+                .setName("T")
+                .addSubjects("t.*")
+                .setAllowMsgSchedules(true)
+                .build());
+        String headers =
+                "Nats-Schedule: @hourly\r\nNats-Schedule-Target: " + target + "\r\nNats-Schedule-Source: " + source;
+
+        js.send(JetStreamFixture.user("user", "t.plan t.out", "_INBOX.> t.in"), "t.plan", INBOX, headers, "");
+
+        assertThat(js.publications).hasSize(stored);
     }
 
     @Test

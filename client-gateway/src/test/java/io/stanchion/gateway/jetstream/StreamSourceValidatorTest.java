@@ -89,6 +89,8 @@ class StreamSourceValidatorTest {
             'republish':{'src':'S','dest':'_INBOX.other'}           | 0
             'subjects':['a.*.b'],'republish':{'src':'a.*.b','dest':'$1.x'} | 0
             'subjects':['_STAN.pub.>']                              | 0
+            'mirror':{'name':'O','external':{'api':'out','deliver':'elsewhere'}} | 1
+            'mirror':{'name':'O','external':{'api':'out','deliver':'_INBOX.x'}}  | 0
             """)
     void shouldProtectOnlyStreamingWithoutStrictPermissions(String fields, int commands) {
         js.hasStrictPermissions = false;
