@@ -19,11 +19,11 @@ import io.nats.client.api.MessageInfo;
 import io.nats.client.api.Mirror;
 import io.nats.client.api.ObjectStoreConfiguration;
 import io.nats.client.api.PublishAck;
+import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.Source;
 import io.nats.client.api.StreamConfiguration;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import io.nats.client.api.RetentionPolicy;
 import java.time.Duration;
 import java.util.List;
 

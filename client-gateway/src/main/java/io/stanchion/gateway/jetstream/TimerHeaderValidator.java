@@ -62,8 +62,7 @@ final class TimerHeaderValidator {
         }
         return added.isEmpty()
                 ? null
-                : HeaderBlocks.replace(
-                        message, headers.replace(replaced, added).toString(StandardCharsets.ISO_8859_1));
+                : HeaderBlocks.replace(message, headers.replace(replaced, added).toString(StandardCharsets.ISO_8859_1));
     }
 
     private static TimerHeaders headersOf(Message message) {
