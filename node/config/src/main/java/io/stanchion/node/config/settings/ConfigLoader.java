@@ -178,6 +178,7 @@ public final class ConfigLoader {
         EncryptionSettings encryption = new EncryptionSettings(values, environment);
         if (!errors.isIncomplete()) {
             values.check(() -> JetStreamBlock.hideUnaskedStreaming(values, program));
+            values.check(() -> RouteSettings.implyForCoreNats(values, program, errors));
             values.check(() -> JetStreamBlock.locateNatsServerStore(values, environment));
             values.check(() -> encryption.resolve(errors));
             values.check(() -> LoginSettings.adoptFlags(values, errors));

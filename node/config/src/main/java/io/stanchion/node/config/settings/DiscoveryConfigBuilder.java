@@ -91,7 +91,7 @@ public final class DiscoveryConfigBuilder {
                     "cluster.advertise",
                     "has port " + advertised + ", but this node listens on " + peerPort() + "; use the same port");
         }
-        if (raftPort() > PORT_MAX || raftPort() == peerPort()) {
+        if (raftPort() == peerPort()) {
             errors.add(
                     location,
                     JetStreamClusterSettings.areOn(values) ? "cluster.raft_port" : "streaming.cluster.raft_port",
@@ -193,6 +193,10 @@ public final class DiscoveryConfigBuilder {
 
     private int raftPort() {
         int given = values.get(ClusterSettings.RAFT_PORT);
-        return given != 0 ? given : peerPort() + RAFT_PORT_OFFSET;
+        if (given != 0) {
+            return given;
+        }
+        int above = peerPort() + RAFT_PORT_OFFSET;
+        return above <= PORT_MAX ? above : peerPort() - RAFT_PORT_OFFSET;
     }
 }

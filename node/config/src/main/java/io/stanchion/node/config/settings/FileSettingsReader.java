@@ -77,7 +77,7 @@ final class FileSettingsReader {
                                 : inner.startsWith("client_"));
     }
 
-    private void read(Section section, ConfigMap map) {
+    void read(Section section, ConfigMap map) {
         map.entries().forEach(entry -> read(section, map, entry));
     }
 

@@ -154,22 +154,26 @@ final class JetStreamBlock {
      * this before any setting of streaming is derived from another setting.
      */
     static void hideUnaskedStreaming(SettingValues values, ProgramName program) {
+        if (isOn(values) && isWithoutStreaming(values, program)) {
+            values.put(SettingDefinitions.SERVE_LINKS, false, values.locationOf(ENABLED));
+        }
+    }
+
+    /** Whether the configuration says nothing of NATS Streaming, like that of a nats-server. */
+    static boolean isWithoutStreaming(SettingValues values, ProgramName program) {
         List<Setting<?>> alsoForJetStream = List.of(
                 SettingDefinitions.DIR,
                 SettingDefinitions.WAIT_FOR_IMPORT,
                 ExternalNatsSettings.USERNAME,
                 ExternalNatsSettings.PASSWORD,
                 ExternalNatsSettings.TOKEN);
-        if (isOn(values)
-                && program != ProgramName.NATS_STREAMING_SERVER
+        return program != ProgramName.NATS_STREAMING_SERVER
                 && values.get(EXPOSE).isEmpty()
                 && SettingDefinitions.ALL.stream()
                         .filter(setting -> setting.section().path().startsWith(Section.STREAMING.path()))
                         .filter(setting ->
                                 values.get(ClusterSettings.CLUSTERED) || setting.section() != Section.CLUSTER)
-                        .noneMatch(setting -> values.isSet(setting) && !alsoForJetStream.contains(setting))) {
-            values.put(SettingDefinitions.SERVE_LINKS, false, values.locationOf(ENABLED));
-        }
+                        .noneMatch(setting -> values.isSet(setting) && !alsoForJetStream.contains(setting));
     }
 
     /** Streams and channels share one log, so they share one directory. Call this before the defaults of the store are set. */

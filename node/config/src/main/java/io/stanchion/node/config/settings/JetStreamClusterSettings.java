@@ -80,19 +80,10 @@ final class JetStreamClusterSettings {
                 }
             }
         }
-        ClusterSettings.ALL.forEach(setting -> copy(setting, ofBlock, values));
-        copy(RouteSettings.NAME, ofBlock, values);
-        copy(RouteSettings.NO_ADVERTISE, ofBlock, values);
+        ClusterSettings.ALL.forEach(setting -> values.copyIfUnset(setting, ofBlock));
+        values.copyIfUnset(RouteSettings.NAME, ofBlock);
+        values.copyIfUnset(RouteSettings.NO_ADVERTISE, ofBlock);
         return ofBlock;
-    }
-
-    /** A flag overrides the file. */
-    private static <T> void copy(Setting<T> setting, SettingValues ofBlock, SettingValues values) {
-        values.check(() -> {
-            if (ofBlock.isSet(setting)) {
-                putIfUnset(setting, ofBlock.get(setting), ofBlock.locationOf(setting), values);
-            }
-        });
     }
 
     private static <T> void putIfUnset(Setting<T> setting, T value, SourceLocation location, SettingValues values) {

@@ -95,17 +95,40 @@ final class LoginSettings {
     }
 
     private static void checkLogins(Setting<?> setting, Stream<User> users, SettingValues values, ConfigErrors errors) {
-        List<String> guests =
-                List.of(values.get(SettingDefinitions.NO_AUTH_USER), values.get(WebSocketSettings.NO_AUTH_USER));
-        if (users.anyMatch(user -> user.password() == null
-                && user.nkey() == null
-                && (user.name().isEmpty() || !guests.contains(user.name())))) {
+        List<String> names = users.filter(user -> lacksCredentials(user, values)).map(User::name).toList();
+        if (names.isEmpty()) {
+            return;
+        }
+        if (names.contains("") || setting.equals(WebSocketSettings.AUTHORIZATION)) {
             errors.add(
                     values.locationOf(setting),
                     setting.path(),
-                    "a user needs a name and a password, or an nkey: {user: alice, password: \"...\"}. A name alone is"
-                            + " enough only for the no_auth_user, or with tls { verify_and_map: true }");
+                    "a user needs a name and a password, or an nkey: {user: alice, password: \"...\"}");
+        } else {
+            errors.warn(
+                    values.locationOf(setting),
+                    setting.path() + ": anybody who knows the name can log in as " + String.join(", ", names)
+                            + "; add a password");
         }
+    }
+
+    /** The {@code no_auth_user} needs none. */
+    private static boolean lacksCredentials(User user, SettingValues values) {
+        List<String> guests =
+                List.of(values.get(SettingDefinitions.NO_AUTH_USER), values.get(WebSocketSettings.NO_AUTH_USER));
+        return user.password() == null && user.nkey() == null && (user.name().isEmpty() || !guests.contains(user.name()));
+    }
+
+    /**
+     * As in nats-server, a user without a password logs in by name. If any port maps certificates to users, such a user needs its certificate:
+     * the name would bypass the certificate at another port.
+     */
+    private static User admitByName(User user, SettingValues values) {
+        return !lacksCredentials(user, values)
+                        || Stream.of(SettingDefinitions.TLS, WebSocketSettings.TLS, LeafSettings.TLS)
+                                .anyMatch(tls -> values.get(tls).clientCertificate() == ClientCertificate.IS_LOGIN)
+                ? user
+                : new User(user.name(), Password.of(""), null, user.permissions(), user.connectionTypes(), user.account());
     }
 
     private static void checkNoAuthUser(
@@ -135,7 +158,7 @@ final class LoginSettings {
      * the global account. Any block {@code authorization} disables that, even one with only a timeout.
      */
     static List<User> users(SettingValues values) {
-        List<User> users = new ArrayList<>(AccountSettings.users(values).toList());
+        List<User> users = new ArrayList<>(AccountSettings.users(values).map(user -> admitByName(user, values)).toList());
         List<String> accounts = values.get(AccountSettings.ACCOUNTS).names();
         boolean isForOperators = accounts.equals(List.of(values.get(AccountSettings.SYSTEM)))
                 && values.find(SettingDefinitions.AUTHORIZATION) == null

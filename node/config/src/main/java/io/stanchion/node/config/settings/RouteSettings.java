@@ -14,6 +14,7 @@ import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.Secret;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
+import io.stanchion.node.config.ProgramName;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The top-level block {@code cluster} as routes to nats-server. It has this meaning only with {@code nats_routes: true}. Files of
+ * The top-level block {@code cluster} as routes to nats-server. With streaming, it has this meaning only with {@code nats_routes: true}. Files of
  * nats-streaming-server have the block for the old servers themselves, often without a password, and obeying it would open all accounts to
  * the network. Without the key, fault tolerance and auto configuration take their addresses from the block.
  */
@@ -65,6 +66,34 @@ final class RouteSettings {
 
     static boolean areOn(SettingValues values) {
         return values.get(NATS_ROUTES);
+    }
+
+    /**
+     * Without JetStream and streaming, a cluster can only be one of core NATS. A block with neither routes nor a name stays closed, because
+     * sample files have such a block for a single server.
+     */
+    static void implyForCoreNats(SettingValues values, ProgramName program, ConfigErrors errors) {
+        Block block = values.find(ServerModeValidator.NATS_CLUSTER) instanceof Block given ? given : null;
+        Setting<ConfigValue> source =
+                block == null ? ServerModeValidator.NATS_CLUSTER_LISTEN : ServerModeValidator.NATS_CLUSTER;
+        ConfigValue listen = values.find(ServerModeValidator.NATS_CLUSTER_LISTEN);
+        boolean isCluster = (listen != null && !FeaturePredicate.isOff(listen))
+                || (block != null
+                        && (FeaturePredicate.asksFor(block, "routes", "name") || values.isSet(ServerModeValidator.ROUTES)));
+        boolean isExplicit = areOn(values)
+                || (block != null
+                        && block.map().entries().stream().anyMatch(entry -> entry.key().equalsIgnoreCase(NATS_ROUTES.name())));
+        if (!isCluster || isExplicit || JetStreamBlock.isOn(values) || !JetStreamBlock.isWithoutStreaming(values, program)) {
+            return;
+        }
+        values.put(NATS_ROUTES, true, values.locationOf(source));
+        values.put(SettingDefinitions.SERVE_LINKS, false, values.locationOf(source));
+        if (block != null) {
+            SettingValues ofBlock = new SettingValues();
+            new FileSettingsReader(ofBlock, errors).read(Section.ROUTES, block.map());
+            PORT.all().forEach(setting -> values.copyIfUnset(setting, ofBlock));
+            values.forget(ServerModeValidator.NATS_CLUSTER);
+        }
     }
 
     /** Takes over the flags that otherwise belong to fault tolerance and auto configuration. */

@@ -31,6 +31,15 @@ final class SettingValues {
         held.remove(setting);
     }
 
+    /** For a block that is read after the flags, which override it. */
+    <T> void copyIfUnset(Setting<T> setting, SettingValues ofBlock) {
+        check(() -> {
+            if (ofBlock.isSet(setting) && !isSet(setting)) {
+                put(setting, ofBlock.get(setting), ofBlock.locationOf(setting));
+            }
+        });
+    }
+
     /** Marks the value as invalid; the error has already been reported. */
     void markUnusable(Setting<?> setting) {
         unusable.add(setting);

@@ -112,7 +112,6 @@ class DiscoveryConfigBuilderTest {
             routes: ["nats://u:sesame@x:y"] | cluster.routes: has an invalid address
             port: -1                        | with a fixed port
             advertise: "x:7222"             | use the same port
-            port: 60000                     | raft_port: cannot be 70000
             port: 4222                      | 4222 is a port for the other nodes already
             """)
     void shouldRefuseAddressesThatCannotWork(String setting, String problem) {

@@ -134,7 +134,7 @@ class JetStreamClusterSettingsTest {
             authorization { user: u }                              | cluster.authorization
             authorisation { user: u, password: sesame }            | did you mean authorization
             permissions { import: "a.>" }                          | all subjects cross
-            port: 60000                                            | : cluster.raft_port
+            raft_port: 6222                                        | : cluster.raft_port
             """)
     void shouldRefuseWithOneError(String setting, String problem) {
         assertThat(file.problems(cluster(LOCAL + "\n" + setting)))
@@ -154,6 +154,11 @@ class JetStreamClusterSettingsTest {
         assertThat(config.cluster().discovery().mayBootstrap()).isFalse();
         assertThat(config.streaming().clusterId()).isEqualTo("stan");
         assertThat(config.gateway().clusterName()).isEqualTo("east");
+    }
+
+    @Test
+    void shouldPutTheRaftPortBelowAHighRoutePort() throws Exception {
+        assertThat(file.load(cluster(LOCAL + ", port: 60000")).cluster().self().raftPort()).isEqualTo(50_000);
     }
 
     @Test
