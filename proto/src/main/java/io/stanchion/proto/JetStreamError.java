@@ -165,6 +165,8 @@ public enum JetStreamError {
     INCREMENT_MISSING(10169, 0, 400, "message counter increment is missing"),
     INCREMENT_WITH_PAYLOAD(10170, 0, 400, "message counter has payload"),
     INCREMENT_INVALID(10171, 0, 400, "message counter increment is invalid"),
+    COUNTER_OVERLOADED(
+            10167, 50, 429, "too many requests: increment counters with many sources in fewer or smaller batches"),
     COUNTER_BROKEN(10172, 0, 400, "message counter is broken"),
     MIRROR_WITH_COUNTERS(10173, 0, 400, "stream mirrors can not also calculate counters"),
     ATOMIC_SEQUENCE_MISSING(10175, 0, 400, "atomic publish sequence is missing"),

@@ -380,6 +380,10 @@ public sealed class Stream permits ChannelBackedStream {
         };
     }
 
+    final WorkBudget counterWork() {
+        return streams.counterWork(account);
+    }
+
     final WorkBudget askingWork() {
         return streams.askingWork(account);
     }

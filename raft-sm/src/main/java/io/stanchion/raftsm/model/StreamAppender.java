@@ -240,6 +240,13 @@ sealed class StreamAppender permits ChannelStreamAppender {
     }
 
     private @Nullable ApiError addToCounter(CounterMessage.State previous) {
+        if (copy == null && !previous.sources().isEmpty()) { // a step of a source has few messages
+            WorkBudget work = stream.counterWork();
+            if (!work.isLeft()) {
+                return JetStreamError.COUNTER_OVERLOADED.toProto();
+            }
+            work.spend(previous.sources().length() / WorkBudget.STORED_BYTES_PER_MESSAGE);
+        }
         CounterMessage message = new CounterMessage(record);
         CounterMessage.Result result = copy == null ? message.addTo(previous) : message.addCopyTo(previous);
         if (result.error() != null) {

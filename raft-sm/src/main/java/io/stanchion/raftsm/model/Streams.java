@@ -75,6 +75,7 @@ public final class Streams {
     private Map<String, WorkBudget> work = new TreeMap<>();
 
     private final Map<String, WorkBudget> askingWork = new TreeMap<>();
+    private final Map<String, WorkBudget> counterWork = new TreeMap<>();
     private long overheadBytes;
 
     private record Name(String account, String name) implements Comparable<Name> {
@@ -215,6 +216,11 @@ public final class Streams {
         return shareOf(account, askingWork);
     }
 
+    /** How much the increments of an account in the present batch may still store as the sources of their counters. */
+    WorkBudget counterWork(String account) {
+        return shareOf(account, counterWork);
+    }
+
     private WorkBudget shareOf(String account, Map<String, WorkBudget> shares) {
         return hasWorkShares()
                 ? shares.computeIfAbsent(account, first -> WorkBudget.ofShare(1, featureLevel.getAsInt()))
@@ -244,6 +250,7 @@ public final class Streams {
 
     void beginBatch() {
         askingWork.clear();
+        counterWork.clear();
         work.clear();
     }
 
