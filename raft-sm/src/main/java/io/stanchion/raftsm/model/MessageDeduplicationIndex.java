@@ -167,8 +167,8 @@ final class MessageDeduplicationIndex {
     /** The disk space of the IDs, approximately. */
     long bytes() {
         long bytes = 0;
-        for (Generation generation : generations) {
-            bytes += generation.bytes;
+        for (int i = 0; i < generations.size(); i++) { // without C2, an iterator is allocated
+            bytes += generations.get(i).bytes;
         }
         return bytes;
     }

@@ -67,7 +67,9 @@ public final class RequestInfoHeader {
 
     private static boolean isOfFastBatch(Subject reply) {
         int start = reply.length() - FAST_BATCH_SUFFIX.length();
-        return start > 0 && FAST_BATCH_SUFFIX.isAt(reply.array(), start, FAST_BATCH_SUFFIX.length());
+        return start > 0
+                && reply.array()[start + 1] == '$'
+                && FAST_BATCH_SUFFIX.isAt(reply.array(), start, FAST_BATCH_SUFFIX.length());
     }
 
     /** Whether the message has come through an import, which has added the header. */

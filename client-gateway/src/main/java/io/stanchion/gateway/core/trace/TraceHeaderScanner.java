@@ -5,6 +5,7 @@ import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -31,6 +32,11 @@ final class TraceHeaderScanner {
     /** Each trace header is decoded, so a message must not have millions. With more, it is not delivered. */
     private static final int LINES_MAX = 64;
 
+    private static final byte[] PREFIX = TraceHeaders.PREFIX.getBytes(StandardCharsets.ISO_8859_1);
+
+    /** How far the search for {@link #PREFIX} can move on, by the byte under its end. */
+    private static final byte[] SHIFTS = newShifts();
+
     private final byte[] window = new byte[WINDOW_BYTES];
 
     /** The beginning of the present line, without the blanks that follow a colon. It has room for more than a valid destination. */
@@ -47,9 +53,38 @@ final class TraceHeaderScanner {
     /** Returns null if the headers ask for nothing. */
     static @Nullable TraceHeaders scan(Message message, boolean readsParent) {
         TraceHeaderScanner scanner = OWN.get();
+        if (!readsParent && !scanner.mayHavePrefix(message.content(), message.headerBytes())) {
+            return null;
+        }
         scanner.reset(readsParent);
         scanner.read(message.content(), message.headerBytes());
         return scanner.result();
+    }
+
+    private static byte[] newShifts() {
+        byte[] shifts = new byte[256];
+        Arrays.fill(shifts, (byte) PREFIX.length);
+        for (int i = 0; i < PREFIX.length - 1; i++) {
+            shifts[PREFIX[i]] = (byte) (PREFIX.length - 1 - i);
+        }
+        return shifts;
+    }
+
+    /** Every message with headers comes here, so this search (Boyer-Moore-Horspool) skips most bytes. */
+    private boolean mayHavePrefix(ByteBuf content, int headerBytes) {
+        if (headerBytes > WINDOW_BYTES) {
+            return true;
+        }
+        content.getBytes(content.readerIndex(), window, 0, headerBytes);
+        int last = PREFIX.length - 1;
+        for (int end = last; end < headerBytes; end += SHIFTS[window[end] & 0xff]) {
+            if (window[end] == PREFIX[last]
+                    && window[end - last] == PREFIX[0]
+                    && Arrays.equals(window, end - last, end, PREFIX, 0, last)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void reset(boolean withParent) {
