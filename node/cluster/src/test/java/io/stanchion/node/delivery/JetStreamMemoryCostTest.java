@@ -81,7 +81,7 @@ final class JetStreamMemoryCostTest {
     void beginTerm(@TempDir Path directory) throws IOException {
         store = Store.open(directory, StoreSettings.defaults(), Encryption.off(), leader.faults::add);
         state = store.machine();
-        state.raiseFeatureLevel(FeatureLevel.MANY_CONSUMERS, "");
+        state.raiseFeatureLevel(FeatureLevel.known(), "");
         leader.term
                 .deliveries()
                 .serveJetStream(new JetStreamDeliveryContext(
@@ -140,6 +140,8 @@ final class JetStreamMemoryCostTest {
                 () -> {
                     ConsumerConfig.Builder config = ConsumerConfig.newBuilder()
                             .setAckPolicy(ConsumerConfig.AckPolicy.ACK_EXPLICIT)
+                            .setPriorityPolicy(ConsumerConfig.PriorityPolicy.PRIORITY_PINNED_CLIENT)
+                            .addPriorityGroups("g")
                             .addFilterSubjects("s.a");
                     for (int i = 1; i < filters; i++) {
                         config.addFilterSubjects(name(8) + ".a".repeat(tokens - 1));
@@ -179,6 +181,8 @@ final class JetStreamMemoryCostTest {
                                 .setMaxMsgs(-1)
                                 .setMaxBytes(-1)
                                 .setMaxMsgSize(-1)
+                                .setAllowMsgTtl(true)
+                                .setAllowMsgSchedules(true)
                                 .setNumReplicas(1)));
         state.streams().drainEvents();
         gateway.onStream(state.streams().get(ACCOUNT, name).config());
