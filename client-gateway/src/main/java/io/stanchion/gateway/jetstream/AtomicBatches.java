@@ -107,7 +107,12 @@ final class AtomicBatches {
     }
 
     /** Must be called during the delivery of the message, on the same thread. */
-    void onMessage(StreamPublishHandler stream, Message message, Headers headers, @Nullable ReplyAddress ackTo)
+    void onMessage(
+            StreamPublishHandler stream,
+            Message message,
+            Headers headers,
+            long requiredLevel,
+            @Nullable ReplyAddress ackTo)
             throws ApiException {
         refuseIf(JetStreamFieldRules.bytes(headers.id) > OpenBatches.ID_BYTES_MAX, JetStreamError.ATOMIC_ID_INVALID);
         refuseIf(headers.sequence < 0, JetStreamError.ATOMIC_SEQUENCE_MISSING);
@@ -115,7 +120,7 @@ final class AtomicBatches {
         ApiError error;
         synchronized (open) {
             batch = findOrOpen(OpenBatches.Key.of(stream, message, headers.id), headers);
-            error = addOrAbandon(batch, message, headers);
+            error = addOrAbandon(batch, message, headers, requiredLevel);
         }
         if (error != null) {
             adviseOf(batch.key, error);
@@ -145,9 +150,9 @@ final class AtomicBatches {
     }
 
     /** Returns why the batch was abandoned, or null. */
-    private @Nullable ApiError addOrAbandon(Staged batch, Message message, Headers headers) {
+    private @Nullable ApiError addOrAbandon(Staged batch, Message message, Headers headers, long requiredLevel) {
         try {
-            add(batch, message, headers);
+            add(batch, message, headers, requiredLevel);
             return null;
         } catch (ApiException e) {
             open.closeAndRelease(batch);
@@ -155,11 +160,11 @@ final class AtomicBatches {
         }
     }
 
-    private void add(Staged batch, Message message, Headers headers) throws ApiException {
+    private void add(Staged batch, Message message, Headers headers, long requiredLevel) throws ApiException {
         refuseIf(
                 headers.commit != null && !headers.commit.equals("1") && !headers.isEndMarker(),
                 JetStreamError.ATOMIC_COMMIT_INVALID);
-        refuseIf(NatsHeaderCursor.requireLaterApi(message, context.apiLevel()), JetStreamError.API_LEVEL_REQUIRED);
+        refuseIf(requiredLevel > context.apiLevel().number(), JetStreamError.API_LEVEL_REQUIRED);
         refuseIf(headers.sequence != batch.count + 1L || headers.messages() == 0, JetStreamError.ATOMIC_INCOMPLETE);
         checkCount(headers);
         int dataBytes = message.content().readableBytes() - message.headerBytes();

@@ -28,14 +28,19 @@ final class FastBatches {
     }
 
     /** Must be called during the delivery of the message, on the same thread. */
-    void onMessage(StreamPublishHandler stream, Message message, FastBatchControl control, @Nullable ReplyAddress ackTo)
+    void onMessage(
+            StreamPublishHandler stream,
+            Message message,
+            FastBatchControl control,
+            long requiredLevel,
+            @Nullable ReplyAddress ackTo)
             throws ApiException {
         List<byte[]> responses = new ArrayList<>();
         FastBatch batch;
         boolean isToStore;
         BatchPosition position;
         synchronized (open) {
-            batch = findOrOpen(OpenBatches.Key.of(stream, message, control.id()), message, control);
+            batch = findOrOpen(OpenBatches.Key.of(stream, message, control.id()), message, control, requiredLevel);
             isToStore = batch.onMessage(control, responses);
             position = batch.position();
             finishIfDue(batch, ackTo, responses);
@@ -45,8 +50,7 @@ final class FastBatches {
             return;
         }
         try {
-            ApiException.refuseIf(
-                    NatsHeaderCursor.requireLaterApi(message, context.apiLevel()), JetStreamError.API_LEVEL_REQUIRED);
+            ApiException.refuseIf(requiredLevel > context.apiLevel().number(), JetStreamError.API_LEVEL_REQUIRED);
             PublishConditions.Builder conditions = stream.check(message);
             if (position != null) {
                 conditions =
@@ -59,14 +63,14 @@ final class FastBatches {
         }
     }
 
-    private FastBatch findOrOpen(OpenBatches.Key key, Message message, FastBatchControl control) throws ApiException {
+    private FastBatch findOrOpen(OpenBatches.Key key, Message message, FastBatchControl control, long requiredLevel)
+            throws ApiException {
         FastBatch batch = open.find(key);
         if (batch == null) {
             ApiException.refuseIf(
                     control.sequence() != 1 || control.operation() == FastBatchControl.Operation.PING,
                     JetStreamError.FAST_ID_UNKNOWN);
-            ApiException.refuseIf(
-                    NatsHeaderCursor.requireLaterApi(message, context.apiLevel()), JetStreamError.API_LEVEL_REQUIRED);
+            ApiException.refuseIf(requiredLevel > context.apiLevel().number(), JetStreamError.API_LEVEL_REQUIRED);
             batch = new FastBatch(
                     key,
                     control,

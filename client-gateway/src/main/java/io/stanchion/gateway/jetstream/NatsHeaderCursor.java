@@ -34,17 +34,22 @@ public final class NatsHeaderCursor {
 
     /** Whether the request asks for an API level that this server does not have. */
     static boolean requireLaterApi(Message request, ApiLevel level) {
+        return requiredApiLevel(request) > level.number();
+    }
+
+    /** Returns -1 without the header, and {@code Long.MAX_VALUE} if it is malformed. */
+    static long requiredApiLevel(Message request) {
         if (request.headerBytes() == 0) {
-            return false;
+            return -1;
         }
         NatsHeaderCursor headers = new NatsHeaderCursor(request);
         while (headers.next()) {
-            if (headers.name().equals("Required-Api-Level") && !headers.value().isEmpty()) {
+            if (headers.isNamed("Required-Api-Level") && headers.hasValue()) {
                 long required = parseNumber(headers.text());
-                return required < 0 || required > level.number();
+                return required < 0 ? Long.MAX_VALUE : required;
             }
         }
-        return false;
+        return -1;
     }
 
     /** The value of the first header with this {@link #name}; empty if there is none. */
@@ -115,12 +120,21 @@ public final class NatsHeaderCursor {
         return colon - nameStart == name.length() && block.startsWith(name, nameStart);
     }
 
-    public ByteString value() {
+    boolean hasValue() {
+        return valueStart() < end;
+    }
+
+    private int valueStart() {
         int start = colon + 1;
         while (start < end && block.charAt(start) == ' ') {
             start++;
         }
-        return UnsafeByteOperations.unsafeWrap(block.substring(start, end).getBytes(StandardCharsets.ISO_8859_1));
+        return start;
+    }
+
+    public ByteString value() {
+        return UnsafeByteOperations.unsafeWrap(
+                block.substring(valueStart(), end).getBytes(StandardCharsets.ISO_8859_1));
     }
 
     public String text() {

@@ -28,7 +28,7 @@ final class PublishHeaders {
             ApiException.refuseIf(
                     headers.isNamed("Stream-Source") && !RepublishSender.isSenderOf(message),
                     JetStreamError.SOURCE_HEADER_NOT_ALLOWED);
-            isAnySet |= !headers.value().isEmpty() && read(headers, stream, conditions);
+            isAnySet |= headers.hasValue() && read(headers, stream, conditions);
         }
         ApiException.refuseIf(
                 !conditions.getExpectedSubject().isEmpty() && !conditions.hasExpectedLastSubjectSequence(),

@@ -162,11 +162,8 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
                     JetStreamError.CHANNEL_NOT_PERMITTED);
             AtomicBatches.Headers atomic =
                     message.headerBytes() > 0 && config.getAllowAtomic() ? AtomicBatches.Headers.read(message) : null;
-            if (fastBatch != null) {
-                ApiException.refuseIf(!config.getAllowBatched(), JetStreamError.FAST_DISABLED);
-                context.fastBatches().onMessage(this, message, FastBatchControl.parse(fastBatch), ackTo);
-            } else if (atomic != null) {
-                context.atomicBatches().onMessage(this, message, atomic, ackTo);
+            if (fastBatch != null || atomic != null) {
+                addToBatch(message, fastBatch, atomic, ackTo);
             } else {
                 PendingStreamPublication publication =
                         new PendingStreamPublication(this, message, ackTo, check(message));
@@ -185,6 +182,29 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
             }
             if (ackTo != null) {
                 context.responses().send(ackTo, acks.refused(e.error()));
+            }
+        }
+    }
+
+    private void addToBatch(
+            Message message,
+            @Nullable Subject fastBatch,
+            AtomicBatches.@Nullable Headers atomic,
+            @Nullable ReplyAddress ackTo)
+            throws ApiException {
+        long level = NatsHeaderCursor.requiredApiLevel(message);
+        boolean isCopy = level >= 0 && message.headerBytes() <= NatsHeaderCursor.BYTES_MAX;
+        Message stored = isCopy ? StoredHeaders.withoutRequiredLevel(message) : message;
+        try {
+            if (fastBatch != null) {
+                ApiException.refuseIf(!config.getAllowBatched(), JetStreamError.FAST_DISABLED);
+                context.fastBatches().onMessage(this, stored, FastBatchControl.parse(fastBatch), level, ackTo);
+            } else {
+                context.atomicBatches().onMessage(this, stored, Objects.requireNonNull(atomic), level, ackTo);
+            }
+        } finally {
+            if (isCopy) {
+                stored.content().release();
             }
         }
     }

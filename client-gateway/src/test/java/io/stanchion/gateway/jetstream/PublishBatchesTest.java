@@ -4,6 +4,7 @@ import static io.stanchion.gateway.jetstream.JetStreamFixture.INBOX;
 import static io.stanchion.gateway.jetstream.JetStreamFixture.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
@@ -81,6 +82,29 @@ class PublishBatchesTest {
             assertThat(js.answer()).contains(field.substring(0, field.indexOf(':') - 1));
         }
         assertThat(js.commands).isEmpty();
+    }
+
+    @Test
+    void shouldCheckTheRequiredApiLevelAndNotStoreIt() {
+        atomic(ROOT, "b", 1, "\r\nNats-Required-Api-Level: 99", 1);
+        assertThat(js.answer()).contains("10185");
+        js.send(ROOT, "s", INBOX + ".b.1.ok.1.2.$FI", "Nats-Required-Api-Level: x", "x");
+        assertThat(js.publications).isEmpty();
+
+        atomic(ROOT, "b", 1, "\r\nNats-Required-Api-Level: 2" + COMMIT, 1);
+        assertThat(js.publications.get(0).atomicBatch().getRecords().toStringUtf8())
+                .endsWith("Nats-Batch-Sequence: 1" + COMMIT + "\r\n\r\n");
+        js.send(ROOT, "s", INBOX + ".b.1.ok.1.2.$FI", "Nats-Required-Api-Level: 4", "x");
+        assertThat(js.publications.get(1).recordBytes()).isEqualTo(StreamRecordCursor.length(1, 0, 1));
+    }
+
+    @Test
+    void shouldMakeNoHeaderOfTheRestOfARemovedLine() {
+        ByteString forged = ByteString.copyFromUtf8("NATS/1.0\r\nA: b\r\r\nNats-Batch-X: " + "\n".repeat(60_000)
+                + "\r\nC: d\r\r\nNats-Batch-Y: 1\nNats-Stream-Source: X 9\r\n\r\n");
+        assertThat(StoredHeaders.ofMirror(forged).toStringUtf8()).isEqualTo("NATS/1.0\r\nA: b\r\r\nC: d\r\r\n\r\n");
+        assertThat(StoredHeaders.withSource(forged, "S 1", ByteString.EMPTY, "").toStringUtf8())
+                .doesNotContain("X 9");
     }
 
     @Test

@@ -5,6 +5,8 @@ import static io.stanchion.node.it.JetStreamCopiesIT.createNamed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 
 /** Atomic batches, fast batches, counters and the persist mode. */
 class JetStreamBatchesIT {
@@ -94,6 +96,33 @@ class JetStreamBatchesIT {
         atomic(js, PLAIN, PLAIN, PLAIN).fails(503, 10077, "maximum messages exceeded");
         js.assertState("'messages':1,'last_seq':1");
         atomic(js, "Nats-Expected-Last-Sequence: 1", "Nats-Msg-Id: new").has("'seq':3,'count':2");
+    }
+
+    @JetStreamCheck
+    void shouldMirrorABatchWithoutItsHeaders(JetStreamClient js) throws IOException {
+        js.createStream(ATOMIC);
+        js.publish("s.a", "", at(1), COMMIT, "Nats-Required-Api-Level: 2", "Nats-Expected-Stream: S", PLAIN)
+                .succeeds();
+        createNamed(js, "M", "'mirror':{'name':'S'}").succeeds();
+        String kept = Base64.getEncoder()
+                .encodeToString(("NATS/1.0\r\n" + PLAIN + "\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+        eventually(() -> js.request(JetStreamClient.API + "STREAM.MSG.GET.M", "{\"seq\":1}")
+                .json()
+                .has("'message':{'hdrs':'" + kept + "'}"));
+    }
+
+    @JetStreamCheck
+    void shouldExpireTheMessagesOfBatchesByTheirTtls(JetStreamClient js) throws IOException {
+        js.createStream(ATOMIC, FAST);
+        atomic(js, "Nats-TTL: 1", PLAIN).fails(400, 10166);
+        js.updateStream(ATOMIC, FAST, "'allow_msg_ttl':true").succeeds();
+        atomic(js, PLAIN, "Nats-TTL: soon").fails(400, 10165);
+
+        atomic(js, "Nats-TTL: 1", "Nats-TTL: never").has("'seq':2");
+        js.send("s.a", null, "", at(1), "Nats-TTL: 1");
+        js.publish("s.a", "", at(2), "Nats-Batch-Commit: eob").has("'seq':3");
+        fast(js, fastInbox(js), "9.fail.1.2", "Nats-TTL: 1").next().json().has("'seq':4");
+        eventually(() -> js.assertState("'messages':1,'first_seq':2,'last_seq':4"));
     }
 
     @JetStreamCheck(differs = true)

@@ -142,7 +142,9 @@ final class CopyCommandBuilder implements MessageReader.ReferenceSink {
         if (!headers.isEmpty()) {
             addConditions(new NatsHeaderCursor(headers));
         }
-        if (!step.config().hasMirror()) {
+        if (step.config().hasMirror()) {
+            headers = StoredHeaders.ofMirror(headers);
+        } else {
             headers = StoredHeaders.withSource(
                     headers, originName + " " + sequence + " " + transformNames, original, copy.getOriginIdentity());
         }
