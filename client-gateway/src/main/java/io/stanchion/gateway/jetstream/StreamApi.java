@@ -78,11 +78,23 @@ final class StreamApi {
         if (StreamSources.of(config).stream().anyMatch(StreamSources::isRemote)) {
             service.requireUpgraded("a mirror or a source with external or consumer");
         }
-        return StreamCommand.newBuilder()
+        return withOriginAccess(call, config)
                 .setPedantic(config.hasMirror()
                         && service.isUpgraded().getAsBoolean()
                         && ApiJson.read(call.body(), PedanticRules.StreamFields.class)
                                 .pedantic());
+    }
+
+    /** Channels may be exposed later, when the permissions of this user are no longer known. */
+    static StreamCommand.Builder withOriginAccess(ApiCall call, StreamConfig config) throws ApiException {
+        JetStreamContext service = call.context().service();
+        boolean mayRead = StreamSourceValidator.mayReadOrigins(config, call.permissions());
+        if (!mayRead) {
+            service.requireUpgraded("a mirror or a source whose origin the user may not read");
+        }
+        return service.isUpgraded().getAsBoolean() && !StreamSources.of(config).isEmpty()
+                ? StreamCommand.newBuilder().setUnauthorizedOrigins(!mayRead)
+                : StreamCommand.newBuilder();
     }
 
     static void checkChannels(ApiCall call, StreamConfig config) throws ApiException {

@@ -76,7 +76,7 @@ final class StreamRestore extends StreamTransfer implements ArchiveSink {
                     call.stream(), JsonFields.copyOf(call.body(), "config"), StreamApi.rules(call));
             StreamApi.checkChannels(call, config);
             ArchivedState announced = ArchivedState.read(JsonFields.copyOf(call.body(), "state"));
-            StreamCommand.Builder begin = StreamCommand.newBuilder()
+            StreamCommand.Builder begin = StreamApi.withOriginAccess(call, config)
                     .setLoad(LoadProto.newBuilder()
                             .setBegin(LoadProto.Begin.newBuilder().setConfig(config)));
             call.append(begin, begun -> {

@@ -96,6 +96,17 @@ final class StreamSourceValidator {
                 errors.overlap);
     }
 
+    static boolean mayReadOrigins(StreamConfig valid, Permissions user) {
+        try {
+            for (StreamSource source : StreamSources.of(valid)) {
+                checkAccess(source, valid, user);
+            }
+            return true;
+        } catch (ApiException refused) {
+            return false;
+        }
+    }
+
     /** A deny list knows a message by its subject, so a user may not give a denied message another one. */
     private static void checkAccess(StreamSource source, StreamConfig config, Permissions user) throws ApiException {
         refuseIf(

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.command;
 
+import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.command.Refusal;
@@ -18,7 +19,7 @@ import io.stanchion.raftsm.model.limits.ChannelLimits;
 import java.util.Objects;
 
 /** Creates a stream. Creating it again with the same configuration succeeds, and changes nothing. */
-record CreateStream(String account, StreamConfig config, BudgetOwner creator) implements Command {
+record CreateStream(String account, StreamConfig config, BudgetOwner creator, StreamCommand command) implements Command {
     @Override
     public CommandResult apply(EntryMetadata context, MachineState state) {
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
@@ -50,6 +51,7 @@ record CreateStream(String account, StreamConfig config, BudgetOwner creator) im
         }
         Stream created = state.streams()
                 .create(account, state.streams().withInherited(account, config), creator, context.index(), out);
+        created.origins().authorize(command);
         return StreamReplies.of(StreamReplies.describe(created).build(), out);
     }
 

@@ -132,6 +132,7 @@ record LoadStream(StreamCommand command, BudgetOwner creator, ByteString records
             return StreamReplies.error(error);
         }
         Stream created = state.streams().stage(command.getAccount(), begin, creator, context.index(), out);
+        created.origins().authorize(command);
         return StreamReplies.of(describe(created).build(), out);
     }
 

@@ -66,8 +66,8 @@ final class StreamCommandCodec {
                                 ? new CopyMessages(account, name, run, run.getRecords())
                                 : new StreamAppend(account, name, ownerOf(command), run, run.getRecords()));
             }
-            case CREATE -> new CreateStream(account, command.getCreate(), ownerOf(command));
-            case UPDATE -> new UpdateStream(account, command.getUpdate());
+            case CREATE -> new CreateStream(account, command.getCreate(), ownerOf(command), command);
+            case UPDATE -> new UpdateStream(account, command.getUpdate(), command);
             case CONVERT_CHANNEL -> new ConvertChannel(account, name);
             case LOAD ->
                 CommandCodec.withUpload(

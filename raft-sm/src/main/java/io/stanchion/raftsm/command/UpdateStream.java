@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.command;
 
+import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
@@ -11,7 +12,7 @@ import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.Stream;
 
 /** Replaces the configuration of a stream. The new limits also apply to the stored messages. */
-record UpdateStream(String account, StreamConfig config) implements Command {
+record UpdateStream(String account, StreamConfig config, StreamCommand command) implements Command {
     @Override
     public CommandResult apply(EntryMetadata context, MachineState state) {
         Stream stream = state.streams().get(account, config.getName());
@@ -39,6 +40,7 @@ record UpdateStream(String account, StreamConfig config) implements Command {
             bridge.update(channel, config, out);
         } else {
             state.streams().update(stream, state.streams().withInherited(account, config), out);
+            stream.origins().authorize(command);
         }
         return StreamReplies.of(StreamReplies.describe(stream).build(), out);
     }

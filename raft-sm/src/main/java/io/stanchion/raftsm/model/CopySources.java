@@ -1,5 +1,8 @@
 package io.stanchion.raftsm.model;
 
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.stream.StreamCommand;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.SourceNames;
 import io.stanchion.proto.StreamSources;
@@ -43,6 +46,7 @@ public final class CopySources {
     private List<CopySource> origins = new ArrayList<>();
     private List<RemovedSource> removed;
     private long version;
+    private boolean isUnauthorized;
 
     /** @param stored has no positions for a new stream */
     CopySources(Streams streams, Stream stream, StreamConfig config, OriginsRow stored) {
@@ -50,6 +54,7 @@ public final class CopySources {
         this.stream = stream;
         version = stored.getVersion();
         removed = stored.getRemovedList();
+        isUnauthorized = stored.getUnauthorized();
         for (StreamSource source : StreamSources.of(config)) {
             int index = origins.size();
             origins.add(new CopySource(
@@ -62,10 +67,10 @@ public final class CopySources {
     }
 
     void addTo(StreamRow.Builder row) {
-        if (version > 0) {
+        if (version > 0 || isUnauthorized) {
             row.getOriginsBuilder()
                     .setVersion(version)
-                    .addAllRemoved(removed)
+                    .setUnauthorized(isUnauthorized).addAllRemoved(removed)
                     .addAllPositions(
                             origins.stream().map(origin -> origin.position).toList());
         }
@@ -115,6 +120,14 @@ public final class CopySources {
                         positions.getOrDefault(SourceNames.keyOf(source), CopyPosition.getDefaultInstance())))
                 .toList();
         version++;
+    }
+
+    /** Records whether the user of a command that has configured the stream may read the origins. */
+    public void authorize(StreamCommand command) {
+        if (command.hasUnauthorizedOrigins()) {
+            isUnauthorized = command.getUnauthorizedOrigins();
+            stream.channel().changed();
+        }
     }
 
     /** Of the removed sources, and then of the present ones. */
@@ -237,7 +250,7 @@ public final class CopySources {
         if (step.getSequencesCount() > 0 && step.getSequences(0) < first) {
             return StreamReply.getDefaultInstance();
         }
-        StreamReply stored =
+        StreamReply stored = isUnauthorized && step.getSequencesCount() > 0 && limits.exposure().includesAnyOf(stream.account()) ? refusalOfUnauthorized() :
                 stream.publish(records, limits, out, publication -> publication.copy(step, run.getConditionsList()));
         origin.position = positionAfter(step, stored, from == null ? 0 : origin.firstCopied(from), out.timeNanos());
         version++;
@@ -248,6 +261,14 @@ public final class CopySources {
         return origin.position.hasError()
                 ? StreamReply.newBuilder().setError(origin.position.getError()).build()
                 : StreamReply.getDefaultInstance();
+    }
+
+    /** Any origin may get the messages of a view, also through other streams. So the gateway would refuse to create this stream now. */
+    private StreamReply refusalOfUnauthorized() {
+        ApiError error = (stream.config().hasMirror() ? JetStreamError.MIRROR_FAILED : JetStreamError.SOURCE_FAILED)
+                .with("the account exposes channels, and the user who has configured this stream may not read its origins;"
+                        + " update the stream as a user who may create consumers on them");
+        return StreamReply.newBuilder().addExceptions(UnstoredRecords.newBuilder().setCount(1).setError(error)).build();
     }
 
     private static boolean isOf(CopyProto step, CopySource origin, @Nullable Stream from) {

@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import io.nats.client.api.Mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -174,6 +176,48 @@ class JetStreamAccountsIT {
 
         cluster.nodes().get(0).reload(text -> text.replace("strict_permissions: false", "strict_permissions: true"));
         assertRefused(10052, () -> app.addStream(stream("U")));
+    }
+
+    @Test
+    void shouldPauseAMirrorWhoseCreatorMayNotReadTheOriginOnceChannelsAreExposed() throws Exception {
+        start("""
+                jetstream { domain: hub }
+                authorization { timeout: 60, users: [
+                  { user: owner, password: pw }
+                  { user: app, password: pw, permissions { publish: "$JS.API.STREAM.*.*", subscribe: "_INBOX.>" } }
+                ] }
+                """);
+        JetStreamManagement owner = logIn("owner").jetStreamManagement(PATIENT);
+        JetStreamManagement app = logIn("app").jetStreamManagement(PATIENT);
+        List<StreamConfiguration> mirrors = List.of(
+                StreamConfiguration.builder().name("LOCAL").mirror(Mirror.builder().name("S").build()).build(),
+                StreamConfiguration.builder().name("REMOTE").mirror(Mirror.builder().name("S").domain("hub").build()).build());
+        owner.addStream(stream("S"));
+        owner.jetStream().publish("s.a", new byte[1]);
+        for (StreamConfiguration mirror : mirrors) {
+            app.addStream(mirror);
+            awaitMessages(app, mirror, 1);
+        }
+
+        cluster.nodes().get(0).reload(text -> text.replace("domain: hub", "domain: hub, expose: [s.a, jobs]"));
+        // This publish creates a channel as soon as the log has the setting.
+        Connection probe = logIn("owner");
+        JetStreamClient.eventually(() -> assertThat(probe.request("jobs", new byte[1], Timeouts.TIMEOUT))
+                .isNotNull().matches(ack -> !new String(ack.getData(), UTF_8).contains("error")));
+        owner.jetStream().publish("s.a", new byte[1]);
+
+        for (StreamConfiguration mirror : mirrors) {
+            JetStreamClient.eventually(() -> assertThat(String.valueOf(app.getStreamInfo(mirror.getName()).getMirrorInfo().getError()))
+                    .contains("may not read its origins"));
+            awaitMessages(app, mirror, 1);
+            assertRefused(10052, () -> app.updateStream(mirror));
+            owner.updateStream(mirror);
+            awaitMessages(app, mirror, 2);
+        }
+    }
+
+    private static void awaitMessages(JetStreamManagement streams, StreamConfiguration stream, long count) {
+        JetStreamClient.eventually(() -> assertThat(streams.getStreamInfo(stream.getName()).getStreamState().getMsgCount()).isEqualTo(count));
     }
 
     @Test

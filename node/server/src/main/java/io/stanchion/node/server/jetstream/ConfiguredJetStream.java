@@ -40,8 +40,9 @@ final class ConfiguredJetStream {
         if (changed.isOn()) {
             if (!settings.getExposeList().containsAll(changed.settings().getExposeList())) {
                 log.warn(
-                        "jetstream.expose has new patterns: existing streams, mirrors and sources can read these channels,"
-                                + " whatever their creators may; delete those that should not");
+                        "jetstream.expose has new patterns: existing streams with these subjects can read the channels,"
+                                + " whatever their creators may; delete those that should not. Mirrors and sources pause"
+ + " if their creators may not read the origins");
             }
             settings = changed.settings().toBuilder().setDomain(domain()).build();
             allowsStepDown = changed.allowsStepDown();
