@@ -1,5 +1,8 @@
 package io.stanchion.proto;
 
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamSource;
@@ -11,6 +14,7 @@ public final class StreamSources {
     /** Leaves room for the messages of a mirror that becomes an ordinary stream. */
     public static final long REMOTE_SEQUENCE_MAX = 3L << 61;
 
+    private static final long FORMER_WINDOW_NANOS = TimeUnit.MINUTES.toNanos(2);
     private static final String ALL = ">";
 
     private StreamSources() {}
@@ -60,5 +64,15 @@ public final class StreamSources {
     /** Whether a mirror or a source has created this consumer to read its origin. */
     public static boolean isForCopy(ConsumerConfig config) {
         return config.getDirect() || config.getSourcing();
+    }
+
+    /** Before feature level 7 and in older versions of nats-server, a stream with sources got the default duplicate window too. */
+    public static StreamConfig withFormerDefaults(StreamConfig config, JetStreamSettings settings) {
+        if (config.getSourcesCount() == 0 || config.getDuplicateWindowNanos() != 0) {
+            return config;
+        }
+        long window = LongStream.of(settings.getMaxDuplicateWindowNanos(), config.getMaxAgeNanos())
+                .filter(limit -> limit > 0).reduce(FORMER_WINDOW_NANOS, Math::min);
+        return config.toBuilder().setDuplicateWindowNanos(window).build();
     }
 }

@@ -23,7 +23,7 @@ final class StreamApi {
     static void create(ApiCall call) throws ApiException {
         PedanticRules.checkStream(
                 call.body(), call.context().service().settings().get());
-        StreamConfig config = rules(call).forCreate(call.stream(), configOf(call));
+        StreamConfig config = forFeatureLevel(call, rules(call).forCreate(call.stream(), configOf(call)));
         checkChannels(call, config);
         call.append(
                 commandFor(call, config).setCreate(config),
@@ -38,7 +38,7 @@ final class StreamApi {
     static void update(ApiCall call) throws ApiException {
         PedanticRules.checkStream(
                 call.body(), call.context().service().settings().get());
-        StreamConfig config = rules(call).forUpdate(call.stream(), configOf(call));
+        StreamConfig config = forFeatureLevel(call, rules(call).forUpdate(call.stream(), configOf(call)));
         checkChannels(call, config);
         call.append(
                 commandFor(call, config).setUpdate(config),
@@ -71,6 +71,12 @@ final class StreamApi {
             service.requireUpgraded("persist_mode");
         }
         return StreamTimerRules.available(config, service);
+    }
+
+    /** During an upgrade, a request must have the same result through each node. */
+    private static StreamConfig forFeatureLevel(ApiCall call, StreamConfig valid) {
+        JetStreamContext service = call.context().service();
+        return service.isUpgraded().getAsBoolean() ? valid : StreamSources.withFormerDefaults(valid, service.settings().get());
     }
 
     private static StreamCommand.Builder commandFor(ApiCall call, StreamConfig config) throws ApiException {

@@ -67,6 +67,16 @@ class ApiRequestsTest {
         assertThat(js.answer()).contains("did_create").doesNotContain("_nats.");
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, 120000000000", "true, 0"})
+    void shouldConfigureSourcesAsEarlierNodesDoDuringAnUpgrade(boolean isUpgraded, long windowNanos) {
+        js.isUpgraded = isUpgraded;
+        js.ask("$JS.API.STREAM.CREATE.T", "{'name':'T','sources':[{'name':'S'}]}");
+
+        assertThat(js.commands.get(0).getStream().getCreate().getDuplicateWindowNanos()).isEqualTo(windowNanos);
+        assertThat(js.commands.get(0).getStream().hasUnauthorizedOrigins()).isEqualTo(isUpgraded);
+    }
+
     @Test
     void shouldKeepTimersOutOfTheLogDuringAnUpgrade() {
         js.isUpgraded = false;

@@ -1,5 +1,7 @@
 package io.stanchion.raftsm.command;
 
+import io.stanchion.raftsm.model.version.FeatureLevel;
+import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.StanErrors;
@@ -29,7 +31,7 @@ record CreateStream(String account, StreamConfig config, BudgetOwner creator, St
                             || known.config().equals(state.streams().withInherited(account, config))
                     ? StreamReplies.of(
                             StreamReplies.describe(known).setExisted(true).build(), out)
-                    : StreamReplies.error(JetStreamError.STREAM_NAME_IN_USE.toProto());
+                    : repeatWithFormerDefaults(known, state, out);
         }
         ApiError error = state.streams().staged().checkName(account, config.getName());
         error = error != null
@@ -53,6 +55,16 @@ record CreateStream(String account, StreamConfig config, BudgetOwner creator, St
                 .create(account, state.streams().withInherited(account, config), creator, context.index(), out);
         created.origins().authorize(command);
         return StreamReplies.of(StreamReplies.describe(created).build(), out);
+    }
+
+    /** An application repeats its request at each start, also after an upgrade or an import. */
+    private CommandResult repeatWithFormerDefaults(Stream known, MachineState state, EffectCollector out) {
+        StreamConfig former = StreamSources.withFormerDefaults(config, state.settings().jetStream().settings());
+        if (state.featureLevel() < FeatureLevel.NATS_2_15 || !known.config().equals(former)) {
+            return StreamReplies.error(JetStreamError.STREAM_NAME_IN_USE.toProto());
+        }
+        StreamConfig.Builder window = StreamConfig.newBuilder().setDuplicateWindowNanos(former.getDuplicateWindowNanos());
+        return StreamReplies.of(StreamReplies.describe(known).setExisted(true).setLimits(window).build(), out);
     }
 
     /** A program of JetStream may start before the first client of NATS Streaming has used the channel. */

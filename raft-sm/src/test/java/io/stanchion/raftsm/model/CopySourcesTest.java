@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.model;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static io.stanchion.raftsm.StreamCommands.ACCOUNT;
 import static io.stanchion.raftsm.StreamCommands.NAME;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -220,5 +221,19 @@ class CopySourcesTest {
                 StreamCommands.publish(Collections.nCopies(count, Message.of("s.a", "x"))).toBuilder();
         command.getStreamBuilder().setName("T").getPublishBuilder().setCopy(copy);
         return command.build();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 120, true", "30, 30, true", "0, 30, false"})
+    void shouldRepeatTheCreateOfAStreamWithTheFormerDefaultWindow(long maxAgeSeconds, long windowSeconds, boolean isSame) {
+        StreamConfig.Builder config = target().addSources(ONLY_A).setMaxAgeNanos(SECONDS.toNanos(maxAgeSeconds));
+        apply(StreamCommands.create(config.clone().setDuplicateWindowNanos(SECONDS.toNanos(windowSeconds))));
+        assertThat(apply(StreamCommands.create(config)).hasError()).as("as on earlier nodes").isTrue();
+        raiseLevel();
+
+        StreamReply reply = apply(StreamCommands.create(config));
+
+        assertThat(reply.getExisted()).isEqualTo(isSame);
+        assertThat(reply.getLimits().getDuplicateWindowNanos()).isEqualTo(isSame ? SECONDS.toNanos(windowSeconds) : 0);
     }
 }
