@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads a remote origin through a push consumer, with the protocol of nats-server. It has no position of its own: each consumer starts after
  * the position in the log, and a message is acknowledged only when the log has it. Any gap or silence leads to a new consumer. Owned by one
- * thread, which calls {@link #poll} after each change and at least once a second; any thread may call {@link #describe}.
+ * thread, which calls {@link #poll} after each change, when a retry is due, and at least once a second;
+ * any thread may call {@link #describe}.
  */
 public final class OriginReader {
     /** For a response, and between two heartbeats. */
@@ -32,7 +33,7 @@ public final class OriginReader {
     /** The timeout doubles up to this many times while nothing arrives, because one message may take long on a slow link. */
     private static final int TIMEOUT_DOUBLINGS_MAX = 3;
 
-    private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     /** A stream that refuses messages may do so for days, and must leave the memory to others. */
@@ -68,6 +69,7 @@ public final class OriginReader {
     private long dueNanos;
 
     private long retryNanos;
+    private long connectedNanos;
     private int timeouts;
     private String answered = "";
     private int unheardAnswers;
@@ -103,6 +105,11 @@ public final class OriginReader {
         return session != null && !consumer.isEmpty() && session.hasMessagesAfter(copied());
     }
 
+    /** {@code Long.MAX_VALUE} unless the reader waits for its next attempt. */
+    public long nanosUntilRetry(long nowNanos) {
+        return session == null ? Math.max(0, dueNanos - nowNanos) : Long.MAX_VALUE;
+    }
+
     /** The messages of the session continue the position only if that has moved forward in the same stream. */
     private void follow(CopyPosition applied) {
         boolean isSameStream = applied.getOriginIdentity().equals(position.getOriginIdentity());
@@ -131,6 +138,7 @@ public final class OriginReader {
     private void connect(long nowNanos) {
         OriginSession opened = new OriginSession(source.getName(), context.newCharge.get(), context.onChanged);
         session = opened;
+        connectedNanos = nowNanos;
         extendTimeout(nowNanos);
         Subject reply = OriginApi.newReplySubject();
         subscriptions.add(context.account.router().subscribe(reply, null, SubscriptionScope.CLUSTER, opened::onReply));
@@ -240,6 +248,7 @@ public final class OriginReader {
         if (open.takeHeard()) {
             heardNanos = nowNanos;
             timeouts = 0;
+            retryNanos = nowNanos - connectedNanos > RETRY_NANOS_MAX ? 0 : retryNanos;
             extendTimeout(nowNanos);
             error = warning(request != null && unheardAnswers >= UNHEARD_ANSWERS_MAX);
         } else if (nowNanos - dueNanos >= 0 && !open.isEnded()) {
@@ -276,7 +285,7 @@ public final class OriginReader {
         return (context.isMirror ? JetStreamError.MIRROR_FAILED : JetStreamError.SOURCE_FAILED).with(text);
     }
 
-    /** The next attempt follows at once if this one has copied something. */
+    /** The next attempt follows at once if this one has copied something, or has worked for some seconds. */
     private void retry(@Nullable ApiError reason, long nowNanos) {
         close();
         error = reason;

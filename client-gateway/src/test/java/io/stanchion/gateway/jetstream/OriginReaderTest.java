@@ -209,4 +209,29 @@ class OriginReaderTest {
         assertThat(error()).contains("no messages or heartbeats");
         assertThat(requests).hasSize(1);
     }
+
+    @Test
+    void shouldRetryQuicklyAtFirstAndAfterAnIdleConsumerHasWorked() throws ApiException {
+        List<Long> delaysMillis = new ArrayList<>();
+        for (int i = 0; i < 11; i++) {
+            copy(1);
+            respond("", "{'error':{'err_code':10059}}");
+            copy(1);
+            long delay = requests.isEmpty() ? reader.nanosUntilRetry(nowNanos) : 0;
+            delaysMillis.add(delay / 1_000_000);
+            nowNanos += delay;
+        }
+        assertThat(delaysMillis).startsWith(0L, 10L, 20L, 40L).endsWith(5_000L);
+
+        copy(1);
+        accept("one");
+        nowNanos += 6 * SECOND;
+        heartbeat("");
+        copy(1);
+        deliver("lost");
+        heartbeat("");
+        copy(1);
+
+        assertThat(requests).hasSize(1);
+    }
 }

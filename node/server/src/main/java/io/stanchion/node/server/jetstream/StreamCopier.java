@@ -1,5 +1,7 @@
 package io.stanchion.node.server.jetstream;
 
+import java.util.HashSet;
+import java.util.Set;
 import com.google.protobuf.ByteString;
 import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairQueue;
@@ -48,6 +50,7 @@ final class StreamCopier implements AutoCloseable {
     private static final long RETRY_MILLIS_MAX = 5_000;
 
     private static final long POLL_MILLIS = 500;
+    private static final long POLL_MILLIS_MIN = 10;
 
     private final JetStreamParts parts;
     private final RemoteOriginReaders remote;
@@ -60,6 +63,9 @@ final class StreamCopier implements AutoCloseable {
 
     /** Owned by the thread. */
     private final FairQueue<Step> due = new FairQueue<>(OPEN_STEPS);
+
+    /** The IDs of the streams that have a timer for a reader's retry. Owned by the thread. */
+    private final Set<Long> retrying = new HashSet<>();
 
     private volatile boolean isLeading;
 
@@ -104,6 +110,18 @@ final class StreamCopier implements AutoCloseable {
             if (isLeading && active.put(id, true) == null) {
                 new Step(account, id, 0).schedule();
             }
+        }
+    }
+
+    /** The first retries of a reader are due before the next regular poll. */
+    private void scheduleEarlyPoll(String account, long id) {
+        long millis = TimeUnit.NANOSECONDS.toMillis(remote.nanosUntilRetry(id)) + 1;
+        if (millis < POLL_MILLIS && retrying.add(id)) {
+            Runnable poll = () -> {
+                retrying.remove(id);
+                onDue(account, List.of(id));
+            };
+            var unused = thread.schedule(poll, Math.max(POLL_MILLIS_MIN, millis), TimeUnit.MILLISECONDS);
         }
     }
 
@@ -179,6 +197,7 @@ final class StreamCopier implements AutoCloseable {
                 received = null;
             }
             if (step == null && active.remove(id, false)) {
+                scheduleEarlyPoll(account, id);
                 endTurn.run();
             } else if (step == null) {
                 continueIn(0);
