@@ -1,13 +1,13 @@
 package io.stanchion.proto;
 
-import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamSource;
 import io.stanchion.proto.jetstream.SubjectTransform;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 
 /** Reads a mirror and the sources of a stream in the same way. The streams that they name are the origins. */
 public final class StreamSources {
@@ -72,7 +72,8 @@ public final class StreamSources {
             return config;
         }
         long window = LongStream.of(settings.getMaxDuplicateWindowNanos(), config.getMaxAgeNanos())
-                .filter(limit -> limit > 0).reduce(FORMER_WINDOW_NANOS, Math::min);
+                .filter(limit -> limit > 0)
+                .reduce(FORMER_WINDOW_NANOS, Math::min);
         return config.toBuilder().setDuplicateWindowNanos(window).build();
     }
 }

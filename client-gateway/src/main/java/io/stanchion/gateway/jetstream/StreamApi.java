@@ -76,7 +76,9 @@ final class StreamApi {
     /** During an upgrade, a request must have the same result through each node. */
     private static StreamConfig forFeatureLevel(ApiCall call, StreamConfig valid) {
         JetStreamContext service = call.context().service();
-        return service.isUpgraded().getAsBoolean() ? valid : StreamSources.withFormerDefaults(valid, service.settings().get());
+        return service.isUpgraded().getAsBoolean()
+                ? valid
+                : StreamSources.withFormerDefaults(valid, service.settings().get());
     }
 
     private static StreamCommand.Builder commandFor(ApiCall call, StreamConfig config) throws ApiException {

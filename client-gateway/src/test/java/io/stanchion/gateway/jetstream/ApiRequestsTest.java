@@ -73,7 +73,8 @@ class ApiRequestsTest {
         js.isUpgraded = isUpgraded;
         js.ask("$JS.API.STREAM.CREATE.T", "{'name':'T','sources':[{'name':'S'}]}");
 
-        assertThat(js.commands.get(0).getStream().getCreate().getDuplicateWindowNanos()).isEqualTo(windowNanos);
+        assertThat(js.commands.get(0).getStream().getCreate().getDuplicateWindowNanos())
+                .isEqualTo(windowNanos);
         assertThat(js.commands.get(0).getStream().hasUnauthorizedOrigins()).isEqualTo(isUpgraded);
     }
 

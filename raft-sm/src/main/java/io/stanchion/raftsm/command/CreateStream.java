@@ -1,13 +1,12 @@
 package io.stanchion.raftsm.command;
 
-import io.stanchion.raftsm.model.version.FeatureLevel;
-import io.stanchion.proto.StreamSources;
-import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.StanErrors;
+import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.model.ChannelBackedStream;
@@ -18,10 +17,12 @@ import io.stanchion.raftsm.model.Stream;
 import io.stanchion.raftsm.model.StreamConfigMapper;
 import io.stanchion.raftsm.model.Streams;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.Objects;
 
 /** Creates a stream. Creating it again with the same configuration succeeds, and changes nothing. */
-record CreateStream(String account, StreamConfig config, BudgetOwner creator, StreamCommand command) implements Command {
+record CreateStream(String account, StreamConfig config, BudgetOwner creator, StreamCommand command)
+        implements Command {
     @Override
     public CommandResult apply(EntryMetadata context, MachineState state) {
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
@@ -59,12 +60,15 @@ record CreateStream(String account, StreamConfig config, BudgetOwner creator, St
 
     /** An application repeats its request at each start, also after an upgrade or an import. */
     private CommandResult repeatWithFormerDefaults(Stream known, MachineState state, EffectCollector out) {
-        StreamConfig former = StreamSources.withFormerDefaults(config, state.settings().jetStream().settings());
+        StreamConfig former = StreamSources.withFormerDefaults(
+                config, state.settings().jetStream().settings());
         if (state.featureLevel() < FeatureLevel.NATS_2_15 || !known.config().equals(former)) {
             return StreamReplies.error(JetStreamError.STREAM_NAME_IN_USE.toProto());
         }
-        StreamConfig.Builder window = StreamConfig.newBuilder().setDuplicateWindowNanos(former.getDuplicateWindowNanos());
-        return StreamReplies.of(StreamReplies.describe(known).setExisted(true).setLimits(window).build(), out);
+        StreamConfig.Builder window =
+                StreamConfig.newBuilder().setDuplicateWindowNanos(former.getDuplicateWindowNanos());
+        return StreamReplies.of(
+                StreamReplies.describe(known).setExisted(true).setLimits(window).build(), out);
     }
 
     /** A program of JetStream may start before the first client of NATS Streaming has used the channel. */

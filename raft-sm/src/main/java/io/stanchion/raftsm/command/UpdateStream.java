@@ -1,9 +1,9 @@
 package io.stanchion.raftsm.command;
 
-import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.model.ChannelBackedStream;
 import io.stanchion.raftsm.model.ChannelStreamBridge;

@@ -1,11 +1,10 @@
 package io.stanchion.raftsm.model;
 
-import io.stanchion.proto.jetstream.ApiError;
-import io.stanchion.proto.JetStreamError;
-import io.stanchion.proto.stream.StreamCommand;
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.SourceNames;
 import io.stanchion.proto.StreamSources;
+import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.SourceInfo;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamInfo;
@@ -15,6 +14,7 @@ import io.stanchion.proto.stream.CopyProto;
 import io.stanchion.proto.stream.OriginsRow;
 import io.stanchion.proto.stream.PublishProto;
 import io.stanchion.proto.stream.RemovedSource;
+import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.proto.stream.StreamRow;
 import io.stanchion.proto.stream.UnstoredRecords;
@@ -70,7 +70,8 @@ public final class CopySources {
         if (version > 0 || isUnauthorized) {
             row.getOriginsBuilder()
                     .setVersion(version)
-                    .setUnauthorized(isUnauthorized).addAllRemoved(removed)
+                    .setUnauthorized(isUnauthorized)
+                    .addAllRemoved(removed)
                     .addAllPositions(
                             origins.stream().map(origin -> origin.position).toList());
         }
@@ -250,8 +251,11 @@ public final class CopySources {
         if (step.getSequencesCount() > 0 && step.getSequences(0) < first) {
             return StreamReply.getDefaultInstance();
         }
-        StreamReply stored = isUnauthorized && step.getSequencesCount() > 0 && limits.exposure().includesAnyOf(stream.account()) ? refusalOfUnauthorized() :
-                stream.publish(records, limits, out, publication -> publication.copy(step, run.getConditionsList()));
+        StreamReply stored = isUnauthorized
+                        && step.getSequencesCount() > 0
+                        && limits.exposure().includesAnyOf(stream.account())
+                ? refusalOfUnauthorized()
+                : stream.publish(records, limits, out, publication -> publication.copy(step, run.getConditionsList()));
         origin.position = positionAfter(step, stored, from == null ? 0 : origin.firstCopied(from), out.timeNanos());
         version++;
         stream.channel().changed();
@@ -266,9 +270,12 @@ public final class CopySources {
     /** Any origin may get the messages of a view, also through other streams. So the gateway would refuse to create this stream now. */
     private StreamReply refusalOfUnauthorized() {
         ApiError error = (stream.config().hasMirror() ? JetStreamError.MIRROR_FAILED : JetStreamError.SOURCE_FAILED)
-                .with("the account exposes channels, and the user who has configured this stream may not read its origins;"
-                        + " update the stream as a user who may create consumers on them");
-        return StreamReply.newBuilder().addExceptions(UnstoredRecords.newBuilder().setCount(1).setError(error)).build();
+                .with(
+                        "the account exposes channels, and the user who has configured this stream may not read its origins;"
+                                + " update the stream as a user who may create consumers on them");
+        return StreamReply.newBuilder()
+                .addExceptions(UnstoredRecords.newBuilder().setCount(1).setError(error))
+                .build();
     }
 
     private static boolean isOf(CopyProto step, CopySource origin, @Nullable Stream from) {

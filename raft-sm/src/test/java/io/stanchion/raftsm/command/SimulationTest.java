@@ -12,6 +12,7 @@ final class SimulationTest {
     private static final int JETSTREAM_SEEDS = 150;
     private static final int BRIDGE_SEEDS = 20;
     private static final int BATCH_SEEDS = 20;
+    private static final int REMOTE_COPY_SEEDS = 20;
     private static final long IMPORT_SKIPS_SEQUENCES = 3691900214320407616L;
     private static final long ACK_AFTER_FAILOVER_AND_CLOSE = 5176542298811791730L;
     private static final long DEAD_LETTER_OWED_AT_FAILOVER = 286986940426255501L;
@@ -36,6 +37,11 @@ final class SimulationTest {
     @Test
     void shouldKeepThePromisesOfBatchesAndCountersWhateverHappens() {
         Seeds.of(BATCH_SEEDS).forEach(seed -> run(seed, () -> new BatchSimulation(seed).run()));
+    }
+
+    @Test
+    void shouldCopyARemoteOriginOnceWhateverHappens() {
+        Seeds.of(REMOTE_COPY_SEEDS).forEach(seed -> run(seed, () -> new RemoteCopySimulation(seed).run()));
     }
 
     private static void run(long seed, Runnable simulation) {

@@ -1,11 +1,12 @@
 package io.stanchion.raftsm.model;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static io.stanchion.raftsm.StreamCommands.ACCOUNT;
 import static io.stanchion.raftsm.StreamCommands.NAME;
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.RaiseFeatureLevelProto;
@@ -225,15 +226,44 @@ class CopySourcesTest {
 
     @ParameterizedTest
     @CsvSource({"0, 120, true", "30, 30, true", "0, 30, false"})
-    void shouldRepeatTheCreateOfAStreamWithTheFormerDefaultWindow(long maxAgeSeconds, long windowSeconds, boolean isSame) {
+    void shouldRepeatTheCreateOfAStreamWithTheFormerDefaultWindow(
+            long maxAgeSeconds, long windowSeconds, boolean isSame) {
         StreamConfig.Builder config = target().addSources(ONLY_A).setMaxAgeNanos(SECONDS.toNanos(maxAgeSeconds));
         apply(StreamCommands.create(config.clone().setDuplicateWindowNanos(SECONDS.toNanos(windowSeconds))));
-        assertThat(apply(StreamCommands.create(config)).hasError()).as("as on earlier nodes").isTrue();
+        assertThat(apply(StreamCommands.create(config)).hasError())
+                .as("as on earlier nodes")
+                .isTrue();
         raiseLevel();
 
         StreamReply reply = apply(StreamCommands.create(config));
 
         assertThat(reply.getExisted()).isEqualTo(isSame);
         assertThat(reply.getLimits().getDuplicateWindowNanos()).isEqualTo(isSame ? SECONDS.toNanos(windowSeconds) : 0);
+    }
+
+    /** Any client can play a remote origin, and choose the sequences and times of a mirror. */
+    @SeededTest
+    void shouldMirrorHugeGapsAndAnyTimes(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        raiseLevel();
+        StreamConfig.Builder config = target().setMaxAgeNanos(random.nextInt(3) * 10L)
+                .setMaxMsgs(random.nextInt(9))
+                .setRetentionValue(random.nextInt(3))
+                .setAllowMsgTtl(true);
+        config.getMirrorBuilder().setName(NAME).getExternalBuilder().setApi("far");
+        apply(StreamCommands.create(config));
+        for (int i = 0; i < 20; i++) {
+            CommandProto.Builder step = stepOf(origins().remote().get(0), 2).toBuilder();
+            long last = i == 19 ? StreamSources.REMOTE_SEQUENCE_MAX : content().last() + (2L << random.nextInt(56));
+            step.getStreamBuilder()
+                    .getPublishBuilder()
+                    .getCopyBuilder()
+                    .setSequences(1, last)
+                    .setLast(last)
+                    .setTimesNanos(1, random.nextInt(8) == 0 ? Long.MAX_VALUE : random.nextLong(40));
+            apply(step.build());
+            apply(StreamCommands.TICK);
+            assertThat(content().last()).isEqualTo(last);
+        }
     }
 }

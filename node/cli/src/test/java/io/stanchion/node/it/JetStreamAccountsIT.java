@@ -1,7 +1,6 @@
 package io.stanchion.node.it;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import io.nats.client.api.Mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -16,6 +15,7 @@ import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.api.Mirror;
 import io.nats.client.api.Republish;
 import io.nats.client.api.StreamConfiguration;
 import io.stanchion.testkit.TestOperator;
@@ -190,8 +190,14 @@ class JetStreamAccountsIT {
         JetStreamManagement owner = logIn("owner").jetStreamManagement(PATIENT);
         JetStreamManagement app = logIn("app").jetStreamManagement(PATIENT);
         List<StreamConfiguration> mirrors = List.of(
-                StreamConfiguration.builder().name("LOCAL").mirror(Mirror.builder().name("S").build()).build(),
-                StreamConfiguration.builder().name("REMOTE").mirror(Mirror.builder().name("S").domain("hub").build()).build());
+                StreamConfiguration.builder()
+                        .name("LOCAL")
+                        .mirror(Mirror.builder().name("S").build())
+                        .build(),
+                StreamConfiguration.builder()
+                        .name("REMOTE")
+                        .mirror(Mirror.builder().name("S").domain("hub").build())
+                        .build());
         owner.addStream(stream("S"));
         owner.jetStream().publish("s.a", new byte[1]);
         for (StreamConfiguration mirror : mirrors) {
@@ -203,11 +209,13 @@ class JetStreamAccountsIT {
         // This publish creates a channel as soon as the log has the setting.
         Connection probe = logIn("owner");
         JetStreamClient.eventually(() -> assertThat(probe.request("jobs", new byte[1], Timeouts.TIMEOUT))
-                .isNotNull().matches(ack -> !new String(ack.getData(), UTF_8).contains("error")));
+                .isNotNull()
+                .matches(ack -> !new String(ack.getData(), UTF_8).contains("error")));
         owner.jetStream().publish("s.a", new byte[1]);
 
         for (StreamConfiguration mirror : mirrors) {
-            JetStreamClient.eventually(() -> assertThat(String.valueOf(app.getStreamInfo(mirror.getName()).getMirrorInfo().getError()))
+            JetStreamClient.eventually(() -> assertThat(String.valueOf(
+                            app.getStreamInfo(mirror.getName()).getMirrorInfo().getError()))
                     .contains("may not read its origins"));
             awaitMessages(app, mirror, 1);
             assertRefused(10052, () -> app.updateStream(mirror));
@@ -217,7 +225,9 @@ class JetStreamAccountsIT {
     }
 
     private static void awaitMessages(JetStreamManagement streams, StreamConfiguration stream, long count) {
-        JetStreamClient.eventually(() -> assertThat(streams.getStreamInfo(stream.getName()).getStreamState().getMsgCount()).isEqualTo(count));
+        JetStreamClient.eventually(() -> assertThat(
+                        streams.getStreamInfo(stream.getName()).getStreamState().getMsgCount())
+                .isEqualTo(count));
     }
 
     @Test

@@ -270,6 +270,43 @@ class JetStreamRemoteCopiesIT {
     }
 
     @Test
+    void shouldSumTheCountersOfBothServersAlike() throws Exception {
+        int port = LoopbackPorts.free(1);
+        String urls = urls(port, 1);
+        JetStreamClient hub = closing(new JetStreamClient(start(1, "hub", index -> hub(port))));
+        JetStreamClient edge = closing(new JetStreamClient(start(NATS_SERVER, "edge", index -> spoke(urls))));
+        eventually(() -> edge.request("$JS.hub.API.INFO", "").json().succeeds());
+        createNamed(hub, "S", "'subjects':['n.hub'],'allow_msg_counter':true").succeeds();
+        createNamed(edge, "S", "'subjects':['n.edge'],'allow_msg_counter':true").succeeds();
+        String sources = "'sources':[{'name':'S',%1$s},{'name':'S','external':{'api':'%2$s'},%1$s}]";
+        String transform = "'subject_transforms':[{'src':'n.*','dest':'sum'}]";
+        for (int round = 1; round <= 2; round++) {
+            for (int i = 0; i < 300; i++) { // more than one step
+                hub.send("n.hub", null, "", "Nats-Incr: 3");
+                edge.send("n.edge", null, "", "Nats-Incr: -1");
+            }
+            String state = "'state':{'messages':" + 600 * round + "}";
+            for (JetStreamClient js : List.of(hub, edge)) {
+                String api = js.equals(hub) ? "$JS.edge.API" : "$JS.hub.API";
+                createNamed(
+                                js,
+                                "T",
+                                "'allow_msg_counter':true,'allow_direct':true," + sources.formatted(transform, api))
+                        .succeeds();
+                eventually(() -> js.api("STREAM.INFO.T").has(state));
+                JetStreamFrame sum = js.request("$JS.API.DIRECT.GET.T.sum", "");
+                assertThat(sum.header("Nats-Counter-Sources"))
+                        .contains(
+                                JsonReply.quoted("'S':{'n."),
+                                JsonReply.quoted("'S:" + SourceNames.hash(api) + "':{'n."));
+                sum.json().has("'val':'" + 600 * round + "'");
+            }
+            proxies.forEach(TcpProxy::cut);
+            proxies.forEach(TcpProxy::heal);
+        }
+    }
+
+    @Test
     void shouldFollowAnOriginThatIsCreatedAgain() throws Exception {
         int port = LoopbackPorts.free(1);
         String urls = urls(port, 1);

@@ -42,7 +42,7 @@ final class ConfiguredJetStream {
                 log.warn(
                         "jetstream.expose has new patterns: existing streams with these subjects can read the channels,"
                                 + " whatever their creators may; delete those that should not. Mirrors and sources pause"
- + " if their creators may not read the origins");
+                                + " if their creators may not read the origins");
             }
             settings = changed.settings().toBuilder().setDomain(domain()).build();
             allowsStepDown = changed.allowsStepDown();

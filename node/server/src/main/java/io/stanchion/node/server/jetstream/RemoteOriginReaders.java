@@ -88,8 +88,12 @@ final class RemoteOriginReaders {
     /** Of the first reader of a stream; {@code Long.MAX_VALUE} if none waits. */
     long nanosUntilRetry(long id) {
         OfStream stream = byId.get(id);
-        return stream == null ? Long.MAX_VALUE : stream.entries.stream()
-                .mapToLong(entry -> entry.reader.nanosUntilRetry(System.nanoTime())).min().orElseThrow();
+        return stream == null
+                ? Long.MAX_VALUE
+                : stream.entries.stream()
+                        .mapToLong(entry -> entry.reader.nanosUntilRetry(System.nanoTime()))
+                        .min()
+                        .orElseThrow();
     }
 
     private List<Entry> configure(long id, List<RemoteOrigin> origins) {

@@ -1,7 +1,5 @@
 package io.stanchion.node.server.jetstream;
 
-import java.util.HashSet;
-import java.util.Set;
 import com.google.protobuf.ByteString;
 import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairQueue;
@@ -21,8 +19,10 @@ import io.stanchion.raftsm.model.ScheduleStep;
 import io.stanchion.raftsm.store.StreamDescriptor;
 import io.stanchion.thread.ThreadOwner;
 import io.stanchion.thread.Threads;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
