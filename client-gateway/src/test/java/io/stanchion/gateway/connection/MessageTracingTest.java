@@ -2,8 +2,11 @@ package io.stanchion.gateway.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.SubscriptionScope;
@@ -11,16 +14,22 @@ import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.account.Import;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.core.trace.TraceEndpoint;
 import io.stanchion.gateway.core.trace.TraceSampling;
+import io.stanchion.gateway.core.trace.Tracer;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.proto.Login;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -92,6 +101,19 @@ class MessageTracingTest {
         return client.read();
     }
 
+    /** A message of another server. */
+    private void receive(Tracer tracer, String headers) {
+        byte[] block = ("NATS/1.0\r\n" + headers + "\r\n").getBytes(StandardCharsets.UTF_8);
+        Message message = new Message(
+                Subject.of("a"), null, block.length, Unpooled.wrappedBuffer(block), null, PublishingClient.remote(""));
+        tracer.run(
+                message,
+                Objects.requireNonNull(tracer.read(message)),
+                TraceEndpoint.ofNode("b"),
+                Permissions.ALL,
+                trace -> router.publish(message, trace));
+    }
+
     private void share(String importer, Import.Kind kind, String exporter, boolean allowsTrace) {
         Import shared = new Import(kind, exporter, SubjectMapping.of("a", "a"), Import.Responses.DEFAULT, allowsTrace);
         accounts.change(importer, new AccountLimitsAndImports(AccountLimitsAndImports.Limits.NONE, List.of(shared)));
@@ -145,6 +167,64 @@ class MessageTracingTest {
         publish("Nats-Trace-Hop: 7\r\n" + TRACED + "Nats-Trace-Dest: other\r\n" + ONLY);
         assertThat(forwarded).containsExactly("NATS/1.0\r\n" + TRACED + ONLY + "Nats-Trace-Hop: 1\r\n\r\ndata");
         assertThat(events.get(0)).contains("'hops':1", "'name':'b','hop':'1'");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {TRACED, PARENT})
+    void shouldNotLetAClientChooseTheAccountOfTheEvents(String headers) {
+        subscribeOnOtherNode(router);
+
+        publish(headers + "Nats-Trace-Origin-Account: SYS\r\n");
+
+        assertThat(forwarded).singleElement().asString().doesNotContain("SYS");
+    }
+
+    @Test
+    void shouldSendNoEventToADestinationOfAnotherAccount() {
+        List<String> received = listen(router, "a", SubscriptionScope.CLUSTER);
+
+        receive(accounts.global().tracer(), TRACED + "Nats-Trace-Origin-Account: IMPORTER\r\n");
+
+        assertThat(received).hasSize(1);
+        assertThat(events).isEmpty();
+    }
+
+    @Test
+    void shouldNotLetAnImporterHideItsName() {
+        List<String> requests = listen(accounts.named("B").router(), "a", SubscriptionScope.CLUSTER);
+        share(Account.GLOBAL, Import.Kind.SERVICE, "B", false);
+
+        client.write("HPUB a " + TRACED.length() + " " + TRACED.length() + "\r\n" + TRACED + "\r\n");
+
+        assertThat(requests)
+                .singleElement()
+                .asString()
+                .startsWith("NATS/1.0\r\n")
+                .contains("\r\nNats-Request-Info: ");
+    }
+
+    @Test
+    void shouldLimitTheRateOfEventsButNotOfMessages() {
+        AtomicLong nanos = new AtomicLong();
+        Tracer tracer = new Tracer(
+                "A",
+                accounts.tracing(),
+                router::publishTraceEvent,
+                () -> new MemoryCharge(accounts.global().evictableMemory(), ClientMemoryQuota.Owner.of("A", "", 0)),
+                nanos::get);
+        List<String> received = listen(router, "a", SubscriptionScope.CLUSTER);
+
+        for (int i = 0; i < 200; i++) {
+            receive(tracer, TRACED + "Escaped: " + "\1".repeat(4_000) + "\r\n");
+        }
+        receive(tracer, TRACED + ONLY);
+
+        assertThat(received).hasSize(200);
+        assertThat(events.stream().mapToInt(String::length).sum()).isBetween(4_000_000, 4_030_000);
+        events.clear();
+        nanos.addAndGet(10_000_000);
+        receive(tracer, TRACED);
+        assertThat(events).hasSize(1);
     }
 
     @Test

@@ -66,7 +66,7 @@ public final class Account {
         this.evictableMemory = evictableMemory;
         this.router = new Router(onPeerBytes, newCharge(), System::nanoTime);
         this.tracing = tracing;
-        this.tracer = new Tracer(name, tracing, router::publishTraceEvent, this::newCharge);
+        this.tracer = new Tracer(name, tracing, router::publishTraceEvent, this::newCharge, System::nanoTime);
     }
 
     public String name() {

@@ -47,6 +47,7 @@ final class TraceHeaderScanner {
     private boolean isOnly;
     private boolean isSampled;
     private boolean isDisabled;
+    private boolean namesAccount;
     private boolean readsParent;
     private int lines;
 
@@ -93,6 +94,7 @@ final class TraceHeaderScanner {
         isOnly = false;
         isSampled = false;
         isDisabled = false;
+        namesAccount = false;
         readsParent = withParent;
         lines = 0;
     }
@@ -152,6 +154,8 @@ final class TraceHeaderScanner {
             isOnly |= TRUE.contains(value.toLowerCase(Locale.ROOT));
         } else if (text.startsWith(TraceHeaders.HOP)) {
             hop = value;
+        } else if (text.startsWith(TraceHeaders.ORIGIN_ACCOUNT)) {
+            namesAccount = true;
         } else if (text.startsWith(TraceHeaders.DESTINATION) && value.equals(TraceHeaders.DISABLED)) {
             isDisabled = true;
         } else if (text.startsWith(TraceHeaders.DESTINATION) && destination == null && !value.isEmpty()) {
@@ -164,7 +168,7 @@ final class TraceHeaderScanner {
             return new TraceHeaders(Subject.of(TraceHeaders.DISABLED), true, "", false);
         }
         isSampled &= !isDisabled && !isOnly && destination == null;
-        return destination != null || isOnly || isSampled
+        return destination != null || isOnly || isSampled || namesAccount
                 ? new TraceHeaders(destination, isOnly, hop, isSampled)
                 : null;
     }

@@ -26,6 +26,10 @@ public record TraceHeaders(@Nullable Subject destination, boolean isOnly, String
     static final String DESTINATION = PREFIX + "Dest:";
     static final String ONLY = PREFIX + "Only:";
     static final String HOP = PREFIX + "Hop:";
+
+    /** nats-server 2.11 to 2.14 names the account of the destination in this header, and believes it of any other server. */
+    static final String ORIGIN_ACCOUNT = PREFIX + "Origin-Account:";
+
     static final String DISABLED = "trace disabled";
 
     /** Turns tracing off for all later servers. */
@@ -41,11 +45,12 @@ public record TraceHeaders(@Nullable Subject destination, boolean isOnly, String
                 content.readerIndex(), Math.min(BYTES_MAX, message.headerBytes()), StandardCharsets.ISO_8859_1);
     }
 
-    /** Whether the previous server has read the same destination as this node, and so has checked the permission for it. */
+    /** Whether the previous server has read the same destination in the same account as this node, and so has checked the permission for it. */
     static boolean areUnambiguous(Message message) {
         List<String> lines = List.of(blockOf(message).stripTrailing().split(LINE_END, -1));
         return lines.get(0).equals(VERSION)
                 && lines.stream().filter(line -> line.startsWith(DESTINATION)).count() <= 1
+                && lines.stream().noneMatch(line -> line.startsWith(ORIGIN_ACCOUNT))
                 && lines.stream()
                         .skip(1)
                         .allMatch(line -> line.contains(":") && !line.contains("\r") && !line.contains("\n"))
@@ -57,13 +62,10 @@ public record TraceHeaders(@Nullable Subject destination, boolean isOnly, String
         ByteBuf content = message.content();
         List<String> lines = content.toString(content.readerIndex(), message.headerBytes(), StandardCharsets.ISO_8859_1)
                 .lines()
-                .filter(line -> !line.isEmpty()
-                        && !line.startsWith(DESTINATION)
-                        && !line.startsWith(ONLY)
-                        && !line.startsWith(HOP))
                 .toList();
         // Behind a status, nats-server would not look for the header that keeps it from delivering.
-        StringBuilder block = new StringBuilder(isOnly || lines.isEmpty() ? VERSION : lines.get(0)).append(LINE_END);
+        boolean keepsFirstLine = !isOnly && !lines.isEmpty() && isPassedOn(lines.get(0));
+        StringBuilder block = new StringBuilder(keepsFirstLine ? lines.get(0) : VERSION).append(LINE_END);
         if (destination != null) {
             append(DESTINATION, new String(destination.array(), StandardCharsets.ISO_8859_1), block);
         } else if (!isSampled) {
@@ -71,13 +73,24 @@ public record TraceHeaders(@Nullable Subject destination, boolean isOnly, String
         }
         append(ONLY, isOnly ? "true" : "", block);
         append(HOP, hop, block);
-        lines.stream().skip(1).forEach(line -> block.append(line).append(LINE_END));
+        lines.stream()
+                .skip(1)
+                .filter(TraceHeaders::isPassedOn)
+                .forEach(line -> block.append(line).append(LINE_END));
         Message copy = HeaderBlocks.replace(message, block.append(LINE_END).toString());
         try {
             return receiver.test(copy);
         } finally {
             copy.content().release();
         }
+    }
+
+    private static boolean isPassedOn(String line) {
+        return !line.isEmpty()
+                && !line.startsWith(DESTINATION)
+                && !line.startsWith(ONLY)
+                && !line.startsWith(HOP)
+                && !line.startsWith(ORIGIN_ACCOUNT);
     }
 
     private static void append(String name, String value, StringBuilder block) {

@@ -6,7 +6,9 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,21 +22,38 @@ public final class Tracer {
     /** Another server would take an event on these subjects for a request, with the rights of its link. */
     private static final List<Subject> RESERVED = List.of(Subject.of("$"), Subject.of("_STAN."), Subject.of("_GR_."));
 
+    /** 4 MB of events in a second. An event can be 500 times as large as its message, and no publisher waits for the events of other nodes. */
+    private static final long NANOS_PER_EVENT_BYTE = 250;
+
+    private static final long BURST_NANOS = 1_000_000_000;
+
     private final String account;
     private final TracingServer server;
     private final Consumer<Message> events;
     private final Supplier<MemoryCharge> newCharge;
+    private final LongSupplier nanoTime;
+
+    /** A leaky bucket: when the events so far would be sent at the permitted rate. */
+    private final AtomicLong drainedAtNanos;
+
     private volatile @Nullable TraceSampling sampling;
 
     /**
      * @param events publishes an event, on any thread
      * @param newCharge for an event that waits for a stream
      */
-    public Tracer(String account, TracingServer server, Consumer<Message> events, Supplier<MemoryCharge> newCharge) {
+    public Tracer(
+            String account,
+            TracingServer server,
+            Consumer<Message> events,
+            Supplier<MemoryCharge> newCharge,
+            LongSupplier nanoTime) {
         this.account = account;
         this.server = server;
         this.events = events;
         this.newCharge = newCharge;
+        this.nanoTime = nanoTime;
+        this.drainedAtNanos = new AtomicLong(nanoTime.getAsLong());
     }
 
     /** @param changed null if the account ignores {@code traceparent} */
@@ -93,8 +112,9 @@ public final class Tracer {
                 && isDestination(destination)
                 && publisher.publish().permits(destination)
                 && hop.length() <= HOP_LENGTH_MAX
+                && drainedAtNanos.get() - nanoTime.getAsLong() < BURST_NANOS
                 && (isFirst || TraceHeaders.areUnambiguous(message))) {
-            event = new TraceEvent(server, account, message, ingress, newCharge.get(), destination, events);
+            event = new TraceEvent(server, account, message, ingress, newCharge.get(), destination, this::send);
         }
         MessageTrace trace = new MessageTrace(
                 server, new TraceHeaders(read.destination(), read.isOnly(), hop, read.isSampled()), event, "");
@@ -106,6 +126,13 @@ public final class Tracer {
         if (event != null) {
             event.onRouted();
         }
+    }
+
+    private void send(Message event) {
+        long now = nanoTime.getAsLong();
+        long nanos = NANOS_PER_EVENT_BYTE * event.content().readableBytes();
+        drainedAtNanos.updateAndGet(drained -> now + Math.max(0, drained - now) + nanos);
+        events.accept(event);
     }
 
     /** The first server decides for all. */
