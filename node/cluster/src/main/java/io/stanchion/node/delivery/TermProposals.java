@@ -19,8 +19,11 @@ final class TermProposals {
     private static final Logger logger = LoggerFactory.getLogger(TermProposals.class);
     private static final long NANOS_PER_MILLI = 1_000_000L;
     private static final long HELD_POLL_NANOS = NANOS_PER_MILLI;
-    /** The least delay of a tick for an expiring message, so that a stream whose messages expire all the time causes few entries. */
-    private static final long EXPIRY_DELAY_NANOS_MIN = 250_000_000L;
+    /** The least delay of a tick for an expiring message. */
+    private static final long EXPIRY_DELAY_NANOS_MIN = 50_000_000L;
+
+    /** The same after another such tick, so that a stream whose messages expire all the time causes few entries. */
+    private static final long REPEATED_EXPIRY_DELAY_NANOS_MIN = 250_000_000L;
 
     private static final CommandProto TICK =
             CommandProto.newBuilder().setTick(TickProto.getDefaultInstance()).build();
@@ -44,6 +47,7 @@ final class TermProposals {
 
     private boolean isTickUnanswered;
     private boolean isTickUrgent;
+    private boolean wasTickForExpiry;
 
     /** When a message of a stream expires next, on the log's clock; each tick reports it anew. */
     private long expiryNanos = Long.MAX_VALUE;
@@ -112,9 +116,10 @@ final class TermProposals {
     }
 
     private long nanosUntilTick() {
+        long delayMin = wasTickForExpiry ? REPEATED_EXPIRY_DELAY_NANOS_MIN : EXPIRY_DELAY_NANOS_MIN;
         return expiryNanos == Long.MAX_VALUE
                 ? tickNanos
-                : Math.min(tickNanos, Math.max(EXPIRY_DELAY_NANOS_MIN, expiryNanos - clocks.logNanos()));
+                : Math.min(tickNanos, Math.max(delayMin, expiryNanos - clocks.logNanos()));
     }
 
     /** Proposes the start of the term without further waiting. Does nothing if it was proposed already. */
@@ -140,6 +145,7 @@ final class TermProposals {
             if (command.hasTick()) {
                 isTickUnanswered = true;
                 isTickUrgent = false;
+                wasTickForExpiry = expiryNanos <= clocks.logNanos();
                 expiryNanos = Long.MAX_VALUE;
             }
             proposer.propose(proposed, reply -> onReply(proposed, reply.getRefusal()));

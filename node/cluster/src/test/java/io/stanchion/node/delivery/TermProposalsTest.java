@@ -107,9 +107,9 @@ class TermProposalsTest {
         leader.takeProposed();
         leader.perform(new MessagesExpire());
 
-        for (int i = 0; i < 2; i++) {
+        for (long delayMillis : new long[] {50, 250, 250}) {
             leader.perform(new MessageExpiresAt(0));
-            leader.pass(250 * MILLI - 1);
+            leader.pass(delayMillis * MILLI - 1);
             assertThat(leader.takeProposed()).isEmpty();
             leader.pass(1);
             assertThat(leader.takeProposed()).hasSize(1).allMatch(CommandProto::hasTick);
