@@ -250,6 +250,10 @@ public sealed class Stream permits ChannelBackedStream {
         return config.getAllowMsgTtl() || config.getAllowMsgSchedules();
     }
 
+    final boolean purgesCopiedSchedules() {
+        return config.getAllowRollup() && streams.hasCurrentSources();
+    }
+
     private long timerNanos() {
         return Math.min(content.timers.expiryNanos, scheduleDueNanos());
     }

@@ -92,7 +92,25 @@ record TimerRegistration(Stream stream, StreamContentEditor editor) {
             timers().reschedule(schedule, TimerHeaders.parseTime(next));
             return;
         }
-        editor.remove(Objects.requireNonNull(editor.content().runFrom(schedule.sequence)), schedule.sequence);
+        purge(subject, schedule.sequence);
+    }
+
+    /** A copy that allows roll-ups deletes a schedule together with its origin, although the schedule is an ordinary message here. */
+    void onCopied(SubjectRow stored, ByteString headerBlock) {
+        TimerHeaders headers = new TimerHeaders(headerBlock);
+        if (headers.text(TimerHeaders.SCHEDULE_NEXT).equals(TimerHeaders.PURGE)) {
+            ByteString scheduler = headers.value(TimerHeaders.SCHEDULER);
+            SubjectRow subject =
+                    scheduler.isEmpty() || scheduler.equals(stored.subject) ? null : editor.subject(scheduler);
+            if (subject != null) {
+                purge(subject, subject.last);
+            }
+        }
+    }
+
+    /** Removes one message at once, and leaves the other messages of its subject to the sweep. */
+    private void purge(SubjectRow subject, long sequence) {
+        editor.remove(Objects.requireNonNull(editor.content().runFrom(sequence)), sequence);
         if (subject.messages > 0) {
             subject.keepFrom = subject.last + 1;
             stream.sweepLater(editor.oldestRunOf(subject).first(), subject.last);

@@ -15,6 +15,7 @@ import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamSource;
 import io.stanchion.proto.jetstream.SubjectTransform;
 import io.stanchion.proto.stream.CopyProto;
+import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.MemoryStore;
 import io.stanchion.raftsm.StreamCommands;
@@ -141,6 +142,30 @@ class CopySourcesTest {
         apply(StreamCommands.create(target().addSources(source)));
 
         assertThat(nextStep().getStream().getPublish().getCopy().getLast()).isBetween(1L, 600L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true, s.a, 1", "true, false, s.a, 2", "false, true, s.a, 2", "true, true, s.out, 2"})
+    void shouldDeleteAFiredScheduleFromAMirrorThatAllowsRollups(
+            boolean isUpgraded, boolean allowsRollup, String scheduler, long kept) {
+        if (isUpgraded) {
+            raiseLevel();
+        }
+        apply(StreamCommands.create(target().setMirror(ONLY_A).setAllowRollup(allowsRollup)));
+        String headers = "NATS/1.0\r\nNats-Scheduler: " + scheduler + "\r\nNats-Schedule-Next: purge\r\n\r\n";
+        CommandProto.Builder step = StreamCommands.publish(List.of(
+                        Message.of("s.a", ""),
+                        new Message("s.out", headers, "", PublishConditions.getDefaultInstance())))
+                .toBuilder();
+        step.getStreamBuilder()
+                .setName("T")
+                .getPublishBuilder()
+                .setCopy(nextStep().getStream().getPublish().getCopy());
+
+        apply(step.build());
+
+        assertThat(content().messages()).isEqualTo(kept);
+        assertThat(content().contains(4)).isTrue();
     }
 
     private void raiseLevel() {

@@ -100,6 +100,25 @@ class JetStreamMessageTimersIT {
     }
 
     @JetStreamCheck
+    void shouldDeleteAScheduleOnlyFromCopiesThatAllowRollups(JetStreamClient js) throws IOException {
+        js.createStream(SCHEDULES);
+        js.publish("s.a", "", LATER, TARGET).succeeds();
+        js.api("STREAM.CREATE.K", "'name':'K','mirror':{'name':'S'}").succeeds();
+        js.api("STREAM.CREATE.M", "'name':'M','mirror':{'name':'S'},'allow_rollup_hdrs':true")
+                .succeeds();
+        js.api("STREAM.CREATE.T", "'name':'T','sources':[{'name':'S'}],'allow_rollup_hdrs':true")
+                .succeeds();
+        for (String copy : List.of("K", "M", "T")) {
+            eventually(() -> js.api("STREAM.INFO." + copy).has("'state':{'messages':1}"));
+        }
+        js.publish("s.stop", "", PURGE, "Nats-Scheduler: s.a").succeeds();
+        eventually(() -> js.api("STREAM.INFO.K").has("'state':{'messages':2}"));
+        for (String copy : List.of("M", "T")) {
+            eventually(() -> js.api("STREAM.INFO." + copy).has("'state':{'messages':1,'first_seq':2}"));
+        }
+    }
+
+    @JetStreamCheck
     void shouldSampleASubjectUntilTheScheduleIsCancelled(JetStreamClient js) throws IOException {
         js.createStream(SCHEDULES);
         js.createConsumer("'filter_subject':'s.out'");
