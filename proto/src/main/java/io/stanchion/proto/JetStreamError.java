@@ -24,6 +24,7 @@ public enum JetStreamError {
     PLACEMENT_NOT_MATCHED(10005, 2, 400, "no suitable peers for placement, {}"),
     UNAVAILABLE(10008, 0, 503, "JetStream system temporarily unavailable"),
     CLUSTER_REQUIRED(10010, 0, 503, "JetStream clustering support required"),
+    CLUSTER_REQUEST_NOT_SUPPORTED(10010, 40, 503, "not supported by this server: {}"),
     INSUFFICIENT_RESOURCES(10023, 0, 503, "insufficient resources"),
     RESOURCES_EXHAUSTED(10023, 1, 503, "insufficient resources: {}"),
     INVALID_JSON(10025, 0, 400, "invalid JSON: {}"),

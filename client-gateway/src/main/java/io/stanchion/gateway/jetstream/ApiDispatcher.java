@@ -19,6 +19,7 @@ import java.util.Objects;
 final class ApiDispatcher {
     static final String PREFIX = "$JS.API.";
 
+    private static final Subject ALL_REQUESTS = patternOf(PREFIX);
     private static final String PULL = "CONSUMER.MSG.NEXT.";
     private static final String DIRECT_GET = "DIRECT.GET.";
 
@@ -146,18 +147,19 @@ final class ApiDispatcher {
             case CONSUMER_DELETE -> ConsumerApi.delete(call);
             case STREAM_SNAPSHOT -> StreamBackup.start(call);
             case STREAM_RESTORE -> StreamRestore.start(call);
-            case STREAM_PEER_REMOVE,
-                    STREAM_PEER_EVACUATE,
-                    STREAM_CANCEL_MOVE,
-                    CONSUMER_PEER_REMOVE,
-                    CONSUMER_PEER_EVACUATE,
-                    SERVER_EVACUATE,
-                    META_STEP_DOWN,
-                    SERVER_REMOVE -> throw new ApiException(JetStreamError.CLUSTER_REQUIRED);
             case CONSUMER_PAUSE -> ConsumerControlApi.pause(call);
             case CONSUMER_UNPIN -> ConsumerControlApi.unpin(call);
             case CONSUMER_RESET -> ConsumerControlApi.reset(call);
+            default -> call.fail(Objects.requireNonNull(call.endpoint().refusal()));
         }
+    }
+
+    /** The system account may be shared with a nats-server, whose answer must not be overtaken by a refusal. */
+    static boolean refuseIfUnserved(Router router, Message request) {
+        return ALL_REQUESTS.covers(request.subject())
+                && !(request.sender() instanceof LinkAsSender)
+                && !router.hasInterest(request.subject())
+                && refuse(router, request);
     }
 
     /** Answers a request in an account without JetStream. Returns false if it is not answered with JSON. */
@@ -165,7 +167,9 @@ final class ApiDispatcher {
         ApiEndpoint.Match match = ApiEndpoint.find(pathOf(request, PREFIX));
         ReplyAddress to = ReplyAddress.of(request);
         if (match != null && to != null) {
-            byte[] response = match.endpoint().failure(JetStreamError.NOT_ENABLED_FOR_ACCOUNT.toProto());
+            byte[] response = match.endpoint()
+                    .failure(Objects.requireNonNullElse(
+                            match.endpoint().refusal(), JetStreamError.NOT_ENABLED_FOR_ACCOUNT.toProto()));
             router.publish(to.message(0, Unpooled.wrappedBuffer(response)));
         }
         return match != null;

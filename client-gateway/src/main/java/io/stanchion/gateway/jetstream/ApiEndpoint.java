@@ -1,5 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.ApiError;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -38,6 +39,11 @@ enum ApiEndpoint {
     STREAM_CANCEL_MOVE("STREAM.CANCEL_MOVE", 1, "stream_cancel_move"),
     CONSUMER_PEER_REMOVE("CONSUMER.PEER.REMOVE", 2, "consumer_remove_peer"),
     CONSUMER_PEER_EVACUATE("CONSUMER.PEER.EVACUATE", 2, "consumer_evacuate_peer"),
+    // These too. nats-server takes them only in the system account.
+    ACCOUNT_PURGE("ACCOUNT.PURGE", 1, "account_purge"),
+    ACCOUNT_STREAM_MOVE("ACCOUNT.STREAM.MOVE", 2, "stream_update"),
+    ACCOUNT_STREAM_CANCEL_MOVE("ACCOUNT.STREAM.CANCEL_MOVE", 2, "stream_update"),
+    META_RESCUE("META.RESCUE", 0, "meta_rescue"),
     SERVER_EVACUATE("SERVER.EVACUATE", 0, "meta_server_evacuate"),
     META_STEP_DOWN("META.LEADER.STEPDOWN", 0, "meta_leader_stepdown"),
     SERVER_REMOVE("SERVER.REMOVE", 0, "meta_server_remove");
@@ -82,6 +88,27 @@ enum ApiEndpoint {
     /** The field {@code type} of the response. */
     String type() {
         return type;
+    }
+
+    /** The error with its remedy if the endpoint is always refused, and otherwise null. */
+    @Nullable
+    ApiError refusal() {
+        String remedy = switch (this) {
+            case STREAM_PEER_REMOVE,
+                    STREAM_PEER_EVACUATE,
+                    CONSUMER_PEER_REMOVE,
+                    CONSUMER_PEER_EVACUATE,
+                    SERVER_EVACUATE,
+                    SERVER_REMOVE -> "every node stores every stream; remove a node with \"stanchion cluster remove\"";
+            case STREAM_CANCEL_MOVE, ACCOUNT_STREAM_MOVE, ACCOUNT_STREAM_CANCEL_MOVE ->
+                "every node stores every stream, so streams do not move";
+            case ACCOUNT_PURGE -> "delete the streams of the account with \"stanchion delete-stream\"";
+            case META_STEP_DOWN -> "change the leader with \"stanchion cluster transfer\"";
+            case META_RESCUE ->
+                "if a majority is lost, use \"stanchion backup\" on a running node, and \"stanchion restore\"";
+            default -> null;
+        };
+        return remedy == null ? null : JetStreamError.CLUSTER_REQUEST_NOT_SUPPORTED.with(remedy);
     }
 
     /** The response to a failed request. Some responses keep their fixed fields then. */

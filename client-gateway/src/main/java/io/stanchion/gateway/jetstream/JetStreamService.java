@@ -72,6 +72,11 @@ public final class JetStreamService implements AutoCloseable {
                 request -> ApiDispatcher.refuse(router, request));
     }
 
+    /** As {@link #refuse}, for the system account: only what nobody else serves is refused, and links see no interest. */
+    public static void refuseUnserved(Router system) {
+        system.setStreamFallback(request -> ApiDispatcher.refuseIfUnserved(system, request));
+    }
+
     public synchronized void start() {
         context.router().setStreamFallback(new NewChannelHandler(publishing));
         apiInterests.add(() -> context.router().setStreamFallback(null));

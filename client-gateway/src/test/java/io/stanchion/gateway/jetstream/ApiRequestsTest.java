@@ -56,6 +56,21 @@ class ApiRequestsTest {
     }
 
     @Test
+    void shouldRefuseInTheSystemAccountOnlyWhatNobodyServes() {
+        js.service.close();
+        JetStreamService.refuseUnserved(js.router);
+        js.router.subscribe(Subject.of("$JS.API.SERVER.REMOVE"), null, SubscriptionScope.CLUSTER, request -> true);
+
+        assertThat(js.ask("other", "")).isFalse();
+        js.ask("$JS.API.SERVER.REMOVE", "");
+        assertThat(js.answers).isEmpty();
+        js.ask("$JS.API.ACCOUNT.PURGE.A", "");
+        assertThat(js.answer()).contains("account_purge_response", "stanchion delete-stream");
+        js.ask("$JS.API.STREAM.NAMES", "");
+        assertThat(js.answer()).contains("10039");
+    }
+
+    @Test
     void shouldHaveApiLevelZeroDuringAnUpgrade() {
         js.isUpgraded = false;
         js.send(ROOT, "$JS.API.INFO", INBOX, "Nats-Required-Api-Level: 1", "");
@@ -112,6 +127,11 @@ class ApiRequestsTest {
             STREAM.CREATE.S     | {'name':'S','subjects':['a\\r\\nb']}                              | invalid subject
             STREAM.CREATE.S     | {'name':'S','subjects':['_STAN.pub.>']}                           | is reserved
             STREAM.CREATE.S     | {'name':'S','num_replicas':3}                                     | 10074
+            ACCOUNT.PURGE.A     | {}                                                                | stanchion delete-stream
+            ACCOUNT.STREAM.MOVE.A.S | {}                                                            | streams do not move
+            ACCOUNT.STREAM.CANCEL_MOVE.A.S | {}                                                     | streams do not move
+            META.RESCUE         | {}                                                                | stanchion restore
+            CONSUMER.PEER.EVACUATE.S.C | {}                                                         | stanchion cluster remove
             STREAM.CREATE.S     | null                                                              | invalid JSON
             STREAM.CREATE.S     | {'name':'S','metadata':{'':'\\ud800'}}                            | not valid Unicode
             STREAM.PURGE.S      | {'filter':'\\ud800'}                                              | not valid Unicode

@@ -36,7 +36,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JetStreamAccountsIT {
     private static final String ACCOUNTS = TestCluster.LONG_LOGIN_TIMEOUT + """
             jetstream {}
+            system_account: SYS
             accounts {
+              SYS { users: [{ user: sys, password: pw }] }
               SHOP {
                 jetstream { max_streams: 1 }
                 users: [{ user: shop, password: pw }, { user: clerk, password: pw, permissions { publish: echo, allow_responses: true } }]
@@ -117,6 +119,7 @@ class JetStreamAccountsIT {
         assertThat(shop.getStreamInfo("S").getStreamState().getMsgCount()).isZero();
         assertRefused(10027, () -> shop.addStream(stream("T")));
         assertRefused(10039, guest::getAccountStatistics);
+        assertRefused(10039, logIn("sys").jetStreamManagement(PATIENT)::getAccountStatistics);
 
         cluster.nodes()
                 .get(0)

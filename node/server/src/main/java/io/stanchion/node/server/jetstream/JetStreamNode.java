@@ -124,6 +124,8 @@ public final class JetStreamNode implements AutoCloseable {
         var unusedListener = parts.accounts().listen(account -> {
             if (!account.equals(system)) { // it may import the API of a nats-server
                 catalog.add(account);
+            } else {
+                JetStreamService.refuseUnserved(account.router());
             }
         });
         copier.start(timers);
