@@ -77,6 +77,22 @@ final class ConsumerControlTest extends JetStreamConsumerFixture {
     }
 
     @Test
+    void shouldNotSkipAMessageOfARestoredConsumerForAnAckFromAfterItsBackup() {
+        create(explicit());
+        StreamImage backup = StreamImage.of(log);
+        fetch(5);
+        leader.apply(StreamCommands.delete());
+        long id = log.apply(backup.begin(0)).reply().getStream().getStreamId();
+        backup.steps().forEach(step -> leader.apply(StreamImage.command(step.setStreamId(id))));
+        assertThat(fetch(1)).containsExactly("a 1");
+
+        failOver();
+        ack(3);
+
+        assertThat(fetch(5)).containsExactly("a 1", "a 2", "a 3", "a 4", "a 5");
+    }
+
+    @Test
     void shouldTrustAcksAgainLongAfterTheDeletion() {
         create(explicit());
         fetch(5);

@@ -173,6 +173,8 @@ public final class StreamLoad {
                 .setConfig(config)
                 .setRequester(requester)
                 .setSource(source)
+                .setStaleAcksUntilNanos(
+                        state.deletedConsumers().staleAcksUntilNanos(stream, consumer.getName(), out.timeNanos()))
                 .build();
         Refusal noMemory = members.memoryRefusal(record);
         if (noMemory == null) {
