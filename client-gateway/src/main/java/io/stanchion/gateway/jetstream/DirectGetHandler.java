@@ -285,7 +285,7 @@ final class DirectGetHandler {
 
         private void awaitRoom(long waitedMillis) {
             Object destination = context.router().destination(get.replyTo.subject(), get.replyTo.recipient());
-            if (destination != null && context.router().isWritable(destination)) {
+            if (destination != null && context.router().isWritable(get.replyTo.subject(), destination)) {
                 askForPage();
             } else if (waitedMillis >= STALLED_MILLIS_MAX) {
                 end(get, "408 Request Timeout");
