@@ -1,5 +1,6 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.node.it.JetStreamClient.earliestNanos;
 import static io.stanchion.node.it.JetStreamClient.eventually;
 import static io.stanchion.node.it.JetStreamClient.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -61,7 +62,7 @@ class JetStreamAcksIT {
         long start = System.nanoTime();
         js.ack(again, "-NAK {'delay':" + nanos(300) + "}");
         js.pull(1).next().isDelivery(1, 3);
-        assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(nanos(300));
+        assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(earliestNanos(300));
     }
 
     @JetStreamCheck
@@ -71,7 +72,7 @@ class JetStreamAcksIT {
         JetStreamInbox inbox = js.pull(2);
         inbox.receives(1);
         inbox.next().isDelivery(1, 2);
-        assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(nanos(300));
+        assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(earliestNanos(300));
     }
 
     @JetStreamCheck
@@ -103,9 +104,9 @@ class JetStreamAcksIT {
         JetStreamInbox inbox = js.pull(3);
         inbox.receives(1);
         inbox.next().isDelivery(1, 2);
-        assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(nanos(200));
+        assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(earliestNanos(200));
         inbox.next().isDelivery(1, 3);
-        assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(nanos(800));
+        assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(earliestNanos(800));
     }
 
     @JetStreamCheck

@@ -46,6 +46,14 @@ final class JetStreamClient implements AutoCloseable {
         return TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
+    /**
+     * The least real time that a timer of the server takes. The log's clock runs up to a tenth faster while it catches up with the clocks of
+     * the other nodes. That happens also on one machine, because the first reports of those clocks arrive late.
+     */
+    static long earliestNanos(long millis) {
+        return nanos(millis) * 10 / 11;
+    }
+
     /** For what the protocol lets the server do in the background. */
     static void eventually(ThrowingRunnable assertion) {
         await().atMost(WAIT).pollInSameThread().pollDelay(Duration.ZERO).untilAsserted(assertion);

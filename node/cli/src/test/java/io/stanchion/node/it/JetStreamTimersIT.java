@@ -2,6 +2,7 @@ package io.stanchion.node.it;
 
 import static io.stanchion.node.it.JetStreamAcksIT.deliverFive;
 import static io.stanchion.node.it.JetStreamAcksIT.storeOne;
+import static io.stanchion.node.it.JetStreamClient.earliestNanos;
 import static io.stanchion.node.it.JetStreamClient.eventually;
 import static io.stanchion.node.it.JetStreamClient.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -43,7 +44,7 @@ class JetStreamTimersIT {
         long start = System.nanoTime();
         js.store("s.a");
         eventually(() -> js.assertState("'messages':0,'first_seq':2"));
-        assertThat(System.nanoTime() - start).isBetween(nanos(1000), nanos(3000));
+        assertThat(System.nanoTime() - start).isBetween(earliestNanos(1000), nanos(3000));
     }
 
     @JetStreamCheck
@@ -57,10 +58,10 @@ class JetStreamTimersIT {
                     .hasStatus("100 Idle Heartbeat")
                     .hasHeader("Nats-Last-Consumer", 0)
                     .hasHeader("Nats-Last-Stream", 0);
-            assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(nanos(600L * i));
+            assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(earliestNanos(600L * i));
         }
         inbox.next().hasStatus("408 Request Timeout");
-        assertThat(System.nanoTime() - start).isBetween(nanos(2100), nanos(3100));
+        assertThat(System.nanoTime() - start).isBetween(earliestNanos(2100), nanos(3100));
     }
 
     @JetStreamCheck
@@ -75,6 +76,6 @@ class JetStreamTimersIT {
         await().atMost(JetStreamClient.WAIT)
                 .pollInterval(Duration.ofMillis(200))
                 .untilAsserted(() -> js.consumerInfo().fails(404, 10014));
-        assertThat(System.nanoTime() - start).isBetween(nanos(5000), nanos(8000));
+        assertThat(System.nanoTime() - start).isBetween(earliestNanos(5000), nanos(8000));
     }
 }

@@ -2,6 +2,9 @@ package io.stanchion.node.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.node.cluster.MajorityClock;
+import io.stanchion.raftsm.ratis.LogClock;
+import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +49,21 @@ class PeerClocksTest {
         reportAfterASecond(-200 * MILLISECOND);
 
         assertThat(errorNanos()).isBetween(-MILLISECOND, 0L);
+    }
+
+    /** So a timer of the leader can end early, although all clocks are right. */
+    @Test
+    void shouldLetTheLogCatchUpAfterALateFirstReport() {
+        reportAfterASecond(-27 * MILLISECOND);
+        MajorityClock majority =
+                new MajorityClock(() -> Instant.ofEpochSecond(0, START + elapsed), clocks::now, () -> 2);
+        LogClock log = new LogClock(majority, () -> elapsed, warning -> {});
+        log.begin(0);
+        long before = log.now();
+
+        reportAfterASecond(0);
+
+        assertThat(log.now() - before).isEqualTo(SECOND + 27 * MILLISECOND);
     }
 
     @Test
