@@ -16,6 +16,7 @@ public final class JetStreamCheckers {
             new Batches(),
             new SkippedMessages(),
             new Redeliveries(),
+            new Pins(),
             new OrderedConsumers(),
             new Watches(),
             new TimedMessages(),

@@ -26,8 +26,13 @@ final class Redeliveries implements Checker {
     private final String name;
     private final List<ConsumerPlan> consumers;
 
+    /** Leaves out the consumer that is reset. */
     Redeliveries() {
-        this("consumer-redeliveries", ConsumerPlan.all());
+        this(
+                "consumer-redeliveries",
+                ConsumerPlan.all().stream()
+                        .filter(consumer -> !consumer.equals(ConsumerPlan.PINNED))
+                        .toList());
     }
 
     Redeliveries(String name, List<ConsumerPlan> consumers) {

@@ -103,7 +103,11 @@ final class BatchPublisher {
                 Message response = responses.nextMessage(options.getRequestTimeout());
                 if (response == null || response.isStatusMessage()) {
                     throw new IOException("no PubAck for a fast batch");
-                } else if (!new String(response.getData(), StandardCharsets.UTF_8).startsWith("{\"type\"")) {
+                }
+                String json = new String(response.getData(), StandardCharsets.UTF_8);
+                if (json.contains(Recorder.UNKNOWN_OUTCOME)) {
+                    throw new IOException(json); // more may be stored than the PubAck will count
+                } else if (!json.startsWith("{\"type\"")) {
                     return new PublishAck(response);
                 }
             }

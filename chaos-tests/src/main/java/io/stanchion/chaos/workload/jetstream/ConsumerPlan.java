@@ -18,9 +18,17 @@ import java.util.stream.IntStream;
 public record ConsumerPlan(String name, String stream, int writer) {
     static final int ANY_WRITER = -1;
 
+    /**
+     * Has a pinned client, and is reset to its ack floor at random. Such a reset may repeat acknowledged messages, but must skip none, whenever it
+     * takes effect.
+     */
+    public static final ConsumerPlan PINNED = new ConsumerPlan("pinned", Streams.LOG, 0);
+
     /** All client processes pull from each of these. */
     static final List<ConsumerPlan> PULL = List.of(
-            new ConsumerPlan("pull", Streams.LOG, ANY_WRITER), new ConsumerPlan("workers", Streams.JOBS, ANY_WRITER));
+            new ConsumerPlan("pull", Streams.LOG, ANY_WRITER),
+            new ConsumerPlan("workers", Streams.JOBS, ANY_WRITER),
+            PINNED);
 
     /** A push consumer with a window of one, so that its node prefetches. The first client process reads it. */
     static final ConsumerPlan SERIAL = new ConsumerPlan("serial", Streams.LOG, ANY_WRITER);

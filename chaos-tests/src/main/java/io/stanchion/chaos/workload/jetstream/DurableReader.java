@@ -10,6 +10,7 @@ import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
 import io.nats.client.StreamContext;
+import io.nats.client.Subscription;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.PriorityPolicy;
@@ -19,6 +20,7 @@ import io.stanchion.chaos.history.Phase;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +43,11 @@ final class DurableReader {
     private static final int PRIORITIES = 3;
     private static final int MESSAGES_PER_PAUSE = 200;
     private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final int PULL_MESSAGES = 16;
+    private static final Duration PULL_EXPIRY = Duration.ofSeconds(1);
+    private static final Duration PIN_TIMEOUT = Duration.ofSeconds(2);
+    private static final int MESSAGES_PER_RESET = 30;
+    private static final int WRONG_PIN = 423;
 
     /** A prefetch buffer opens after 16 quick acks. So the serial consumer lets a backlog grow, and fails less often than the others. */
     private static final int SERIAL_BACKLOG = 40;
@@ -57,14 +64,18 @@ final class DurableReader {
     private final Random random;
     private final AtomicBoolean stopped;
 
-    /** Pauses and priorities. The baseline of an upgrade may lack them. */
+    /** Pauses, resets and priority groups. The baseline of an upgrade may lack them. */
     private final boolean hasLaterApi;
 
     private boolean isAwaitingBacklog = true;
 
+    /** Empty unless this client believes that it is pinned. */
+    private String pinId = "";
+
     DurableReader(
             ConsumerPlan plan,
             Connection connection,
+            Streams.Api api,
             JetStreamOptions options,
             Recorder recorder,
             long seed,
@@ -75,7 +86,7 @@ final class DurableReader {
         this.recorder = recorder;
         this.random = new Random(seed);
         this.stopped = stopped;
-        hasLaterApi = connection.getServerInfo().isSameOrNewerThanVersion("2.12.0");
+        hasLaterApi = api == Streams.Api.NATS_2_15;
     }
 
     /** Creates the consumer unless it exists, and receives until the process exits. */
@@ -84,7 +95,9 @@ final class DurableReader {
         ConsumerContext consumer = plan.equals(ConsumerPlan.SHARED)
                 ? stream.getConsumerContext(plan.name())
                 : stream.createOrUpdateConsumer(configuration());
-        if (plan.isPull()) {
+        if (hasPin()) {
+            threads.execute(this::pullWithPinForever);
+        } else if (plan.isPull()) {
             threads.execute(() -> pullForever(consumer));
         } else {
             connection
@@ -97,7 +110,18 @@ final class DurableReader {
         }
     }
 
+    private boolean hasPin() {
+        return hasLaterApi && plan.equals(ConsumerPlan.PINNED);
+    }
+
     private ConsumerConfiguration configuration() {
+        if (hasPin()) {
+            return ConsumerConfiguration.builder(plan.toConfiguration())
+                    .priorityGroups(GROUP)
+                    .priorityPolicy(PriorityPolicy.PinnedClient)
+                    .priorityTimeout(PIN_TIMEOUT)
+                    .build();
+        }
         return hasLaterApi && plan.isPrioritized()
                 ? ConsumerConfiguration.builder(plan.toConfiguration())
                         .priorityGroups(GROUP)
@@ -108,7 +132,7 @@ final class DurableReader {
 
     private FetchConsumeOptions nextPull() {
         FetchConsumeOptions.Builder pull =
-                FetchConsumeOptions.builder().maxMessages(16).expiresIn(1_000);
+                FetchConsumeOptions.builder().maxMessages(PULL_MESSAGES).expiresIn(PULL_EXPIRY.toMillis());
         return hasLaterApi && plan.isPrioritized()
                 ? pull.group(GROUP).priority(random.nextInt(PRIORITIES)).build()
                 : pull.build();
@@ -120,10 +144,26 @@ final class DurableReader {
                 && !stopped.get()
                 && !plan.equals(ConsumerPlan.SHARED)
                 && random.nextInt(MESSAGES_PER_PAUSE) == 0) {
-            connection.publish(
-                    options.getPrefix() + "CONSUMER.PAUSE." + plan.stream() + "." + plan.name(),
-                    ("{\"pause_until\":\"" + Instant.now().plus(PAUSE) + "\"}").getBytes(US_ASCII));
+            control("PAUSE", "{\"pause_until\":\"" + Instant.now().plus(PAUSE) + "\"}");
         }
+    }
+
+    private void resetOrUnpinSometimes() {
+        switch (stopped.get() ? -1 : random.nextInt(MESSAGES_PER_RESET)) {
+            case 0 -> control("RESET", "");
+            case 1 -> control("UNPIN", "{\"group\":\"" + GROUP + "\"}");
+            default -> {}
+        }
+    }
+
+    /** No checker depends on whether or when this takes effect. */
+    private void control(String verb, String body) {
+        var unused =
+                connection.requestWithTimeout(subjectOf(verb), body.getBytes(US_ASCII), options.getRequestTimeout());
+    }
+
+    private String subjectOf(String verb) {
+        return options.getPrefix() + "CONSUMER." + verb + "." + plan.stream() + "." + plan.name();
     }
 
     /** Whether the server says that all messages are acknowledged. */
@@ -149,12 +189,56 @@ final class DurableReader {
         }
     }
 
+    /** The library has no single pulls for a pinned client. */
+    private void pullWithPinForever() {
+        while (!Thread.currentThread().isInterrupted()) {
+            try {
+                if (!tryPullWithPin()) {
+                    LockSupport.parkNanos(RETRY_NANOS);
+                }
+            } catch (IllegalStateException e) {
+                log.debug("a pull from {} has failed", plan.name(), e);
+                LockSupport.parkNanos(RETRY_NANOS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Returns whether the pull has got all its messages. */
+    private boolean tryPullWithPin() throws InterruptedException {
+        long beginNanos = System.nanoTime();
+        String body = "{\"batch\":%d,\"expires\":%d,\"group\":\"%s\",\"id\":\"%s\"}"
+                .formatted(PULL_MESSAGES, PULL_EXPIRY.toNanos(), GROUP, pinId);
+        Subscription inbox = connection.subscribe(connection.createInbox());
+        try {
+            connection.publish(subjectOf("MSG.NEXT"), inbox.getSubject(), body.getBytes(US_ASCII));
+            for (int i = 0; i < PULL_MESSAGES; i++) {
+                Message message = inbox.nextMessage(PULL_EXPIRY.multipliedBy(2));
+                if (message == null) {
+                    return false;
+                } else if (message.isStatusMessage()) {
+                    pinId = message.getStatus().getCode() == WRONG_PIN ? "" : pinId;
+                    return false;
+                }
+                pinId = message.hasHeaders()
+                        ? Objects.toString(message.getHeaders().getFirst("Nats-Pin-Id"), "")
+                        : "";
+                onMessage(message, beginNanos);
+                resetOrUnpinSometimes();
+            }
+            return true;
+        } finally {
+            inbox.unsubscribe();
+        }
+    }
+
     private void onMessage(Message message, long pullNanos) {
         long sequence = message.metaData().streamSequence();
         boolean isRedelivered = message.metaData().deliveredCount() > 1;
         recorder.note(
                 Action.STREAM_DELIVER,
-                event -> Recorder.withStampOf(message.getData(), event)
+                event -> Recorder.withStampOf(message.getData(), event.withNote(pinId))
                         .on(Streams.channelOf(plan.stream(), message.getSubject()), plan.name())
                         .stored(sequence, pullNanos, isRedelivered));
         pauseSometimes();

@@ -76,6 +76,7 @@ public final class JetStreamWorkload {
     private final JetStreamOptions options;
 
     private final Connection connection;
+    private final Streams.Api api;
     private final Map<String, StreamPublisher> publishers = new HashMap<>();
     private final List<StreamPublisher> timed;
     private final KeyValueClient keyValue;
@@ -113,16 +114,18 @@ public final class JetStreamWorkload {
             Streams.create(connection, options);
             return new KeyValueClient(connection, loadOptions, plan.number(), recorder);
         });
+        List<String> timedStreams = untilSuccess(() -> TimedStreams.create(connection.jetStreamManagement(options)));
+        api = timedStreams.isEmpty() ? Streams.Api.NATS_2_10 : Streams.Api.NATS_2_15;
         JetStream jetStream = connection.jetStream(loadOptions);
         for (String stream : List.of(Streams.LOG, Streams.JOBS)) {
-            publishers.put(stream, new StreamPublisher(jetStream, stream, plan.number(), recorder));
+            publishers.put(stream, new StreamPublisher(jetStream, api, stream, plan.number(), recorder));
         }
         for (String channel : BridgePlan.SUBJECTS) {
             int writer = BridgePlan.jetStreamWriter(plan.number(), channel);
-            publishers.put(channel, new StreamPublisher(jetStream, channel, writer, recorder));
+            publishers.put(channel, new StreamPublisher(jetStream, api, channel, writer, recorder));
         }
-        timed = untilSuccess(() -> TimedStreams.create(connection.jetStreamManagement(options))).stream()
-                .map(stream -> new StreamPublisher(jetStream, stream, plan.number(), recorder))
+        timed = timedStreams.stream()
+                .map(stream -> new StreamPublisher(jetStream, api, stream, plan.number(), recorder))
                 .toList();
         orderedReaders = Stream.concat(OrderedPlan.OF_LOG.stream(), OrderedPlan.OF_BRIDGE.stream())
                 .filter(consumer -> consumer.process() == plan.number())
@@ -171,7 +174,8 @@ public final class JetStreamWorkload {
     }
 
     private void startReader(ConsumerPlan consumer) throws InterruptedException {
-        DurableReader reader = new DurableReader(consumer, connection, options, recorder, random.nextLong(), stopped);
+        DurableReader reader =
+                new DurableReader(consumer, connection, api, options, recorder, random.nextLong(), stopped);
         readers.add(untilSuccess(() -> {
             reader.start(threads);
             return reader;

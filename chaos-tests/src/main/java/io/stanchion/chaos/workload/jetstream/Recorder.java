@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the requests and deliveries of the JetStream workload into the history of its process. Thread-safe. */
 final class Recorder {
+    static final String UNKNOWN_OUTCOME = "temporarily unavailable";
+
     private final HistoryWriter history;
     private final AtomicBoolean stopped;
 
@@ -62,7 +64,7 @@ final class Recorder {
          */
         void fail(Exception problem) {
             boolean isRefused = problem instanceof JetStreamApiException refusal
-                    && !refusal.getErrorDescription().contains("temporarily unavailable");
+                    && !refusal.getErrorDescription().contains(UNKNOWN_OUTCOME);
             if (isRefused || !stopped.get()) {
                 append(isRefused ? Phase.FAIL : Phase.INFO, event -> event.withNote(problem.toString()));
             }

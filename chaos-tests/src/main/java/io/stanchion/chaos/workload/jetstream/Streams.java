@@ -20,6 +20,12 @@ import java.util.List;
 
 /** The streams and the bucket of the workload, for the clients and for the checkers. */
 public final class Streams {
+    /** What the nodes serve when a round starts. The baseline of an upgrade may have the older API. */
+    enum Api {
+        NATS_2_10,
+        NATS_2_15
+    }
+
     /** Keeps all its messages. Each writer has a subject of its own. */
     public static final String LOG = "LOG";
 
@@ -92,7 +98,7 @@ public final class Streams {
                         .build());
     }
 
-    /** Returns false while a node runs a version without external sources. */
+    /** Returns false if the node runs a version without external sources. */
     static boolean tryCreateCopy(JetStreamManagement management) throws IOException, JetStreamApiException {
         try {
             External domain = External.builder()
@@ -104,11 +110,16 @@ public final class Streams {
                     .build());
             return true;
         } catch (JetStreamApiException e) {
-            if (e.getApiErrorCode() != JetStreamError.NOT_SUPPORTED.code()) {
+            if (!isUnsupported(e)) {
                 throw e;
             }
             return false;
         }
+    }
+
+    /** Only the text tells this from an unfinished upgrade, which has the same code. */
+    static boolean isUnsupported(JetStreamApiException error) {
+        return error.getErrorDescription().endsWith(JetStreamError.describe(JetStreamError.NOT_SUPPORTED.toProto()));
     }
 
     private static StreamConfiguration.Builder stream(String name) {

@@ -5,7 +5,6 @@ import io.nats.client.JetStreamManagement;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.api.StreamInfoOptions;
 import io.nats.client.impl.Headers;
-import io.stanchion.proto.JetStreamError;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +21,11 @@ public final class TimedStreams {
 
     private TimedStreams() {}
 
-    /** Returns their names; none if the cluster still has nodes of a version without these features. */
+    /**
+     * Returns their names; none if the nodes run a version without these features.
+     *
+     * @throws JetStreamApiException also while a new cluster has not reached its feature level, so that all processes get the same result
+     */
     static List<String> create(JetStreamManagement management) throws IOException, JetStreamApiException {
         try {
             management.addStream(stream(SCHEDULED).allowMessageSchedules().build());
@@ -32,7 +35,7 @@ public final class TimedStreams {
                     .build());
             return List.of(SCHEDULED, EXPIRING);
         } catch (JetStreamApiException e) {
-            if (e.getApiErrorCode() != JetStreamError.NOT_SUPPORTED.code()) {
+            if (!Streams.isUnsupported(e)) {
                 throw e;
             }
             return List.of();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.chaos.checker.Checker;
 import io.stanchion.chaos.checker.Finding;
+import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.Phase;
 import io.stanchion.chaos.nemesis.model.Guarantee;
@@ -52,6 +53,32 @@ class JetStreamCheckersTest {
     @Test
     void shouldFindNothingInAValidRound() {
         assertThat(JetStreamCheckers.check(round.input())).isEmpty();
+    }
+
+    @Test
+    void shouldAllowRepeatsAfterAResetButNoSkips() {
+        round.deliver(9, ConsumerPlan.PINNED.name(), LOG, 3, 1);
+        assertThat(JetStreamCheckers.check(round.input())).isEmpty();
+
+        round.forget(ConsumerPlan.PINNED.name(), 6);
+        assertThat(round.checkedBy(new SkippedMessages())).hasSize(1);
+    }
+
+    @Test
+    void shouldFindAPinThatTwoClientsHave() {
+        deliverWithPin("a", "1");
+        deliverWithPin("b", "2");
+        deliverWithPin("a", "1");
+        assertThat(round.checkedBy(new Pins())).isEmpty();
+
+        deliverWithPin("a", "2");
+        assertThat(round.checkedBy(new Pins())).containsExactly("two clients got the pin 2");
+    }
+
+    private void deliverWithPin(String process, String pin) {
+        round.events.add(Event.now(process, Phase.INFO, Action.STREAM_DELIVER, 0)
+                .on(LOG, ConsumerPlan.PINNED.name())
+                .withNote(pin));
     }
 
     @Test
