@@ -26,8 +26,8 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
  * derived from an HMAC of the random public key. A recorded chain is of no use without the random private key. Thread-safe.
  */
 final class SecretProofVerifier implements X509TrustManager {
-    /** Keeps an ordinary certificate, followed by its authority, from passing for that of a random key. */
-    private static final X500Principal NAME = new X500Principal("CN=handshake key of a Stanchion node");
+    /** As subject and issuer, keeps an ordinary certificate, followed by its authority, from passing for that of a random key. */
+    static final X500Principal NAME = new X500Principal("CN=handshake key of a Stanchion node");
 
     private final X509TrustManager authorities;
     private final SecretKeySpec key;
@@ -81,7 +81,7 @@ final class SecretProofVerifier implements X509TrustManager {
     }
 
     private static X509Certificate[] withoutProof(X509Certificate[] chain) throws CertificateException {
-        if (chain.length < 3 || !chain[0].getSubjectX500Principal().equals(NAME)) {
+        if (chain.length < 3 || !chain[0].getSubjectX500Principal().equals(NAME) || !chain[0].getIssuerX500Principal().equals(NAME)) {
             throw new CertificateException("it has no login for the routes");
         }
         return Arrays.copyOfRange(chain, 1, chain.length - 1);
@@ -98,7 +98,7 @@ final class SecretProofVerifier implements X509TrustManager {
         }
     }
 
-    private X509Certificate proofOf(X509Certificate certificate) {
+    X509Certificate proofOf(X509Certificate certificate) {
         try {
             Mac mac = Mac.getInstance(key.getAlgorithm());
             mac.init(key);

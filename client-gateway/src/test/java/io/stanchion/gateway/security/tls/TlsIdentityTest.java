@@ -3,6 +3,7 @@ package io.stanchion.gateway.security.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.security.cert.CertificateException;
 import io.stanchion.gateway.security.Handshakes;
 import io.stanchion.gateway.security.tls.CertificateAuthority.Names;
 import io.stanchion.gateway.security.tls.TlsIdentity.Files;
@@ -85,6 +86,31 @@ class TlsIdentityTest {
         }
     }
 
+    @Test
+    void shouldNotTakeTheAuthorityForTheCertificateOfANode() throws Exception {
+        SecretProofVerifier proofs = new SecretProofVerifier(identity(a).trust(), new byte[32]);
+        X509Certificate authority = PemFiles.certificates("ca", directory.resolve(Names.AUTHORITY).toString())[0];
+
+        for (X500Principal subject : List.of(new X500Principal("CN=somebody"), SecretProofVerifier.NAME)) {
+            X509Certificate ofClient = issue(subject, KeyPurposeId.id_kp_clientAuth).certificate();
+            assertRefused(proofs, "no login", ofClient, authority, proofs.proofOf(ofClient));
+        }
+    }
+
+    @Test
+    void shouldRefuseTheRecordedProofOfAnotherKey() throws Exception {
+        SecretProofVerifier proofs = new SecretProofVerifier(identity(a).trust(), new byte[32]);
+        CertifiedKey own = issue(new X500Principal("CN=node"), KeyPurposeId.id_kp_clientAuth, KeyPurposeId.id_kp_serverAuth);
+        X509Certificate recorded = proofs.withProof(own).chain().get(2);
+
+        assertRefused(proofs, "another login", proofs.withProof(own).certificate(), own.certificate(), recorded);
+    }
+
+    private static void assertRefused(SecretProofVerifier proofs, String reason, X509Certificate... chain) {
+        assertThatThrownBy(() -> proofs.checkClientTrusted(chain, "UNKNOWN")).isInstanceOf(CertificateException.class).hasMessageContaining(reason);
+        assertThatThrownBy(() -> proofs.checkServerTrusted(chain, "UNKNOWN")).isInstanceOf(CertificateException.class).hasMessageContaining(reason);
+    }
+
     /** A company may have one authority for all its certificates. */
     @Test
     void shouldRefuseACertificateThatIsOnlyForClients() throws Exception {
@@ -96,6 +122,10 @@ class TlsIdentityTest {
     }
 
     private static TlsIdentity signedFor(KeyPurposeId... purposes) throws Exception {
+        return new TlsIdentity(issue(new X500Principal("CN=somebody"), purposes), identity(a).trust());
+    }
+
+    private static CertifiedKey issue(X500Principal subject, KeyPurposeId... purposes) throws Exception {
         X509Certificate authority =
                 PemFiles.certificates("ca", directory.resolve(Names.AUTHORITY).toString())[0];
         PrivateKey signing =
@@ -106,14 +136,12 @@ class TlsIdentityTest {
                 BigInteger.TEN,
                 Date.from(now.minusSeconds(60)),
                 Date.from(now.plusSeconds(3_600)),
-                new X500Principal("CN=somebody"),
+                subject,
                 pair.getPublic());
         builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes));
         X509Certificate certificate = new JcaX509CertificateConverter()
                 .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(signing)));
-        return new TlsIdentity(
-                new CertifiedKey(pair.getPrivate(), List.of(certificate)),
-                identity(a).trust());
+        return new CertifiedKey(pair.getPrivate(), List.of(certificate));
     }
 
     @Test

@@ -51,9 +51,7 @@ final class JetStreamClusterSettings {
         values.check(() -> adoptClusterName(values));
         values.check(() -> refusePermissions(ofBlock, errors));
         PeerSecuritySettings.adoptEnvironment(values, environment);
-        if (!PeerSecuritySettings.isSecured(values)) {
-            new RouteCredentials(values, ofBlock, errors).adopt();
-        }
+        new RouteCredentials(values, ofBlock, errors).adopt();
     }
 
     private static boolean hasOtherMode(SettingValues values) {

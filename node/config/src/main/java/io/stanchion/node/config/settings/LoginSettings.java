@@ -104,7 +104,7 @@ final class LoginSettings {
                     values.locationOf(setting),
                     setting.path(),
                     "a user needs a name and a password, or an nkey: {user: alice, password: \"...\"}");
-        } else {
+        } else if (!mapsCertificates(values)) {
             errors.warn(
                     values.locationOf(setting),
                     setting.path() + ": anybody who knows the name can log in as " + String.join(", ", names)
@@ -125,10 +125,14 @@ final class LoginSettings {
      */
     private static User admitByName(User user, SettingValues values) {
         return !lacksCredentials(user, values)
-                        || Stream.of(SettingDefinitions.TLS, WebSocketSettings.TLS, LeafSettings.TLS)
-                                .anyMatch(tls -> values.get(tls).clientCertificate() == ClientCertificate.IS_LOGIN)
+                        || mapsCertificates(values)
                 ? user
                 : new User(user.name(), Password.of(""), null, user.permissions(), user.connectionTypes(), user.account());
+    }
+
+    private static boolean mapsCertificates(SettingValues values) {
+        return Stream.of(SettingDefinitions.TLS, WebSocketSettings.TLS, LeafSettings.TLS)
+                .anyMatch(tls -> values.get(tls).clientCertificate() == ClientCertificate.IS_LOGIN);
     }
 
     private static void checkNoAuthUser(

@@ -54,10 +54,13 @@ final class RouteCredentials {
         List<Login> logins = logins();
         TlsSettings tls = ofBlock.get(RouteSettings.TLS);
         ServerLogin required = ofBlock.get(RouteSettings.AUTHORIZATION);
-        if (logins.size() > 1 || !logins.stream().allMatch(login -> login.satisfies(required))) {
+        if (PeerSecuritySettings.isSecured(values)) {
+            adoptCertificates(tls); // an explicit secret replaces only the login
+        } else if (addresses.urls().stream().anyMatch(RouteCredentials::hasUnreadableLogin)) {
+            refuse("a URL has a login, but not the form nats://user:password@host:port");
+        } else if (logins.size() > 1 || !logins.stream().allMatch(login -> login.satisfies(required))) {
             refuse("the routes and authorization have different logins, but the nodes need one common secret");
-        } else if (tls.isOn()
-                && (tls.authorityFile().isEmpty() || !tls.pinnedKeys().isEmpty())) {
+        } else if (tls.isOn() && !identifiesNodes(tls)) {
             refuse("tls identifies the nodes only with a ca_file and without pinned_certs");
         } else if (logins.isEmpty() && !required.user().isEmpty()) {
             refuse("authorization has only the hash of a password, and the routes have no password");
@@ -65,10 +68,19 @@ final class RouteCredentials {
             requireLoopback();
         } else {
             logins.forEach(this::adoptLogin);
-            if (tls.isOn()) {
-                adoptCertificates(tls);
-            }
+            adoptCertificates(tls);
         }
+    }
+
+    /** An invalid address has its own error. */
+    private static boolean hasUnreadableLogin(String url) {
+        return url.contains("@")
+                && NatsClusterBlock.parse(url) != null
+                && LinkUrl.parse(url, NatsClusterBlock.DEFAULT_PORT).filter(read -> !read.password().isEmpty()).isEmpty();
+    }
+
+    private static boolean identifiesNodes(TlsSettings tls) {
+        return tls.isOn() && !tls.authorityFile().isEmpty() && tls.pinnedKeys().isEmpty();
     }
 
     /** Omits a bcrypt hash, whose salt may differ between the nodes. The URLs have its password. */
@@ -96,6 +108,12 @@ final class RouteCredentials {
     }
 
     private void adoptCertificates(TlsSettings tls) {
+        if (!identifiesNodes(tls)) {
+            if (tls.isOn()) {
+                warn("cluster.tls: no effect here: it needs a ca_file and no pinned_certs; the secret alone admits a node");
+            }
+            return;
+        }
         TlsSettings.Files own = tls.certificates().get(0);
         values.put(ClusterSettings.PEER_CERT_FILE, own.certificate(), location);
         values.put(ClusterSettings.PEER_KEY_FILE, own.key(), location);

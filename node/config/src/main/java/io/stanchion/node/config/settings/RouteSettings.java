@@ -77,7 +77,7 @@ final class RouteSettings {
         Setting<ConfigValue> source =
                 block == null ? ServerModeValidator.NATS_CLUSTER_LISTEN : ServerModeValidator.NATS_CLUSTER;
         ConfigValue listen = values.find(ServerModeValidator.NATS_CLUSTER_LISTEN);
-        boolean isCluster = (listen != null && !FeaturePredicate.isOff(listen))
+        boolean isCluster = (listen != null && String.valueOf(listen.text()).contains("://"))
                 || (block != null
                         && (FeaturePredicate.asksFor(block, "routes", "name") || values.isSet(ServerModeValidator.ROUTES)));
         boolean isExplicit = areOn(values)

@@ -66,8 +66,9 @@ public final class UnsupportedSettings {
     }
 
     private static void server() {
-        String metadata = "no effect here: nothing shows it";
-        warn(Section.TOP, "server_tags server_metadata", ValueTypes.ANYTHING, metadata);
+        warn(Section.TOP, "server_metadata", ValueTypes.ANYTHING, "no effect here: nothing shows it");
+        warn(Section.TOP, "server_tags", ValueTypes.ANYTHING,
+                "no effect here: every node stores every stream, and a placement with tags is refused");
         warn(Section.TOP, "trace_headers", ValueTypes.BOOL, "no effect here: traces show headers with the message");
         warn(
                 Section.TOP,

@@ -106,10 +106,18 @@ class AuthorizationTest {
         assertThat(login(text, "", "").name()).isEqualTo("guest");
         assertThat(login(text, "guest", "").name()).isEqualTo("guest");
         assertThat(login(text, "guest", "pw")).isNull();
-        assertThat(file.problems(text.replace("}]", "}, { user: ann }]")))
-                .singleElement()
-                .asString()
-                .contains("A name alone");
+    }
+
+    @Test
+    void shouldAdmitAUserByNameUnlessItIsForACertificate() throws Exception {
+        String text = "authorization { users: [{ user: ann }] }\n";
+        String mapped = "websocket { port: 8080, tls { cert_file: c, key_file: k, ca_file: a, verify_and_map: true } }";
+
+        assertThat(login(text, "ann", "").name()).isEqualTo("ann");
+        assertThat(login(text, "ann", "pw")).isNull();
+        assertThat(login(text, "", "")).isNull();
+        assertThat(file.load(text).report().warnings()).singleElement().asString().contains("log in as ann");
+        assertThat(login(text + mapped, "ann", "")).isNull();
     }
 
     @ParameterizedTest
@@ -191,7 +199,7 @@ class AuthorizationTest {
             authorization { user: a, password: b, permissions { publish: x } } | write the user into the list users
             authorization { users: { user: a } }                     | must be a list
             authorization { users: [{ user: a, password: b }, { user: a, password: c }] } | two users of this name
-            authorization { users: [{ user: a }] }                   | a name and a password, or an nkey
+            authorization { users: [{ user: "" }] }                  | a name and a password, or an nkey
             authorization { users: [{ nkey: UABC }] }                | begins with U
             authorization { users: [{ user: a, password: b, permisions: {} }] } | known are user, username
             authorization { users: [{ user: a, password: b, permissions { publish: "a..b" } }] } | is not a subject
@@ -200,7 +208,6 @@ class AuthorizationTest {
             authorization { user: a, password: "$2a$11$x" }          | bcrypt
             authorization { user: a, password: "" }                  | password: is empty
             authorization { token: "" }                              | token: is empty
-            authorization { users: [{ user: a, password: "" }] }     | only for the no_auth_user
             authorization { auth_callout { issuer: x } }             | auth_callout is not supported
             authorization { user: a, password: b, timeout: -1 }      | at least 1ms
             no_auth_user: ann                                        | no such user

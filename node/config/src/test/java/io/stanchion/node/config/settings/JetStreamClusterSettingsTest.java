@@ -102,13 +102,16 @@ class JetStreamClusterSettingsTest {
     }
 
     @Test
-    void shouldRequireThePasswordAndTheCertificatesUnlessTheVariableIsSet() throws Exception {
+    void shouldRequireThePasswordAndTheCertificatesAndLetTheVariableReplaceThePassword() throws Exception {
         assertThat(withCertificatesAnd("short").cluster().security().files()).containsExactly("c", "k", "a");
         assertThat(secretOf(withCertificatesAnd("short"))).endsWith("u:short");
         assertThat(withCertificatesAnd(SECRET).cluster().security().files()).hasSize(3);
         assertThat(secretOf(withCertificatesAnd(SECRET))).endsWith("u:" + SECRET);
         environment.put(VARIABLE, SECRET);
         assertThat(secretOf(withCertificatesAnd(SECRET))).isEqualTo(SECRET);
+        assertThat(withCertificatesAnd(SECRET).cluster().security().files()).hasSize(3);
+        assertThat(file.load(cluster(LOCAL + ", tls { cert_file: c, key_file: k }")).report().warnings())
+                .singleElement().asString().contains("cluster.tls: no effect");
     }
 
     private NodeConfig withCertificatesAnd(String password) throws Exception {
@@ -131,6 +134,8 @@ class JetStreamClusterSettingsTest {
             tls { cert_file: c, key_file: k }                      | only with a ca_file
             routes: ["nats://a:sesame@x", "nats://b:sesame@y"]     | different logins
             routes: ["nats://a:sesame@x:y"]                        | invalid address
+            routes: ["tcp://a:sesame@x"]                           | a URL has a login
+            routes: ["nats://sesame@x"]                            | a URL has a login
             authorization { user: u }                              | cluster.authorization
             authorisation { user: u, password: sesame }            | did you mean authorization
             permissions { import: "a.>" }                          | all subjects cross

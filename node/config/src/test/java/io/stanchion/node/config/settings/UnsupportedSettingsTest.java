@@ -82,7 +82,7 @@ class UnsupportedSettingsTest {
             js jetstream                   | true      | effective
             sd store_dir                   | x         | effective
             routes                         | nats://x  | streaming.cluster.peers
-            cluster cluster_listen         | nats://0.0.0.0:6222 | warned
+            cluster cluster_listen         | nats://0.0.0.0:6222 | effective
             """)
     void shouldKnowEachFlag(String flags, String value, String fate) throws Exception {
         for (String flag : flags.split(" ", -1)) {
@@ -129,7 +129,7 @@ class UnsupportedSettingsTest {
             %s { store_dir: x } | jetstream | effective
             jetstream { %s: 1 } | sync_interval unique_tag max_outstanding_catchup request_queue_limit | warned
             %s: false | jetstream | effective
-            %s { routes: ["nats://x:6222"] } | cluster | streaming.cluster.peers
+            %s { routes: ["nats://x:6222"] }, streaming {} | cluster | streaming.cluster.peers
             %s { port: 7422 } | leafnodes leaf | effective
             %s { port: 7222, name: east } | gateway | effective
             %s { port: 7422 } | mqtt | MQTT clients
