@@ -81,7 +81,9 @@ final class SecretProofVerifier implements X509TrustManager {
     }
 
     private static X509Certificate[] withoutProof(X509Certificate[] chain) throws CertificateException {
-        if (chain.length < 3 || !chain[0].getSubjectX500Principal().equals(NAME) || !chain[0].getIssuerX500Principal().equals(NAME)) {
+        if (chain.length < 3
+                || !chain[0].getSubjectX500Principal().equals(NAME)
+                || !chain[0].getIssuerX500Principal().equals(NAME)) {
             throw new CertificateException("it has no login for the routes");
         }
         return Arrays.copyOfRange(chain, 1, chain.length - 1);

@@ -3,7 +3,6 @@ package io.stanchion.gateway.security.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.security.cert.CertificateException;
 import io.stanchion.gateway.security.Handshakes;
 import io.stanchion.gateway.security.tls.CertificateAuthority.Names;
 import io.stanchion.gateway.security.tls.TlsIdentity.Files;
@@ -15,6 +14,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -89,10 +89,12 @@ class TlsIdentityTest {
     @Test
     void shouldNotTakeTheAuthorityForTheCertificateOfANode() throws Exception {
         SecretProofVerifier proofs = new SecretProofVerifier(identity(a).trust(), new byte[32]);
-        X509Certificate authority = PemFiles.certificates("ca", directory.resolve(Names.AUTHORITY).toString())[0];
+        X509Certificate authority =
+                PemFiles.certificates("ca", directory.resolve(Names.AUTHORITY).toString())[0];
 
         for (X500Principal subject : List.of(new X500Principal("CN=somebody"), SecretProofVerifier.NAME)) {
-            X509Certificate ofClient = issue(subject, KeyPurposeId.id_kp_clientAuth).certificate();
+            X509Certificate ofClient =
+                    issue(subject, KeyPurposeId.id_kp_clientAuth).certificate();
             assertRefused(proofs, "no login", ofClient, authority, proofs.proofOf(ofClient));
         }
     }
@@ -100,15 +102,20 @@ class TlsIdentityTest {
     @Test
     void shouldRefuseTheRecordedProofOfAnotherKey() throws Exception {
         SecretProofVerifier proofs = new SecretProofVerifier(identity(a).trust(), new byte[32]);
-        CertifiedKey own = issue(new X500Principal("CN=node"), KeyPurposeId.id_kp_clientAuth, KeyPurposeId.id_kp_serverAuth);
+        CertifiedKey own =
+                issue(new X500Principal("CN=node"), KeyPurposeId.id_kp_clientAuth, KeyPurposeId.id_kp_serverAuth);
         X509Certificate recorded = proofs.withProof(own).chain().get(2);
 
         assertRefused(proofs, "another login", proofs.withProof(own).certificate(), own.certificate(), recorded);
     }
 
     private static void assertRefused(SecretProofVerifier proofs, String reason, X509Certificate... chain) {
-        assertThatThrownBy(() -> proofs.checkClientTrusted(chain, "UNKNOWN")).isInstanceOf(CertificateException.class).hasMessageContaining(reason);
-        assertThatThrownBy(() -> proofs.checkServerTrusted(chain, "UNKNOWN")).isInstanceOf(CertificateException.class).hasMessageContaining(reason);
+        assertThatThrownBy(() -> proofs.checkClientTrusted(chain, "UNKNOWN"))
+                .isInstanceOf(CertificateException.class)
+                .hasMessageContaining(reason);
+        assertThatThrownBy(() -> proofs.checkServerTrusted(chain, "UNKNOWN"))
+                .isInstanceOf(CertificateException.class)
+                .hasMessageContaining(reason);
     }
 
     /** A company may have one authority for all its certificates. */
@@ -122,7 +129,8 @@ class TlsIdentityTest {
     }
 
     private static TlsIdentity signedFor(KeyPurposeId... purposes) throws Exception {
-        return new TlsIdentity(issue(new X500Principal("CN=somebody"), purposes), identity(a).trust());
+        return new TlsIdentity(
+                issue(new X500Principal("CN=somebody"), purposes), identity(a).trust());
     }
 
     private static CertifiedKey issue(X500Principal subject, KeyPurposeId... purposes) throws Exception {

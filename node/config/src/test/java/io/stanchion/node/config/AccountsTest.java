@@ -183,7 +183,7 @@ class AccountsTest {
             accounts: yes                                                             | must be a block
             accounts { A: yes }                                                       | must be a block
             accounts { A { users: [{ user: a, password: b }] }, B { users: [{ user: a, password: c }] } } | of the same name
-            accounts { A { users: [{ user: a }] } }                                   | a name and a password
+            accounts { A { users: [{ pass: a }] } }                                   | a name and a password
             accounts { A { usrs: [] } }                                               | known are
             accounts { A { nkey: UABC } }                                             | begins with A
             accounts { A { jetstream: perhaps } }                                     | must be enabled, disabled

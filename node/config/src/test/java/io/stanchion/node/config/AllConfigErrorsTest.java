@@ -31,7 +31,7 @@ class AllConfigErrorsTest {
                         dri: data
                         mqtt { port: 1883 }
                         max_payload: 1MB, max_pending: 1KB
-                        lame_duck_grace_period: 10
+                        lame_duck_grace_period: 10, lame_duck_duration: "2s"
                         streaming {
                           hb_fail_count
                           store: tape

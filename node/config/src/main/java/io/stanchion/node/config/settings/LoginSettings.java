@@ -95,7 +95,9 @@ final class LoginSettings {
     }
 
     private static void checkLogins(Setting<?> setting, Stream<User> users, SettingValues values, ConfigErrors errors) {
-        List<String> names = users.filter(user -> lacksCredentials(user, values)).map(User::name).toList();
+        List<String> names = users.filter(user -> lacksCredentials(user, values))
+                .map(User::name)
+                .toList();
         if (names.isEmpty()) {
             return;
         }
@@ -116,7 +118,9 @@ final class LoginSettings {
     private static boolean lacksCredentials(User user, SettingValues values) {
         List<String> guests =
                 List.of(values.get(SettingDefinitions.NO_AUTH_USER), values.get(WebSocketSettings.NO_AUTH_USER));
-        return user.password() == null && user.nkey() == null && (user.name().isEmpty() || !guests.contains(user.name()));
+        return user.password() == null
+                && user.nkey() == null
+                && (user.name().isEmpty() || !guests.contains(user.name()));
     }
 
     /**
@@ -124,10 +128,10 @@ final class LoginSettings {
      * the name would bypass the certificate at another port.
      */
     private static User admitByName(User user, SettingValues values) {
-        return !lacksCredentials(user, values)
-                        || mapsCertificates(values)
+        return !lacksCredentials(user, values) || mapsCertificates(values)
                 ? user
-                : new User(user.name(), Password.of(""), null, user.permissions(), user.connectionTypes(), user.account());
+                : new User(
+                        user.name(), Password.of(""), null, user.permissions(), user.connectionTypes(), user.account());
     }
 
     private static boolean mapsCertificates(SettingValues values) {
@@ -162,7 +166,9 @@ final class LoginSettings {
      * the global account. Any block {@code authorization} disables that, even one with only a timeout.
      */
     static List<User> users(SettingValues values) {
-        List<User> users = new ArrayList<>(AccountSettings.users(values).map(user -> admitByName(user, values)).toList());
+        List<User> users = new ArrayList<>(AccountSettings.users(values)
+                .map(user -> admitByName(user, values))
+                .toList());
         List<String> accounts = values.get(AccountSettings.ACCOUNTS).names();
         boolean isForOperators = accounts.equals(List.of(values.get(AccountSettings.SYSTEM)))
                 && values.find(SettingDefinitions.AUTHORIZATION) == null

@@ -138,7 +138,9 @@ final class NatsClusterBlock {
         for (String text : split(list)) {
             HostPort address = parse(text);
             if (address != null && !address.host().isEmpty()) {
-                found.add(address.port() == 0 ? new HostPort(address.host(), DEFAULT_PORT) : address);
+                String host =
+                        address.host().equals("0.0.0.0") ? "127.0.0.1" : address.host(); // as nats-server dials it
+                found.add(new HostPort(host, address.port() == 0 ? DEFAULT_PORT : address.port()));
             } else if (!text.isBlank()) {
                 refuse(location, key);
             }

@@ -76,7 +76,9 @@ final class RouteCredentials {
     private static boolean hasUnreadableLogin(String url) {
         return url.contains("@")
                 && NatsClusterBlock.parse(url) != null
-                && LinkUrl.parse(url, NatsClusterBlock.DEFAULT_PORT).filter(read -> !read.password().isEmpty()).isEmpty();
+                && LinkUrl.parse(url, NatsClusterBlock.DEFAULT_PORT)
+                        .filter(read -> !read.password().isEmpty())
+                        .isEmpty();
     }
 
     private static boolean identifiesNodes(TlsSettings tls) {
@@ -110,7 +112,8 @@ final class RouteCredentials {
     private void adoptCertificates(TlsSettings tls) {
         if (!identifiesNodes(tls)) {
             if (tls.isOn()) {
-                warn("cluster.tls: no effect here: it needs a ca_file and no pinned_certs; the secret alone admits a node");
+                warn(
+                        "cluster.tls: no effect here: it needs a ca_file and no pinned_certs; the secret alone admits a node");
             }
             return;
         }

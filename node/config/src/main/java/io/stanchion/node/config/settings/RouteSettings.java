@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.link.route.RouteConfig;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.ConfigValue;
@@ -14,7 +15,6 @@ import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.Secret;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
-import io.stanchion.node.config.ProgramName;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -79,11 +79,16 @@ final class RouteSettings {
         ConfigValue listen = values.find(ServerModeValidator.NATS_CLUSTER_LISTEN);
         boolean isCluster = (listen != null && String.valueOf(listen.text()).contains("://"))
                 || (block != null
-                        && (FeaturePredicate.asksFor(block, "routes", "name") || values.isSet(ServerModeValidator.ROUTES)));
+                        && (FeaturePredicate.asksFor(block, "routes", "name")
+                                || values.isSet(ServerModeValidator.ROUTES)));
         boolean isExplicit = areOn(values)
                 || (block != null
-                        && block.map().entries().stream().anyMatch(entry -> entry.key().equalsIgnoreCase(NATS_ROUTES.name())));
-        if (!isCluster || isExplicit || JetStreamBlock.isOn(values) || !JetStreamBlock.isWithoutStreaming(values, program)) {
+                        && block.map().entries().stream()
+                                .anyMatch(entry -> entry.key().equalsIgnoreCase(NATS_ROUTES.name())));
+        if (!isCluster
+                || isExplicit
+                || JetStreamBlock.isOn(values)
+                || !JetStreamBlock.isWithoutStreaming(values, program)) {
             return;
         }
         values.put(NATS_ROUTES, true, values.locationOf(source));

@@ -64,6 +64,7 @@ final class ServerModeValidator {
             }
         });
         values.check(() -> JetStreamClusterSettings.adoptServerName(values));
+        values.check(this::addLameDuckDuration);
         values.check(this::addElectionTimeouts);
         values.check(() -> {
             Integer together = values.find(SettingDefinitions.IO_BATCH_SIZE);
@@ -74,6 +75,18 @@ final class ServerModeValidator {
                         values.locationOf(SettingDefinitions.IO_BATCH_SIZE));
             }
         });
+    }
+
+    /** The default of nats-server is two minutes, so its files may have a long grace period and no duration. */
+    private void addLameDuckDuration() {
+        Duration grace = values.get(SettingDefinitions.LAME_DUCK_GRACE_PERIOD);
+        Duration duration = values.get(SettingDefinitions.LAME_DUCK_DURATION);
+        if (!values.isSet(SettingDefinitions.LAME_DUCK_DURATION) && grace.compareTo(duration) >= 0) {
+            values.put(
+                    SettingDefinitions.LAME_DUCK_DURATION,
+                    grace.plus(duration),
+                    values.locationOf(SettingDefinitions.LAME_DUCK_GRACE_PERIOD));
+        }
     }
 
     private void addElectionTimeouts() {

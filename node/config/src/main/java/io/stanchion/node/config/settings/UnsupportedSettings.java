@@ -67,7 +67,10 @@ public final class UnsupportedSettings {
 
     private static void server() {
         warn(Section.TOP, "server_metadata", ValueTypes.ANYTHING, "no effect here: nothing shows it");
-        warn(Section.TOP, "server_tags", ValueTypes.ANYTHING,
+        warn(
+                Section.TOP,
+                "server_tags",
+                ValueTypes.ANYTHING,
                 "no effect here: every node stores every stream, and a placement with tags is refused");
         warn(Section.TOP, "trace_headers", ValueTypes.BOOL, "no effect here: traces show headers with the message");
         warn(

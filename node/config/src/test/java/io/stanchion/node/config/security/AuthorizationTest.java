@@ -116,7 +116,10 @@ class AuthorizationTest {
         assertThat(login(text, "ann", "").name()).isEqualTo("ann");
         assertThat(login(text, "ann", "pw")).isNull();
         assertThat(login(text, "", "")).isNull();
-        assertThat(file.load(text).report().warnings()).singleElement().asString().contains("log in as ann");
+        assertThat(file.load(text).report().warnings())
+                .singleElement()
+                .asString()
+                .contains("log in as ann");
         assertThat(login(text + mapped, "ann", "")).isNull();
     }
 

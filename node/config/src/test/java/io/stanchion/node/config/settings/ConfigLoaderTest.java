@@ -73,7 +73,7 @@ class ConfigLoaderTest {
                         .lameDuck())
                 .isEqualTo(new NodeConfig.LameDuck(10_000, 110_000));
         assertRefused(
-                "lame_duck_grace_period: \"2s\"",
+                "lame_duck_grace_period: \"2s\", lame_duck_duration: \"2s\"",
                 "lame_duck_grace_period: must be less than lame_duck_duration, which is 2s");
     }
 

@@ -110,8 +110,12 @@ class JetStreamClusterSettingsTest {
         environment.put(VARIABLE, SECRET);
         assertThat(secretOf(withCertificatesAnd(SECRET))).isEqualTo(SECRET);
         assertThat(withCertificatesAnd(SECRET).cluster().security().files()).hasSize(3);
-        assertThat(file.load(cluster(LOCAL + ", tls { cert_file: c, key_file: k }")).report().warnings())
-                .singleElement().asString().contains("cluster.tls: no effect");
+        assertThat(file.load(cluster(LOCAL + ", tls { cert_file: c, key_file: k }"))
+                        .report()
+                        .warnings())
+                .singleElement()
+                .asString()
+                .contains("cluster.tls: no effect");
     }
 
     private NodeConfig withCertificatesAnd(String password) throws Exception {
@@ -163,7 +167,8 @@ class JetStreamClusterSettingsTest {
 
     @Test
     void shouldPutTheRaftPortBelowAHighRoutePort() throws Exception {
-        assertThat(file.load(cluster(LOCAL + ", port: 60000")).cluster().self().raftPort()).isEqualTo(50_000);
+        assertThat(file.load(cluster(LOCAL + ", port: 60000")).cluster().self().raftPort())
+                .isEqualTo(50_000);
     }
 
     @Test
