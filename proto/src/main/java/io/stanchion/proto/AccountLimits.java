@@ -20,7 +20,30 @@ public final class AccountLimits {
             .setStorageMaxStreamBytes(NO_LIMIT)
             .build();
 
+    /** There is a tier for each valid number of replicas. */
+    public static final int TIERS = 5;
+
+    /** The limits of a tier that the account does not have: no stream, no consumer and no byte. */
+    public static final JetStreamAccountLimits NO_TIER = JetStreamAccountLimits.getDefaultInstance();
+
     private AccountLimits() {}
+
+    public static String tierName(int replicas) {
+        return "R" + replicas;
+    }
+
+    /** The limits for the streams with this {@code num_replicas}. */
+    public static JetStreamAccountLimits forReplicas(JetStreamAccountLimits account, int replicas) {
+        if (account.getTiersCount() == 0) {
+            return account;
+        }
+        for (JetStreamAccountLimits tier : account.getTiersList()) {
+            if (tier.getReplicas() == replicas) {
+                return tier;
+            }
+        }
+        return NO_TIER;
+    }
 
     /** For the limits on counts and on the size of one stream. As in nats-server, 0 means unlimited there, too. */
     public static long positiveOrNone(long configured) {

@@ -55,6 +55,7 @@ public enum JetStreamError {
     STREAM_SEALED(10109, 0, 400, "invalid operation on sealed stream"),
     PURGE_NOT_PERMITTED(10110, 0, 500, "stream purge not permitted"),
     MAX_BYTES_REQUIRED(10113, 0, 400, "account requires a stream config to have max bytes set"),
+    NO_TIER(10120, 0, 400, "no JetStream default or applicable tiered limit present"),
     MAX_STREAM_BYTES_EXCEEDED(10122, 0, 400, "stream max bytes exceeds account limit max stream bytes"),
     STREAM_NAME_HAS_PATH_SEPARATORS(10128, 0, 400, "Stream name can not contain path separators"),
     NEGATIVE_REPLICAS(10133, 0, 400, "replicas count cannot be negative"),

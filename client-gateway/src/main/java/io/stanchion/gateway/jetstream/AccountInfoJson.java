@@ -1,10 +1,14 @@
 package io.stanchion.gateway.jetstream;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.stanchion.proto.AccountLimits;
 import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.jetstream.AccountUsage;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/** The usage and the limits of an account. */
+/** The usage and the limits of an account, or of one of its tiers. */
 record AccountInfoJson(
         @JsonInclude long memory,
         @JsonInclude long storage,
@@ -14,7 +18,8 @@ record AccountInfoJson(
         @JsonInclude int consumers,
         Limits limits,
         String domain,
-        Api api) {
+        @Nullable Api api,
+        Map<String, AccountInfoJson> tiers) {
 
     /** The requests that this node has answered for the account. */
     record Api(
@@ -46,7 +51,7 @@ record AccountInfoJson(
         }
     }
 
-    static AccountInfoJson of(AccountUsage usage, JetStreamAccountLimits limits, String domain, Api api) {
+    static AccountInfoJson of(AccountUsage usage, JetStreamAccountLimits limits, String domain, @Nullable Api api) {
         return new AccountInfoJson(
                 usage.getMemory(),
                 usage.getStorage(),
@@ -56,6 +61,18 @@ record AccountInfoJson(
                 usage.getConsumers(),
                 Limits.of(limits),
                 domain,
-                api);
+                api,
+                limits.getTiersCount() == 0 ? Map.of() : tiersOf(usage, limits));
+    }
+
+    /** Includes a tier that the account has lost, while it has streams. */
+    private static Map<String, AccountInfoJson> tiersOf(AccountUsage usage, JetStreamAccountLimits limits) {
+        Map<Integer, AccountUsage> used = new TreeMap<>();
+        limits.getTiersList().forEach(tier -> used.put(tier.getReplicas(), AccountUsage.getDefaultInstance()));
+        usage.getTiersList().forEach(tier -> used.put(tier.getReplicas(), tier));
+        Map<String, AccountInfoJson> tiers = new TreeMap<>();
+        used.forEach((replicas, tier) -> tiers.put(
+                AccountLimits.tierName(replicas), of(tier, AccountLimits.forReplicas(limits, replicas), "", null)));
+        return tiers;
     }
 }

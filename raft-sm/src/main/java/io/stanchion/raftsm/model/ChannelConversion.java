@@ -63,10 +63,11 @@ public final class ChannelConversion {
         }
         JetStreamLimits limits = state.settings().jetStream();
         StorageQuota.Room room = stream.room(limits);
-        StreamConfig reservingNothing = StreamConfig.getDefaultInstance();
+        StreamConfig reservingNothing =
+                stream.config().toBuilder().clearMaxBytes().build();
         return bytes > room.bytes()
                 ? room.error()
-                : state.streams().quota().check(stream.account(), reservingNothing, configFor(bytes), limits);
+                : state.streams().quota().check(stream.account(), reservingNothing, bytes, configFor(bytes), limits);
     }
 
     /** JetStream counts more bytes for the same messages. The limit grows by the difference, so that the switch deletes nothing. */

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.model;
 
+import io.stanchion.proto.AccountLimits;
 import io.stanchion.proto.GoDuration;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.PatternOverlapIndex;
@@ -54,7 +55,8 @@ public final class ConsumerConfigRules {
     public ConsumerConfigRules(Stream stream, JetStreamLimits limits, Collection<JetStreamMember> consumers) {
         this.stream = stream.config();
         this.settings = limits.settings();
-        this.account = limits.of(stream.account());
+        this.account = AccountLimits.forReplicas(
+                limits.of(stream.account()), stream.config().getNumReplicas());
         this.consumers = consumers;
     }
 

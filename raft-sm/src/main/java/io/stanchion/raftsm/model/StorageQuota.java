@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.model;
 
+import io.stanchion.proto.AccountLimits;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.command.JetStreamSettings;
@@ -9,6 +10,7 @@ import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamConfig.Storage;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import java.math.BigInteger;
+import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -16,16 +18,17 @@ import org.jspecify.annotations.Nullable;
 final class StorageQuota {
     private static final long UNLIMITED = Long.MAX_VALUE;
 
-    private final TreeMap<String, Totals> accounts = new TreeMap<>();
+    private final TreeMap<String, AccountTotals> accounts = new TreeMap<>();
     private final Totals cluster = new Totals();
 
     /**
      * The part of one stream in the totals.
      *
+     * @param replicas its {@code num_replicas}, which selects the tier
      * @param reservedBytes its {@code max_bytes}; 0 without that limit
      * @param idBytes the size of its message IDs
      */
-    record Share(Storage storage, long bytes, long reservedBytes, long idBytes) {}
+    record Share(Storage storage, int replicas, long bytes, long reservedBytes, long idBytes) {}
 
     /**
      * What the limits of the account and of the cluster leave for a stream.
@@ -58,6 +61,32 @@ final class StorageQuota {
             sums.idBytes += sign * share.idBytes;
             streams += sign;
         }
+
+        private AccountUsage.Builder usage() {
+            return AccountUsage.newBuilder()
+                    .setMemory(memory.bytes)
+                    .setStorage(file.bytes)
+                    .setReservedMemory(memory.reservedBytes())
+                    .setReservedStorage(file.reservedBytes())
+                    .setStreams(streams);
+        }
+    }
+
+    /** Tiers are counted for all accounts, because a new JWT can introduce them at any time. */
+    private static final class AccountTotals {
+        private final Totals all = new Totals();
+        private final TreeMap<Integer, Totals> tiers = new TreeMap<>();
+
+        private void add(Share share, int sign) {
+            all.add(share, sign);
+            tiers.computeIfAbsent(share.replicas, replicas -> new Totals()).add(share, sign);
+        }
+
+        /** The totals that the limits for such a stream apply to. */
+        private Totals limitedBy(JetStreamAccountLimits ofAccount, int replicas) {
+            Totals totals = ofAccount.getTiersCount() == 0 ? all : tiers.get(replicas);
+            return totals == null ? new Totals() : totals;
+        }
     }
 
     private static final class Sums {
@@ -78,7 +107,7 @@ final class StorageQuota {
 
     /** @param former null for a new stream; {@code present} is null for a deleted one */
     void replace(String account, @Nullable Share former, @Nullable Share present) {
-        Totals totals = accounts.computeIfAbsent(account, name -> new Totals());
+        AccountTotals totals = accounts.computeIfAbsent(account, name -> new AccountTotals());
         if (former != null) {
             totals.add(former, -1);
             cluster.add(former, -1);
@@ -87,52 +116,70 @@ final class StorageQuota {
             totals.add(present, 1);
             cluster.add(present, 1);
         }
-        if (totals.streams == 0) {
+        if (totals.all.streams == 0) {
             accounts.remove(account);
         }
     }
 
-    private Totals totalsOf(String account) {
-        Totals totals = accounts.get(account);
-        return totals == null ? new Totals() : totals;
+    private AccountTotals totalsOf(String account) {
+        AccountTotals totals = accounts.get(account);
+        return totals == null ? new AccountTotals() : totals;
     }
 
-    AccountUsage.Builder usage(String account) {
-        Totals totals = totalsOf(account);
-        return AccountUsage.newBuilder()
-                .setMemory(totals.memory.bytes)
-                .setStorage(totals.file.bytes)
-                .setReservedMemory(totals.memory.reservedBytes())
-                .setReservedStorage(totals.file.reservedBytes())
-                .setStreams(totals.streams);
+    /** @param consumers their number by the {@code num_replicas} of their streams */
+    AccountUsage usage(String account, Map<Integer, Integer> consumers) {
+        AccountTotals totals = totalsOf(account);
+        AccountUsage.Builder usage = totals.all.usage();
+        totals.tiers.forEach((replicas, tier) -> {
+            if (tier.streams > 0) {
+                usage.addTiers(tier.usage().setReplicas(replicas).setConsumers(consumers.getOrDefault(replicas, 0)));
+            }
+        });
+        return usage.setConsumers(
+                        consumers.values().stream().mapToInt(Integer::intValue).sum())
+                .build();
     }
 
     /**
-     * Returns why the limits do not allow a configuration, or null if they do. A limit that was lowered does not prevent other updates.
+     * Returns why the limits do not allow a configuration, or null if they do. A limit that was lowered does not prevent other updates. A stream
+     * that moves to another tier is new there, and its messages must fit: otherwise an account could fill one tier again and again.
      *
      * @param present null for a new stream
      */
     @Nullable
-    ApiError check(String account, @Nullable StreamConfig present, StreamConfig wanted, JetStreamLimits limits) {
-        JetStreamAccountLimits own = limits.of(account);
-        Totals totals = totalsOf(account);
+    ApiError check(
+            String account,
+            @Nullable StreamConfig present,
+            long storedBytes,
+            StreamConfig wanted,
+            JetStreamLimits limits) {
+        JetStreamAccountLimits ofAccount = limits.of(account);
+        JetStreamAccountLimits own = AccountLimits.forReplicas(ofAccount, wanted.getNumReplicas());
+        Totals totals = totalsOf(account).limitedBy(ofAccount, wanted.getNumReplicas());
+        boolean isNew = present == null
+                || (ofAccount.getTiersCount() > 0 && present.getNumReplicas() != wanted.getNumReplicas());
         Storage storage = wanted.getStorage();
         long streamMax = storage == Storage.MEMORY ? own.getMemoryMaxStreamBytes() : own.getStorageMaxStreamBytes();
-        if (present == null && own.getMaxStreams() >= 0 && totals.streams >= own.getMaxStreams()) {
+        if (own.equals(AccountLimits.NO_TIER)) {
+            return JetStreamError.NO_TIER.toProto();
+        } else if (isNew && own.getMaxStreams() >= 0 && totals.streams >= own.getMaxStreams()) {
             return JetStreamError.TOO_MANY_STREAMS.toProto();
         } else if (own.getMaxBytesRequired() && wanted.getMaxBytes() <= 0) {
             return JetStreamError.MAX_BYTES_REQUIRED.toProto();
         }
-        long moreBytes = present == null
+        long moreInCluster = present == null
                 ? Math.max(1, wanted.getMaxBytes())
                 : Math.max(0, wanted.getMaxBytes()) - Math.max(0, present.getMaxBytes());
+        long moreBytes = isNew ? Math.max(1, wanted.getMaxBytes()) : moreInCluster;
         if (moreBytes <= 0) {
             return null;
         } else if (streamMax >= 0 && wanted.getMaxBytes() > streamMax) {
             return JetStreamError.MAX_STREAM_BYTES_EXCEEDED.toProto();
         }
-        boolean fits = totals.of(storage).mayReserve(moreBytes, accountMax(own, storage))
-                && cluster.of(storage).mayReserve(moreBytes, clusterMax(limits, storage));
+        long max = accountMax(own, storage);
+        boolean fits = totals.of(storage).mayReserve(moreBytes, max)
+                && (present == null || !isNew || storedBytes <= max - totals.of(storage).bytes)
+                && (moreInCluster <= 0 || cluster.of(storage).mayReserve(moreInCluster, clusterMax(limits, storage)));
         JetStreamError error =
                 storage == Storage.MEMORY ? JetStreamError.INSUFFICIENT_MEMORY : JetStreamError.INSUFFICIENT_STORAGE;
         return fits ? null : error.toProto();
@@ -146,9 +193,10 @@ final class StorageQuota {
      */
     Room room(String account, Share share, JetStreamLimits limits) {
         Storage storage = share.storage;
-        Sums ofAccount = totalsOf(account).of(storage);
+        JetStreamAccountLimits own = limits.of(account);
+        Sums ofAccount = totalsOf(account).limitedBy(own, share.replicas).of(storage);
         Sums ofCluster = cluster.of(storage);
-        long accountMax = accountMax(limits.of(account), storage);
+        long accountMax = accountMax(AccountLimits.forReplicas(own, share.replicas), storage);
         long clusterMax = clusterMax(limits, storage);
         long inAccount = accountMax - ofAccount.bytes;
         long inCluster = clusterMax - ofCluster.bytes;

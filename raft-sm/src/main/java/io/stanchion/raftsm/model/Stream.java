@@ -566,6 +566,7 @@ public sealed class Stream permits ChannelBackedStream {
     final void count() {
         StorageQuota.Share share = new StorageQuota.Share(
                 config.getStorage(),
+                config.getNumReplicas(),
                 content.bytes,
                 Math.max(0, config.getMaxBytes()),
                 ids.bytes() + fastBatches.bytes());

@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.AccountLimits;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.StreamRecordCursor;
@@ -102,11 +103,14 @@ public final class StreamLoad {
         long bytes = stream.content().bytes;
         StorageQuota.Room room = state.streams()
                 .quota()
-                .room(stream.account(), new StorageQuota.Share(config.getStorage(), bytes, 0, 0), limits);
+                .room(
+                        stream.account(),
+                        new StorageQuota.Share(config.getStorage(), config.getNumReplicas(), bytes, 0, 0),
+                        limits);
         for (StreamRecordCursor record = new StreamRecordCursor(records); record.next(); ) {
             bytes += StreamAppender.sizeOfMessage(config, record.subject(), record);
         }
-        JetStreamAccountLimits own = limits.of(stream.account());
+        JetStreamAccountLimits own = AccountLimits.forReplicas(limits.of(stream.account()), config.getNumReplicas());
         long streamMax = config.getStorage() == StreamConfig.Storage.MEMORY
                 ? own.getMemoryMaxStreamBytes()
                 : own.getStorageMaxStreamBytes();

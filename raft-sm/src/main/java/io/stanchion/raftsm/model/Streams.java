@@ -182,11 +182,11 @@ public final class Streams {
     }
 
     public AccountUsage usage(String account) {
-        int consumers = 0;
+        Map<Integer, Integer> consumers = new TreeMap<>();
         for (Stream stream : of(account)) {
-            consumers += stream.consumers().listedCount();
+            consumers.merge(stream.config().getNumReplicas(), stream.consumers().listedCount(), Integer::sum);
         }
-        return quota.usage(account).setConsumers(consumers).build();
+        return quota.usage(account, consumers);
     }
 
     /** The size of the messages of all streams. */
@@ -342,7 +342,9 @@ public final class Streams {
             error = copies.check(account, wanted);
         }
         if (error == null && !(stream instanceof ChannelBackedStream)) {
-            error = quota.check(account, stream == null ? null : stream.config(), wanted, limits);
+            error = stream == null
+                    ? quota.check(account, null, 0, wanted, limits)
+                    : quota.check(account, stream.config(), stream.content().bytes, wanted, limits);
         }
         return error != null || stream == null ? error : stream.consumers().checkUpdate(wanted);
     }

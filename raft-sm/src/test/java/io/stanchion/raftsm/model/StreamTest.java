@@ -244,6 +244,33 @@ class StreamTest {
     }
 
     @Test
+    void shouldEnforceTheLimitsOfEachTier() {
+        limitAccount(AccountLimits.UNLIMITED.toBuilder()
+                .addTiers(AccountLimits.UNLIMITED.toBuilder().setReplicas(1))
+                .addTiers(AccountLimits.UNLIMITED.toBuilder()
+                        .setReplicas(3)
+                        .setMaxStorage(100)
+                        .setMaxStreams(1)));
+        StreamConfig.Builder other = config().setName("T").setSubjects(0, "t");
+
+        assertThat(errorOf(StreamCommands.create(config().setNumReplicas(2)))).isEqualTo("NO_TIER");
+        assertThat(errorOf(StreamCommands.create(config().setNumReplicas(3)))).isEmpty();
+        assertThat(errorOf(StreamCommands.create(other.setNumReplicas(3)))).isEqualTo("TOO_MANY_STREAMS");
+        assertThat(errorOf(StreamCommands.create(other.setNumReplicas(1).setMaxBytes(500))))
+                .isEmpty();
+        assertThat(errorOf(publish(3, i -> "s.a"))).isEqualTo("ACCOUNT_RESOURCES_EXCEEDED");
+        assertThat(state.streams().usage(ACCOUNT).getTiersList())
+                .extracting(AccountUsage::getStorage)
+                .containsExactly(0L, 86L);
+
+        assertThat(errorOf(update(config().setNumReplicas(1)))).isEmpty();
+        assertThat(errorOf(publish(1, i -> "s.a"))).isEmpty();
+        assertThat(errorOf(update(config().setNumReplicas(3)))).isEqualTo("INSUFFICIENT_STORAGE");
+        assertThat(state.streams().usage(ACCOUNT))
+                .isEqualTo(store.restore().streams().usage(ACCOUNT));
+    }
+
+    @Test
     void shouldPurgeManySubjectsInSeveralEntries() {
         apply(StreamCommands.create(config()));
         apply(publish(2 * MANY, i -> "s." + i % 2 + "." + i));

@@ -7,6 +7,7 @@ import io.stanchion.gateway.security.Nkey.Role;
 import io.stanchion.gateway.security.jwt.Jwt.Kind;
 import io.stanchion.proto.AccountLimits;
 import io.stanchion.proto.command.JetStreamAccountLimits;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,21 +67,29 @@ public record AccountJwt(
                 readJetStream(head.subject(), content.object("limits")));
     }
 
-    /** An account has JetStream if it may store anything. Tiers are combined, because all streams are replicated alike. */
+    /** An account has JetStream if it may store anything. */
     private static @Nullable JetStreamAccountLimits readJetStream(String account, ClaimFields fields)
             throws JwtException {
         JetStreamAccountLimits limits = readTier(account, fields);
         if (limits != null) {
             return limits;
         }
-        for (String name : List.of("R1", "R2", "R3", "R4", "R5")) {
+        List<JetStreamAccountLimits> tiers = new ArrayList<>();
+        for (int replicas = 1; replicas <= AccountLimits.TIERS; replicas++) {
             JetStreamAccountLimits tier =
-                    readTier(account, fields.object("tiered_limits").object(name));
+                    readTier("", fields.object("tiered_limits").object(AccountLimits.tierName(replicas)));
             if (tier != null) {
-                limits = limits == null ? tier : AccountLimits.combine(limits, tier);
+                tiers.add(tier.toBuilder().setReplicas(replicas).build());
             }
         }
-        return limits;
+        return tiers.stream()
+                .reduce(AccountLimits::combine)
+                .map(all -> all.toBuilder()
+                        .setAccount(account)
+                        .clearReplicas()
+                        .addAllTiers(tiers)
+                        .build())
+                .orElse(null);
     }
 
     private static @Nullable JetStreamAccountLimits readTier(String account, ClaimFields fields) throws JwtException {

@@ -141,7 +141,7 @@ class JwtTest {
     }
 
     @Test
-    void shouldCombineTheJetStreamLimitsOfAllTiers() throws JwtException {
+    void shouldReadAndCombineTheJetStreamLimitsOfAllTiers() throws JwtException {
         String tiers = "'R1':{'disk_storage':100,'streams':2,'consumer':5,'max_bytes_required':true},'R2':{},"
                 + "'R3':{'disk_storage':50,'mem_storage':-1,'streams':1,'consumer':7}";
         String jwt = Issuer.operator().issueAccount(account, "'limits':{'tiered_limits':{" + tiers + "}}");
@@ -152,6 +152,18 @@ class JwtTest {
                         .setMaxStorage(150)
                         .setMaxStreams(3)
                         .setMaxConsumers(7)
+                        .addTiers(AccountLimits.UNLIMITED.toBuilder()
+                                .setReplicas(1)
+                                .setMaxMemory(0)
+                                .setMaxStorage(100)
+                                .setMaxStreams(2)
+                                .setMaxConsumers(5)
+                                .setMaxBytesRequired(true))
+                        .addTiers(AccountLimits.UNLIMITED.toBuilder()
+                                .setReplicas(3)
+                                .setMaxStorage(50)
+                                .setMaxStreams(1)
+                                .setMaxConsumers(7))
                         .build());
     }
 }

@@ -304,6 +304,37 @@ class JetStreamAccountsIT {
     }
 
     @Test
+    void shouldEnforceAndReportTheTiersOfAJwt() throws Exception {
+        TestOperator operator = new TestOperator();
+        String limits = ",'limits':{'subs':-1,'payload':-1,'conn':-1,'tiered_limits':{"
+                + "'R1':{'disk_storage':1000,'streams':1,'consumer':1},'R3':{'disk_storage':-1}}}";
+        start(TestCluster.LONG_LOGIN_TIMEOUT
+                + "jetstream {}\noperator: %s\nresolver: MEMORY\nresolver_preload { %s: %s }\n"
+                        .formatted(
+                                operator.operatorJwt(""),
+                                operator.accountId(),
+                                operator.accountJwt(1, limits.replace('\'', '"'))));
+        JetStreamManagement streams = connect(
+                        Options.builder().authHandler(Nats.staticCredentials(operator.credentials())))
+                .jetStreamManagement(PATIENT);
+
+        streams.addStream(stream("S"));
+        streams.addOrUpdateConsumer(
+                "S", ConsumerConfiguration.builder().durable("a").build());
+
+        assertRefused(10027, () -> streams.addStream(stream("T")));
+        assertRefused(
+                10026,
+                () -> streams.addOrUpdateConsumer(
+                        "S", ConsumerConfiguration.builder().durable("b").build()));
+        var tiers = streams.getAccountStatistics().getTiers();
+        assertThat(tiers).containsOnlyKeys("R1", "R3");
+        assertThat(tiers.get("R1").getLimits().getMaxStorage()).isEqualTo(1000);
+        assertThat(tiers.get("R1").getConsumers()).isEqualTo(1);
+        assertThat(tiers.get("R3").getStreams()).isZero();
+    }
+
+    @Test
     void shouldNotRepublishToAStreamingInboxWithACustomPrefix() throws Exception {
         start("""
                 jetstream {}

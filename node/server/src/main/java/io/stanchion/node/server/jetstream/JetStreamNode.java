@@ -57,6 +57,9 @@ public final class JetStreamNode implements AutoCloseable {
     /** Owned by the timer thread. */
     private boolean isLatestAnnounced;
 
+    /** The feature level for which the settings were last offered. Guarded by this object. */
+    private int proposalLevel;
+
     private volatile ChannelExposure exposure = JetStreamLimits.OFF.exposure();
 
     /** Builds all components without starting them. */
@@ -160,8 +163,10 @@ public final class JetStreamNode implements AutoCloseable {
     }
 
     private synchronized void offerSettings() {
-        if (parts.machine().featureLevel() >= FeatureLevel.JETSTREAM && isProposalOutdated.getAndSet(false)) {
-            parts.leadership().configureJetStream(configured.proposal());
+        int level = parts.machine().featureLevel();
+        if (level >= FeatureLevel.JETSTREAM && (isProposalOutdated.getAndSet(false) || level > proposalLevel)) {
+            proposalLevel = level;
+            parts.leadership().configureJetStream(configured.proposal(level));
         }
     }
 
