@@ -56,9 +56,11 @@ final class ArcReader extends FormatReader {
         if (hasState) {
             refuseIf(!name.startsWith(CONSUMERS), "a consumer is missing");
             consumersLeft--;
+            byte[] config = JsonFields.copyOf(json, "config");
+            refuseIf(config.length > CONFIG_BYTES_MAX, "the configuration of a consumer has more than 512 KB");
             sink.onConsumer(
                     name.substring(CONSUMERS.length()),
-                    JsonFields.copyOf(json, "config"),
+                    config,
                     ConsumerPosition.readJson(JsonFields.copyOf(json, "state")));
         } else {
             refuseIf(!name.equals(STATE), "the archive does not begin with " + STATE);

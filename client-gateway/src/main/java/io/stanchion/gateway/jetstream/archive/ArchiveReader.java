@@ -8,6 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads an archive as its chunks arrive. It holds one compressed block and one message, or one chunk of a large message. Not thread-safe. */
 public final class ArchiveReader {
+    // One chunk can decompress to 200 GB. The storage limits bound the messages in it, and these two bound all other
+    // content.
+    private static final long OTHER_BYTES_FREE = 128 << 20;
+    private static final int OTHER_BYTES_PER_COMPRESSED_BYTE = 1_024;
+
     private final InputBuffer compressed = new InputBuffer();
     private final InputBuffer content = new InputBuffer();
     private final ArchivedState announced;
@@ -46,6 +51,11 @@ public final class ArchiveReader {
         } catch (Underflow e) {
             content.reset();
         }
+        // A block file of a tar archive can have several deleted messages for each stored one.
+        long otherBytes = content.offset() - (format == null ? 0 : 8 * format.messageBytes);
+        refuseIf(
+                otherBytes > OTHER_BYTES_FREE + OTHER_BYTES_PER_COMPRESSED_BYTE * compressed.offset(),
+                "the archive expands too much for the messages that it has; use \"stanchion import\"");
         compressed.mark();
         try {
             decoder.readFrame();

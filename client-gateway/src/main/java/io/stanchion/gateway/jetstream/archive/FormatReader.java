@@ -15,10 +15,15 @@ abstract sealed class FormatReader permits ArcReader, TarReader {
     /** Of the state of a stream or a consumer. */
     static final int DOCUMENT_BYTES_MAX = 8 << 20;
 
+    static final int CONFIG_BYTES_MAX = 512 << 10;
+
     static final int SUBJECT_BYTES_MAX = 65_535;
 
     /** A source adds a header to the 64 KB that a publisher may send. */
     private static final int HEADERS_BYTES_MAX = 128 << 10;
+
+    /** The program tar fills its last record with zeros. */
+    private static final int PADDING_BYTES_MAX = 64 << 10;
 
     final InputBuffer in;
     final ArchiveSink sink;
@@ -27,7 +32,11 @@ abstract sealed class FormatReader permits ArcReader, TarReader {
     /** To be skipped before the next item. */
     long ignoredBytes;
 
+    /** The subjects, headers and data of the messages so far. */
+    long messageBytes;
+
     private int largeBytesLeft;
+    private int paddingBytes;
 
     FormatReader(InputBuffer in, ArchiveSink sink) {
         this.in = in;
@@ -44,7 +53,9 @@ abstract sealed class FormatReader permits ArcReader, TarReader {
         } else if (ignoredBytes > 0) {
             ignoredBytes -= in.skipSome(ignoredBytes);
         } else if (hasEnded) {
-            refuseIf(in.readLittleEndian(1) != 0, "data follows the end of the archive");
+            refuseIf(
+                    in.readLittleEndian(1) != 0 || ++paddingBytes > PADDING_BYTES_MAX,
+                    "data follows the end of the archive");
         } else {
             readItem();
         }
@@ -60,5 +71,6 @@ abstract sealed class FormatReader permits ArcReader, TarReader {
         sink.onMessage(
                 message.setHeaders(in.read(headers)).setData(in.read(inline)).build(), data);
         largeBytesLeft = data - inline;
+        messageBytes += (long) message.getSubject().size() + headers + data;
     }
 }

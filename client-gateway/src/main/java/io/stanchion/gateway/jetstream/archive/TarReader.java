@@ -22,7 +22,6 @@ final class TarReader extends FormatReader {
     private static final int PAX_BYTES_MAX = 16 << 10;
     private static final Pattern PAX_PATH = Pattern.compile("(?md)^\\d+ path=(.*)$");
     private static final Pattern CONSUMER_FILE = Pattern.compile("obs/([^/]+)/(meta\\.inf|o\\.dat)");
-    private static final int CONFIG_BYTES_MAX = 512 << 10;
 
     // The flags in the size and in the sequence of a record
     private static final long HAS_HEADERS = 1L << 31;

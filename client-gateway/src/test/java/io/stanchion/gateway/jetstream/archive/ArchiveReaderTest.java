@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ArchiveReaderTest implements ArchiveSink {
@@ -111,6 +112,23 @@ class ArchiveReaderTest implements ArchiveSink {
         read(framed(tar.writeZero(1_024)));
 
         assertThat(events).containsExactly("1 x", "2 x", "3 x", "4 x", "deleted 2..2", "deleted 1..2", "deleted 4..5");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, data follows the end", "false, expands too much"})
+    void shouldRefuseADecompressionBomb(boolean isAfterTheEnd, String problem) {
+        ByteBuf tar = Unpooled.buffer();
+        addFile(tar, "ignored", Unpooled.EMPTY_BUFFER);
+        tar.setCharSequence(124, "77777777777", UTF_8);
+        ByteBuf archive = Unpooled.buffer().writeBytes(isAfterTheEnd ? written() : framed(tar));
+        int size = 1 << 20;
+        int checksum = S2Decoder.checksumOf(new byte[size], 0, size);
+        for (int i = 0; i < 200; i++) { // the size, one zero, a copy of four, and a repetition for the rest
+            archive.writeByte(S2Decoder.COMPRESSED).writeMediumLE(16).writeIntLE(checksum);
+            archive.writeBytes(new byte[] {-128, -128, 64, 0, 0, 1, 1, 29, 0}).writeMediumLE(size - 9 - (1 << 16));
+        }
+
+        assertThatThrownBy(() -> read(ByteBufUtil.getBytes(archive))).hasMessageContaining(problem);
     }
 
     private static void addFile(ByteBuf tar, String name, ByteBuf content) {
