@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
  */
 public final class TimerHeaders {
     public static final String TTL = "Nats-TTL";
+    public static final String MARKER_REASON = "Nats-Marker-Reason";
     public static final String ROLLUP = "Nats-Rollup";
     public static final String SCHEDULE = "Nats-Schedule";
     public static final String SCHEDULER = "Nats-Scheduler";
@@ -34,7 +35,6 @@ public final class TimerHeaders {
 
     public static final long INVALID = -2;
 
-    private static final String MARKER_REASON = "Nats-Marker-Reason";
     private static final String LINE_END = "\r\n";
 
     /** Bounds the time to parse a duration. */

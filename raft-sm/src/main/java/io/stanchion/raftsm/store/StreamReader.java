@@ -117,6 +117,8 @@ public final class StreamReader {
                         stream -> page.setStreamId(stream.channel().id())
                                 .setInfo(stream.info())
                                 .addAllPositions(SourcePositions.of(stream))
+                                .setIsStaged(stream.load().getStaged())
+                                .setLoadedUntil(stream.load().getLoadedUntil())
                                 .build());
             case CONSUMERS_AFTER ->
                 query(

@@ -189,6 +189,43 @@ class JetStreamTransferIT {
     }
 
     @Test
+    void shouldImportTimersCountersPausedConsumersAndSealedStreams() throws Exception {
+        startOld(Version.LATEST);
+        old.createStream("'allow_msg_ttl':true,'allow_msg_schedules':true,'first_seq':10");
+        old.publish("s.a", "", "Nats-TTL: 1h").succeeds();
+        old.publish("s.b", "", "Nats-Schedule: @every 1h", "Nats-Schedule-Target: s.out")
+                .succeeds();
+        old.createConsumer("'pause_until':'2100-01-01T00:00:00Z'");
+        createNamed(old, "N", "'subjects':['n'],'allow_msg_counter':true").succeeds();
+        old.publish("n", "", "Nats-Incr: +5").succeeds();
+        createNamed(old, "X", "'subjects':['x']").succeeds();
+        old.store("x");
+        old.api("STREAM.UPDATE.X", "'name':'X','subjects':['x'],'sealed':true").succeeds();
+        old.close();
+
+        assertImport(0, "--finish");
+
+        assertImport(0, "--verify");
+        here.consumerInfo().has("'paused':true,'num_pending':2");
+        here.publish("n", "", "Nats-Incr: +1").has("'val':'6'");
+    }
+
+    @Test
+    void shouldVerifyAStreamWhoseScheduleFiresOnBothServers() throws Exception {
+        startOld(Version.LATEST);
+        old.createStream("'allow_msg_schedules':true");
+        old.publish("s.a", "", "Nats-Schedule: @every 1s", "Nats-Schedule-Target: s.out")
+                .succeeds();
+        long last = StreamArchive.of(old, "S").restore(here).number("/state/last_seq");
+        eventually(() -> here.getMessage(last + 1).succeeds());
+
+        assertImport(0, "--verify");
+
+        old.store("s.late");
+        assertImport(1, "--verify");
+    }
+
+    @Test
     void shouldContinueARestoreAcrossAnElection() throws Exception {
         here.createStreamOfFive();
         here.createConsumer();

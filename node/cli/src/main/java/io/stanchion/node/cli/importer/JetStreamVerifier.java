@@ -51,19 +51,18 @@ public final class JetStreamVerifier {
 
     private void compareMessages(SourceStreamReader reader, ExportPage stream)
             throws IOException, InterruptedException {
-        StreamConfig config = stream.getInfo().getConfig();
         StoredMessage old = reader.next();
         for (long from = 1; from != 0; ) {
             ExportPage page = target.messages(stream.getStreamId(), from);
             for (StoredMessage message : page.getMessagesList()) {
                 for (; old != null && old.getSequence() < message.getSequence(); old = reader.next()) {
-                    onUnmatched(old, config, "is missing here");
+                    onUnmatched(old, stream, "is missing here");
                 }
                 if (old == null || old.getSequence() > message.getSequence()) {
-                    onUnmatched(message, config, "is only here");
+                    onUnmatched(message, stream, "is only here");
                 } else {
                     messages++;
-                    if (!old.equals(message)) {
+                    if (!old.equals(message) && !(isGeneratedLater(old, stream) && isGeneratedLater(message, stream))) {
                         differ("message " + old.getSequence() + " has another subject, timestamp, header or payload");
                     }
                     old = reader.next();
@@ -72,19 +71,28 @@ public final class JetStreamVerifier {
             from = page.getNextSequence();
         }
         for (; old != null; old = reader.next()) {
-            onUnmatched(old, config, "is missing here");
+            onUnmatched(old, stream, "is missing here");
         }
     }
 
     /** The two servers do not expire a message at the same moment. */
-    private void onUnmatched(StoredMessage message, StreamConfig config, String problem) {
+    private void onUnmatched(StoredMessage message, ExportPage stream, String problem) {
+        StreamConfig config = stream.getInfo().getConfig();
         long ageNanos = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) - message.getTimeNanos();
         long ttlSeconds = config.getAllowMsgTtl() ? new TimerHeaders(message.getHeaders()).ttlSecondsIn(config) : 0;
         boolean isExpired = (ttlSeconds > 0 && ageNanos >= TimeUnit.SECONDS.toNanos(ttlSeconds))
                 || (config.getMaxAgeNanos() > 0 && ageNanos >= config.getMaxAgeNanos());
-        if (!isExpired || ttlSeconds == TimerHeaders.NEVER) {
+        if ((!isExpired || ttlSeconds == TimerHeaders.NEVER) && !isGeneratedLater(message, stream)) {
             differ("message " + message.getSequence() + " " + problem);
         }
+    }
+
+    /** After the move, each server fires the schedules and writes the delete markers on its own. */
+    private static boolean isGeneratedLater(StoredMessage message, ExportPage stream) {
+        TimerHeaders headers = new TimerHeaders(message.getHeaders());
+        return !stream.getIsStaged()
+                && message.getSequence() > stream.getLoadedUntil()
+                && (headers.has(TimerHeaders.SCHEDULER) || headers.has(TimerHeaders.MARKER_REASON));
     }
 
     private void compareConsumers(Map<String, ExportedConsumer> here) throws IOException {
