@@ -16,12 +16,14 @@ import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.LeaderRequest;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
  * The dependencies of the JetStream service of one account. The suppliers are called on any thread, and must not block.
  *
  * @param hasStrictPermissions whether streams and consumers may read and publish only what their creator may
+ * @param payloadMaxBytes the lower {@code max_payload} of the node and of the account
  * @param cluster the Raft group as this node knows it, with all members
  * @param isUpgraded whether the cluster has the feature level for the features of nats-server 2.11 to 2.15
  */
@@ -34,6 +36,7 @@ public record JetStreamContext(
         Timers timers,
         Supplier<JetStreamSettings> settings,
         BooleanSupplier hasStrictPermissions,
+        IntSupplier payloadMaxBytes,
         Supplier<ClusterInfo> cluster,
         JetStreamChannelView exposed,
         JetStreamResources resources,

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /** When and what a message with the header {@code Nats-Schedule} produces. Times are Unix nanoseconds. Immutable. */
 public final class MessageSchedule {
+    static final String TARGET = "Nats-Schedule-Target";
+    static final String SOURCE = "Nats-Schedule-Source";
+
     private static final String TIME_ZONE = "Nats-Schedule-Time-Zone";
     private static final String TTL = "Nats-Schedule-TTL";
     private static final String AT = "@at ";
@@ -49,9 +52,9 @@ public final class MessageSchedule {
         String rollup = headers.text("Nats-Schedule-Rollup");
         rollsUp = rollup.equals(TimerHeaders.ROLLUP_SUBJECT);
         refuseIf(!rollsUp && !rollup.isEmpty(), JetStreamError.SCHEDULE_ROLLUP_INVALID);
-        target = headers.value("Nats-Schedule-Target");
+        target = headers.value(TARGET);
         refuseIf(!isStorable(target) || target.equals(subject), JetStreamError.SCHEDULE_TARGET_INVALID);
-        source = headers.value("Nats-Schedule-Source");
+        source = headers.value(SOURCE);
         refuseIf(
                 !source.isEmpty() && (!isStorable(source) || source.equals(subject) || source.equals(target)),
                 JetStreamError.SCHEDULE_SOURCE_INVALID);
@@ -103,6 +106,11 @@ public final class MessageSchedule {
     /** When the schedule fires first, which may be before it was stored; 0 for never. */
     public long firstNanos(long storedNanos) {
         return times.applyAsLong(storedNanos);
+    }
+
+    /** As {@link #firstNanos}, for a schedule from another server. That server has fired its past times, and those messages may be deleted. */
+    public long resumedNanos(long storedNanos, long nowNanos) {
+        return repeats ? nextNanos(storedNanos, nowNanos) : firstNanos(storedNanos);
     }
 
     /** When the schedule fires again; 0 for never. The times that have passed meanwhile are skipped. */

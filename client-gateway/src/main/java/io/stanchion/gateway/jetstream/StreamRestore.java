@@ -3,6 +3,7 @@ package io.stanchion.gateway.jetstream;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Nuid;
+import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.jetstream.archive.ArchiveReader;
 import io.stanchion.gateway.jetstream.archive.ArchiveSink;
@@ -14,6 +15,7 @@ import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Refusals;
+import io.stanchion.proto.TimerHeaders;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
@@ -42,6 +44,7 @@ final class StreamRestore extends StreamTransfer implements ArchiveSink {
     private final StreamConfig config;
     private final LoadCommandBuilder commands;
     private final ArchiveReader reader;
+    private final ScheduleAuthorizer schedules;
 
     /** Whether a chunk is not answered yet. */
     private final AtomicBoolean isBusy = new AtomicBoolean();
@@ -61,6 +64,10 @@ final class StreamRestore extends StreamTransfer implements ArchiveSink {
         super(call);
         config = begin.getLoad().getBegin().getConfig();
         commands = new LoadCommandBuilder(begin, begun);
+        schedules = new ScheduleAuthorizer(
+                service.channelAccess(),
+                call.channelPermissions(),
+                call.hasStrictPermissions() ? call.permissions() : Permissions.ALL);
         state = announced;
         reader = new ArchiveReader(announced, this, bytes -> {
             bufferBytes = bytes;
@@ -232,11 +239,26 @@ final class StreamRestore extends StreamTransfer implements ArchiveSink {
 
     @Override
     public void onMessage(StoredMessage message, int dataBytes) throws IOException {
-        String problem = service.resources().plan().largeMessageProblem(dataBytes);
+        String problem = problemOf(message, dataBytes);
         if (!problem.isEmpty()) {
             throw new IOException("message " + message.getSequence() + ": " + problem);
         }
         commands.addMessage(message, dataBytes);
+    }
+
+    /** Empty if the message may be stored. The headers do not count for {@code max_payload}, because servers add some. */
+    private String problemOf(StoredMessage message, int dataBytes) {
+        if (dataBytes > service.payloadMaxBytes().getAsInt()) {
+            return "it has " + dataBytes + " bytes; raise max_payload";
+        }
+        if (config.getAllowMsgSchedules()) {
+            try {
+                schedules.checkStored(new TimerHeaders(message.getHeaders()));
+            } catch (ApiException e) {
+                return JetStreamError.describe(e.error());
+            }
+        }
+        return service.resources().plan().largeMessageProblem(dataBytes);
     }
 
     @Override

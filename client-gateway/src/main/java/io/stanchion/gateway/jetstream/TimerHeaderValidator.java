@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.trace.HeaderBlocks;
 import io.stanchion.gateway.service.Caller;
@@ -104,10 +105,10 @@ final class TimerHeaderValidator {
             requireTtl(conditions);
         }
         refuseIf(!subjects.matches(schedule.target()), JetStreamError.SCHEDULE_TARGET_INVALID);
-        checkWrite(message, schedule.target());
+        authorizerOf(message).checkWrite(schedule.target());
         if (!schedule.source().isEmpty()) {
             refuseIf(!subjects.matches(schedule.source()), JetStreamError.SCHEDULE_SOURCE_INVALID);
-            checkRead(message, schedule.source());
+            authorizerOf(message).checkRead(schedule.source());
         }
         refuseIf(conditions.getRollup() != Rollup.SUBJECT, JetStreamError.SCHEDULE_ROLLUP_INVALID);
     }
@@ -125,34 +126,19 @@ final class TimerHeaderValidator {
                             || scheduler.equals(subject),
                     JetStreamError.SCHEDULER_INVALID);
             requireSchedules(conditions);
-            checkWrite(message, scheduler);
+            authorizerOf(message).checkWrite(scheduler);
             conditions.getTimersBuilder().setCancelledSchedule(scheduler);
         }
     }
 
-    private void checkWrite(Message message, ByteString subject) throws ApiException {
-        checkChannel(message, subject);
-        boolean isPermitted = strictPermissionsOf(message).publish().permits(Subject.ofBytes(subject.toByteArray()));
-        refuseIf(!isPermitted, JetStreamError.SCHEDULE_TARGET_NOT_PERMITTED);
-    }
-
-    private void checkRead(Message message, ByteString subject) throws ApiException {
-        checkChannel(message, subject);
-        refuseIf(
-                !SubjectAuthorizer.mayCapture(strictPermissionsOf(message), Subject.ofBytes(subject.toByteArray())),
-                JetStreamError.SCHEDULE_SOURCE_NOT_PERMITTED);
-    }
-
     /** In nats-server, the permission for the subject of the schedule is enough. The restrictions of a link always apply. */
-    private Permissions strictPermissionsOf(Message message) {
-        return Caller.linkOf(message) != null || hasStrictPermissions.getAsBoolean()
-                ? SubjectAuthorizer.permissionsOf(Objects.requireNonNull(message.sender()))
-                : Permissions.ALL;
-    }
-
-    private void checkChannel(Message message, ByteString subject) throws ApiException {
-        Permissions user = Objects.requireNonNull(message.sender()).permissions();
-        refuseIf(!channelAccess.mayNameInSchedule(user, subject.toStringUtf8()), JetStreamError.CHANNEL_NOT_PERMITTED);
+    private ScheduleAuthorizer authorizerOf(Message message) {
+        PublishingClient sender = Objects.requireNonNull(message.sender());
+        boolean isStrict = Caller.linkOf(message) != null || hasStrictPermissions.getAsBoolean();
+        return new ScheduleAuthorizer(
+                channelAccess,
+                sender.permissions(),
+                isStrict ? SubjectAuthorizer.permissionsOf(sender) : Permissions.ALL);
     }
 
     private void requireTtl(PublishConditions.Builder conditions) throws ApiException {

@@ -41,6 +41,7 @@ import java.util.stream.Stream;
 /** A started service with the domain "hub" on a real router. The test answers for the log and the leader, and all runs on its thread. */
 final class JetStreamFixture implements StreamLog, LeaderRpcClient {
     static final String INBOX = "_INBOX.client";
+    static final int PAYLOAD_BYTES_MAX = 1 << 20;
     static final int MEMORY_BYTES = 8 << 20;
     static final PublishingClient ROOT = new StubSender("", Permissions.ALL, 1);
 
@@ -90,6 +91,7 @@ final class JetStreamFixture implements StreamLog, LeaderRpcClient {
                         .setDomain("hub")
                         .build(),
                 () -> hasStrictPermissions,
+                () -> PAYLOAD_BYTES_MAX,
                 () -> cluster,
                 JetStreamChannelView.NONE,
                 resources,

@@ -37,7 +37,13 @@ public record StreamSchedules(Stream stream) {
                 .map(queued -> Objects.requireNonNull(timers.of(queued.sequence)))
                 .map(timer -> new ScheduleStep.Due(timer.sequence, timer.dueNanos, timer.isPlanned))
                 .toList();
-        return new ScheduleStep(stream.account(), stream.channel().id(), stream.config(), nowNanos, due);
+        return new ScheduleStep(
+                stream.account(),
+                stream.channel().id(),
+                stream.config(),
+                nowNanos,
+                stream.load().getLoadedUntil(),
+                due);
     }
 
     /** A schedule whose message is refused stays due. The reply has that error if no other schedule has advanced. */

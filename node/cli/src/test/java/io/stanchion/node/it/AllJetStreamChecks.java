@@ -45,4 +45,7 @@ abstract class AllJetStreamChecks {
 
     @Nested
     class MessageTimers extends JetStreamMessageTimersIT {}
+
+    @Nested
+    class Restore extends JetStreamRestoreIT {}
 }

@@ -68,6 +68,7 @@ final class JetStreamMemoryCostTest {
             (delayMillis, task) -> () -> {},
             JetStreamSettings::getDefaultInstance,
             () -> false,
+            () -> Integer.MAX_VALUE,
             ClusterInfo::getDefaultInstance,
             JetStreamChannelView.NONE,
             resources,

@@ -96,6 +96,9 @@ public final class JetStreamNode implements AutoCloseable {
                 parts.calls().context().timers(),
                 () -> inForce,
                 configured::hasStrictPermissions,
+                () -> Math.min(
+                        parts.gateway().limits().payloadMaxBytes(),
+                        account.limits().payloadMaxBytes()),
                 group::describe,
                 exposedIn(account.name()),
                 resources,

@@ -97,7 +97,7 @@ final class ScheduleCommandBuilder {
             advances.addAdvances(advance);
             return;
         }
-        long timeNanos = due.isPlanned() ? due.dueNanos() : schedule.firstNanos(due.dueNanos());
+        long timeNanos = due.isPlanned() ? due.dueNanos() : firstNanos(schedule, due);
         if (timeNanos == 0 || timeNanos > step.nowNanos()) {
             advances.addAdvances(advance.setNextNanos(timeNanos));
             return;
@@ -123,6 +123,12 @@ final class ScheduleCommandBuilder {
             advances.addAdvances(advance.setFires(true).setRollsUp(schedule.rollsUp()));
         }
         isFull = content.large != null || bytes >= BYTES_MAX;
+    }
+
+    private long firstNanos(MessageSchedule schedule, ScheduleStep.Due due) {
+        return due.sequence() <= step.loadedUntil()
+                ? schedule.resumedNanos(due.dueNanos(), step.nowNanos())
+                : schedule.firstNanos(due.dueNanos());
     }
 
     private long lastOf(ByteString subject) {
