@@ -45,7 +45,7 @@ public final class JetStreamService implements AutoCloseable {
         this.pulls = new PullRequestHandler(context, responses);
         this.api = new ApiDispatcher(
                 new ApiContext(
-                        context, domain, responses, refusals, advisories, new ApiCounters(), new QueryPacer(context)),
+                        context, domain, responses, refusals, advisories, new ApiCounters(), new QueryPacer(context), this::placementClusterOf),
                 pulls);
         this.publishing = new PublishContext(
                 context.account(),
@@ -87,6 +87,11 @@ public final class JetStreamService implements AutoCloseable {
     private @Nullable JetStreamAckHandler acksOf(String stream) {
         StreamInterests known = streams.get(stream);
         return known == null ? null : known.acks();
+    }
+
+    private String placementClusterOf(String stream) {
+        StreamInterests known = streams.get(stream);
+        return known == null ? "" : known.placementCluster();
     }
 
     /** A stream was created or updated. The next publish on any thread sees its subjects. */

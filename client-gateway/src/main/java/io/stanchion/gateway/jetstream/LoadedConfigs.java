@@ -32,11 +32,10 @@ public final class LoadedConfigs {
         StreamConfig given = StreamConfigJson.read(json).build();
         StreamConfig.Builder unplaced = given.toBuilder()
                 .setName(given.getName().isEmpty() ? name : given.getName())
-                .clearNumReplicas()
-                .clearPlacement();
-        StreamConfig.Builder valid = rules.forUpdate(name, unplaced).toBuilder()
-                .setNumReplicas(Math.max(1, Math.min(given.getNumReplicas(), REPLICAS_MAX)));
-        return (given.hasPlacement() ? valid.setPlacement(given.getPlacement()) : valid).build();
+                .clearNumReplicas();
+        return rules.forUpdate(name, unplaced).toBuilder()
+                .setNumReplicas(Math.max(1, Math.min(given.getNumReplicas(), REPLICAS_MAX)))
+                .build();
     }
 
     /** Returns null for a consumer that a server has created for a mirror or a source. Nobody would acknowledge its messages. */

@@ -24,6 +24,7 @@ final class StreamApi {
         PedanticRules.checkStream(
                 call.body(), call.context().service().settings().get());
         StreamConfig config = forFeatureLevel(call, rules(call).forCreate(call.stream(), configOf(call)));
+        checkPlacement(call, config);
         checkChannels(call, config);
         call.append(
                 commandFor(call, config).setCreate(config),
@@ -39,6 +40,7 @@ final class StreamApi {
         PedanticRules.checkStream(
                 call.body(), call.context().service().settings().get());
         StreamConfig config = forFeatureLevel(call, rules(call).forUpdate(call.stream(), configOf(call)));
+        checkPlacement(call, config);
         checkChannels(call, config);
         call.append(
                 commandFor(call, config).setUpdate(config),
@@ -56,6 +58,11 @@ final class StreamApi {
                     advise(call, Advisory.Kind.STREAM_DELETED);
                     call.afterRecalls(() -> call.respond(SuccessJson.TRUE));
                 }));
+    }
+
+    private static void checkPlacement(ApiCall call, StreamConfig config) throws ApiException {
+        String presentCluster = call.context().placementCluster().apply(call.stream());
+        rules(call).checkPlacement(config.getPlacement(), presentCluster);
     }
 
     private static StreamConfig.Builder configOf(ApiCall call) throws ApiException {

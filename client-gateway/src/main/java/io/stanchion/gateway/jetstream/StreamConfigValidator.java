@@ -106,25 +106,26 @@ final class StreamConfigValidator {
         StreamTimerRules.complete(config);
         completeSubjects(config);
         StreamSourceValidator.check(config.build(), user);
-        checkPlacement(config.getNumReplicas(), config.getPlacement());
+        checkReplicas(config.getNumReplicas());
         return config.build();
     }
 
-    /** Every node stores every stream, and nodes have no tags. As a single nats-server does, a single node accepts any placement. */
-    private void checkPlacement(int replicas, Placement placement) throws ApiException {
-        if (cluster.getReplicasCount() == 0) {
-            refuseIf(replicas > 1, JetStreamError.REPLICAS_NOT_SUPPORTED);
-            return;
-        }
+    private void checkReplicas(int replicas) throws ApiException {
+        refuseIf(replicas > 1 && cluster.getReplicasCount() == 0, JetStreamError.REPLICAS_NOT_SUPPORTED);
         refuseIf(replicas > 1 + cluster.getReplicasCount(), JetStreamError.NO_PEERS);
+    }
+
+    /**
+     * Tags select nothing, because every node stores every stream. As a single nats-server does, a single node accepts any cluster.
+     *
+     * @param presentCluster in the placement that the stream has now; after an import or a restore, it can be the former cluster
+     */
+    void checkPlacement(Placement placement, String presentCluster) throws ApiException {
         refuseIf(
-                !placement.getCluster().isEmpty() && !placement.getCluster().equals(cluster.getName()),
+                cluster.getReplicasCount() > 0
+                        && !List.of("", cluster.getName(), presentCluster).contains(placement.getCluster()),
                 JetStreamError.PLACEMENT_NOT_MATCHED,
                 "the name of this cluster is " + GoQuote.quote(cluster.getName()));
-        if (placement.getTagsCount() > 0) {
-            throw new ApiException(
-                    JetStreamError.PLACEMENT_NOT_MATCHED, "tags not matched ['" + placement.getTags(0) + "']");
-        }
     }
 
     private static void completeLimits(StreamConfig.Builder config) throws ApiException {

@@ -23,6 +23,8 @@ final class StreamInterests {
     private final List<SubscriptionHandle> consumers;
     private final Map<String, SubscriptionHandle> bySubject = new HashMap<>();
 
+    private volatile String placementCluster = "";
+
     StreamInterests(Router router, String name, StreamPublishHandler capture, JetStreamAckHandler acks) {
         this.router = router;
         this.capture = capture;
@@ -43,6 +45,7 @@ final class StreamInterests {
 
     /** Subscribes before it unsubscribes, so that a subject that both configurations cover is never without its stream. */
     void update(StreamConfig config) {
+        placementCluster = config.getPlacement().getCluster();
         capture.configure(config);
         for (String subject : config.getSubjectsList()) {
             bySubject.computeIfAbsent(
@@ -52,6 +55,11 @@ final class StreamInterests {
         config.getSubjectsList().forEach(removed::remove);
         removed.forEach(
                 subject -> Objects.requireNonNull(bySubject.remove(subject)).close());
+    }
+
+    /** Thread-safe. */
+    String placementCluster() {
+        return placementCluster;
     }
 
     void close() {

@@ -159,7 +159,7 @@ class ApiRequestsTest {
             3 | {}                              |
             3 | {'cluster':'east','tags':[]}    |
             3 | {'cluster':'west'}              | the name of this cluster is
-            3 | {'cluster':'east','tags':['a']} | tags not matched ['a']
+            3 | {'cluster':'east','tags':['a']} |
             1 | {'cluster':'west','tags':['a']} |
             """)
     void shouldRefuseAPlacementThatTheClusterDoesNotSatisfy(int nodes, String placement, String reason) {
@@ -174,6 +174,24 @@ class ApiRequestsTest {
         if (reason != null) {
             assertThat(js.answer()).contains("'err_code':10005", "no suitable peers for placement, " + reason);
         }
+    }
+
+    @Test
+    void shouldLetAStreamKeepTheNameOfItsFormerCluster() {
+        js.cluster = ClusterInfo.newBuilder()
+                .setName("east")
+                .addReplicas(ReplicaInfo.getDefaultInstance())
+                .build();
+        String config = "{'name':'S','placement':{'cluster':'old','tags':['ssd']}}";
+        js.ask("$JS.API.STREAM.RESTORE.S", "{'config':" + config + ",'state':{}}");
+        js.service.onStream(js.commands.get(0).getStream().getLoad().getBegin().getConfig());
+
+        js.ask("$JS.API.STREAM.CREATE.S", config);
+        js.ask("$JS.API.STREAM.UPDATE.S", config);
+        assertThat(js.answers).isEmpty();
+
+        js.ask("$JS.API.STREAM.UPDATE.S", config.replace("old", "west"));
+        assertThat(js.answer()).contains("'err_code':10005");
     }
 
     @Test

@@ -71,7 +71,7 @@ public final class UnsupportedSettings {
                 Section.TOP,
                 "server_tags",
                 ValueTypes.ANYTHING,
-                "no effect here: every node stores every stream, and a placement with tags is refused");
+                "no effect here: every node stores every stream, whatever tags its placement has");
         warn(Section.TOP, "trace_headers", ValueTypes.BOOL, "no effect here: traces show headers with the message");
         warn(
                 Section.TOP,
