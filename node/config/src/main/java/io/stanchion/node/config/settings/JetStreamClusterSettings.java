@@ -1,6 +1,5 @@
 package io.stanchion.node.config.settings;
 
-import io.stanchion.gateway.core.Permissions;
 import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
@@ -98,7 +97,7 @@ final class JetStreamClusterSettings {
     }
 
     private static void refusePermissions(SettingValues ofBlock, ConfigErrors errors) {
-        if (!ofBlock.get(RouteSettings.PERMISSIONS).equals(Permissions.ALL)) {
+        if (!ofBlock.get(RouteSettings.PERMISSIONS).areAll()) {
             errors.add(
                     ofBlock.locationOf(RouteSettings.PERMISSIONS),
                     RouteSettings.PERMISSIONS.path(),

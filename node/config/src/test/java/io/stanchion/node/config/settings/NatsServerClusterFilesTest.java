@@ -87,6 +87,9 @@ class NatsServerClusterFilesTest {
             server_name: n1, jetstream {}
             cluster { name: c, port: 6222, routes: ["nats://127.0.0.1:6223"], permissions {}, pool_size: -1 }
             """, """
+            server_name: n1, jetstream {}
+            cluster { name: c, port: 6222, routes: ["nats://127.0.0.1:6223"], permissions { import: ">", export { allow: [">"], deny: [] } } }
+            """, """
             server_name: n1, jetstream { store_dir: d, cipher: aes, key: $PASSWORD }
             accounts { A { jetstream { max_mem: 1G, max_streams: 10, cluster_traffic: owner }, users: [{user: a, password: a}] } }
             cluster { name: c, port: 6222, routes: ["nats://10.0.0.2:6222"], tls { cert_file: c, key_file: k, ca_file: a, timeout: 5 } }
