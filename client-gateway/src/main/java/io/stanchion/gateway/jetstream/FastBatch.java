@@ -45,6 +45,9 @@ final class FastBatch extends OpenBatches.Batch {
     /** The error that has ended the batch. It belongs to the message after {@link #received}. */
     private @Nullable ApiError error;
 
+    /** The error that replaces the PubAck. */
+    private @Nullable ApiError abortReason;
+
     private boolean hasSentErrors;
 
     FastBatch(OpenBatches.Key key, FastBatchControl first, String publisher) {
@@ -141,6 +144,14 @@ final class FastBatch extends OpenBatches.Batch {
         }
     }
 
+    /** Ends the batch with an error, even if it allows gaps. The earlier messages stay stored. */
+    void abort(ApiError reason) {
+        if (!isEnding) {
+            abortReason = reason;
+            isEnding = true;
+        }
+    }
+
     /** A message has its outcome. */
     void onSettled(List<byte[]> responses) {
         pending--;
@@ -174,6 +185,9 @@ final class FastBatch extends OpenBatches.Batch {
             return;
         } else if (error != null) {
             responses.add(errorResponse(received + 1, error));
+        } else if (abortReason != null) {
+            responses.add(acks.refused(abortReason));
+            return;
         } else if (gap != null) {
             responses.add(gap);
         } else if (!allowsGaps && received == 1 && duplicateOf != 0) {

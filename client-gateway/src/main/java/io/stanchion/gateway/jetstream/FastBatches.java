@@ -40,7 +40,10 @@ final class FastBatches {
         boolean isToStore;
         BatchPosition position;
         synchronized (open) {
-            batch = findOrOpen(OpenBatches.Key.of(stream, message, control.id()), message, control, requiredLevel);
+            batch = findOrOpen(OpenBatches.Key.of(stream, message, control.id()), message, control);
+            if (requiredLevel > context.apiLevel().number()) {
+                batch.abort(JetStreamError.API_LEVEL_REQUIRED.toProto());
+            }
             isToStore = batch.onMessage(control, responses);
             position = batch.position();
             finishIfDue(batch, ackTo, responses);
@@ -50,7 +53,6 @@ final class FastBatches {
             return;
         }
         try {
-            ApiException.refuseIf(requiredLevel > context.apiLevel().number(), JetStreamError.API_LEVEL_REQUIRED);
             PublishConditions.Builder conditions = stream.check(message);
             if (position != null) {
                 conditions =
@@ -63,14 +65,13 @@ final class FastBatches {
         }
     }
 
-    private FastBatch findOrOpen(OpenBatches.Key key, Message message, FastBatchControl control, long requiredLevel)
+    private FastBatch findOrOpen(OpenBatches.Key key, Message message, FastBatchControl control)
             throws ApiException {
         FastBatch batch = open.find(key);
         if (batch == null) {
             ApiException.refuseIf(
                     control.sequence() != 1 || control.operation() == FastBatchControl.Operation.PING,
                     JetStreamError.FAST_ID_UNKNOWN);
-            ApiException.refuseIf(requiredLevel > context.apiLevel().number(), JetStreamError.API_LEVEL_REQUIRED);
             batch = new FastBatch(
                     key,
                     control,

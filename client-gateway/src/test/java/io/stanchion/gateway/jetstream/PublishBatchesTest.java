@@ -99,6 +99,20 @@ class PublishBatchesTest {
     }
 
     @Test
+    void shouldEndAFastBatchThatRequiresALaterApiLevel() {
+        fast("9.ok.1.0");
+        js.send(ROOT, "s", INBOX + ".b.9.ok.2.1.$FI", "Nats-Required-Api-Level: 99", "x");
+        fast("9.ok.3.1");
+        js.publications.get(0).onStored(1);
+        assertThat(js.answer()).contains("10185", "'stream':'S'").doesNotContain("'type'");
+
+        fast("9.ok.4.1");
+        assertThat(js.answer()).contains("10208");
+        assertThat(js.publications).hasSize(1);
+        assertThat(js.resources.takenBytes()).isZero();
+    }
+
+    @Test
     void shouldMakeNoHeaderOfTheRestOfARemovedLine() {
         ByteString forged = ByteString.copyFromUtf8("NATS/1.0\r\nA: b\r\r\nNats-Batch-X: " + "\n".repeat(60_000)
                 + "\r\nC: d\r\r\nNats-Batch-Y: 1\nNats-Stream-Source: X 9\r\n\r\n");
