@@ -1,5 +1,8 @@
 package io.stanchion.gateway.jetstream;
 
+import java.util.function.Supplier;
+import java.util.Locale;
+import java.util.ArrayList;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
@@ -18,6 +21,8 @@ final class AdvisoryPublisher {
 
     /** The heap that a queued advisory takes besides its fields. */
     private static final int OVERHEAD_BYTES = 512;
+    /** The fields of an advisory about a backup or a restore. */
+    private static final int TRANSFER_BYTES = 2048;
 
     /** Streams store only messages that have a sender. No client chooses the subject of an advisory, so that is safe here. */
     private static final PublishingClient SERVER = PublishingClient.remote("");
@@ -30,6 +35,18 @@ final class AdvisoryPublisher {
             return new Format(ADVISORY + event + ".", TYPE + type, action);
         }
     }
+
+    /** The names appear in the subject and in the type. */
+    enum TransferEvent {
+        SNAPSHOT_CREATE,
+        SNAPSHOT_COMPLETE,
+        RESTORE_CREATE,
+        RESTORE_COMPLETE
+    }
+
+    record TransferJson(String id, String timestamp, String stream, ClientJson client, String domain) {}
+
+    record ClientJson(String acc) {}
 
     record AdvisoryJson(
             String id,
@@ -88,13 +105,27 @@ final class AdvisoryPublisher {
         String consumer = advisory.getConsumer();
         Subject subject =
                 Subject.of(format.subjectPrefix + advisory.getStream() + (consumer.isEmpty() ? "" : "." + consumer));
+        publish(subject, advisory.getSerializedSize(), () -> json(advisory, format));
+    }
+
+    /** Publishes a step of a backup or a restore. The details must be small. */
+    void publish(TransferEvent event, String stream, Record... details) {
+        List<Record> parts = new ArrayList<>(List.of(details));
+        parts.add(new TransferJson(Nuid.next(), JsonTimes.now(), stream, new ClientJson(context.account()), domain));
+        publish(
+                Subject.of(ADVISORY + "STREAM." + event + "." + stream),
+                TRANSFER_BYTES,
+                () -> ApiJson.write(TYPE + event.name().toLowerCase(Locale.ROOT), parts.toArray(Record[]::new)));
+    }
+
+    private void publish(Subject subject, int fieldBytes, Supplier<byte[]> json) {
         MemoryCharge charge = context.newCharge(SERVER);
-        if (context.router().hasInterest(subject) && charge.tryResize(OVERHEAD_BYTES + advisory.getSerializedSize())) {
+        if (context.router().hasInterest(subject) && charge.tryResize(OVERHEAD_BYTES + fieldBytes)) {
             context.resources().execute(context.account(), this, () -> {
                 charge.release();
                 context.router()
                         .publish(new Message(
-                                subject, null, 0, Unpooled.wrappedBuffer(json(advisory, format)), null, SERVER));
+                                subject, null, 0, Unpooled.wrappedBuffer(json.get()), null, SERVER));
             });
         }
     }

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.gateway.jetstream.AdvisoryPublisher.TransferEvent;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Nuid;
@@ -68,6 +69,10 @@ final class StreamBackup extends StreamTransfer {
     record Request(String deliverSubject, boolean noConsumers, int chunkSize, int windowSize) {}
 
     record Response(StreamConfigJson config, StreamInfoJson.State state) {}
+
+    record Started(StreamInfoJson.State state) {}
+
+    record Completed(String start, String end, String error) {}
 
     private StreamBackup(ApiCall call, Request request, ExportPage head) {
         super(call);
@@ -152,6 +157,7 @@ final class StreamBackup extends StreamTransfer {
                 TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()));
         listen(ackPrefix + ">", this::onAck);
         call.respond(new Response(StreamConfigJson.of(head.getInfo().getConfig()), state));
+        advise(TransferEvent.SNAPSHOT_CREATE, new Started(state));
         awaitSubscriber(SUBSCRIBER_MILLIS_MAX);
     }
 
@@ -193,6 +199,7 @@ final class StreamBackup extends StreamTransfer {
         } else {
             end();
             call.context().responses().sendStatus(receiver, "204");
+            adviseCompleted("");
         }
     }
 
@@ -254,6 +261,11 @@ final class StreamBackup extends StreamTransfer {
             call.fail(error);
         } else {
             call.context().responses().sendStatus(receiver, "500 " + JetStreamError.describe(error));
+            adviseCompleted(JetStreamError.describe(error));
         }
+    }
+
+    private void adviseCompleted(String error) {
+        advise(TransferEvent.SNAPSHOT_COMPLETE, new Completed(startTime, JsonTimes.now(), error));
     }
 }

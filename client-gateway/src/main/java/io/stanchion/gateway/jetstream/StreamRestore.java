@@ -1,5 +1,7 @@
 package io.stanchion.gateway.jetstream;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.stanchion.gateway.jetstream.AdvisoryPublisher.TransferEvent;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Nuid;
@@ -57,8 +59,11 @@ final class StreamRestore extends StreamTransfer implements ArchiveSink {
     private boolean isRequestAnswered;
     private ArchivedState state;
     private long bufferBytes;
+    private long receivedBytes;
 
     record Response(String deliverSubject) {}
+
+    record Completed(String start, String end, @JsonInclude long bytes) {}
 
     private StreamRestore(ApiCall call, StreamCommand begin, StreamReply begun, ArchivedState announced) {
         super(call);
@@ -102,6 +107,7 @@ final class StreamRestore extends StreamTransfer implements ArchiveSink {
         awaitClient();
         isRequestAnswered = true;
         call.respond(new Response(subject));
+        advise(TransferEvent.RESTORE_CREATE);
     }
 
     /** Runs on the thread that brings the chunk. */
@@ -125,6 +131,7 @@ final class StreamRestore extends StreamTransfer implements ArchiveSink {
         replyTo = sender;
         cancelTimeout();
         if (chunk.length > 0) {
+            receivedBytes += chunk.length;
             reader.add(chunk);
         } else {
             reader.requireEnd();
@@ -186,6 +193,7 @@ final class StreamRestore extends StreamTransfer implements ArchiveSink {
         call.afterCatalogUpdate(updated -> {
             end();
             StreamApi.advise(call, Advisory.Kind.STREAM_CREATED);
+            adviseCompleted();
             answer(ApiJson.write(ApiEndpoint.STREAM_CREATE.type(), StreamApi.infoOf(call, config, reply)));
         });
     }
@@ -212,9 +220,15 @@ final class StreamRestore extends StreamTransfer implements ArchiveSink {
                 responses.send(sender, ApiEndpoint.STREAM_CREATE.failure(error));
             }
         });
-        if (!isRequestAnswered) {
+        if (isRequestAnswered) {
+            adviseCompleted();
+        } else {
             call.fail(error);
         }
+    }
+
+    private void adviseCompleted() {
+        advise(TransferEvent.RESTORE_COMPLETE, new Completed(startTime, JsonTimes.now(), receivedBytes));
     }
 
     // The content of the archive

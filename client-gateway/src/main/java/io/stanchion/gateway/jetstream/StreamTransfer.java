@@ -1,5 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.gateway.jetstream.AdvisoryPublisher.TransferEvent;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
@@ -28,6 +29,7 @@ abstract sealed class StreamTransfer permits StreamBackup, StreamRestore {
 
     final ApiCall call;
     final JetStreamContext service;
+    final String startTime = JsonTimes.now();
 
     private final MemoryCharge charge;
     private SubscriptionHandle interest = () -> {};
@@ -112,6 +114,10 @@ abstract sealed class StreamTransfer permits StreamBackup, StreamRestore {
             timeout.cancel();
             timeout = null;
         }
+    }
+
+    final void advise(TransferEvent event, Record... details) {
+        call.context().advisories().publish(event, call.stream(), details);
     }
 
     final void end() {

@@ -43,6 +43,24 @@ class JetStreamBackupIT {
     }
 
     @JetStreamCheck
+    void shouldPublishAdvisoriesOfABackupAndARestore(JetStreamClient js) throws IOException {
+        js.createStreamOfFive();
+        JetStreamInbox saving = js.subscribe("$JS.EVENT.ADVISORY.STREAM.SNAPSHOT_CREATE.S");
+        JetStreamInbox saved = js.subscribe("$JS.EVENT.ADVISORY.STREAM.SNAPSHOT_COMPLETE.S");
+        JetStreamInbox restoring = js.subscribe("$JS.EVENT.ADVISORY.STREAM.RESTORE_CREATE.S");
+        JetStreamInbox restored = js.subscribe("$JS.EVENT.ADVISORY.STREAM.RESTORE_COMPLETE.S");
+
+        StreamArchive archive = takeAway(js, "S");
+        archive.restore(js).succeeds();
+
+        String common = "'stream':'S','type':'io.nats.jetstream.advisory.v1.";
+        saving.next().json().has(common + "snapshot_create','state':{'messages':5}");
+        saved.next().json().has(common + "snapshot_complete'").succeeds();
+        restoring.next().json().has(common + "restore_create'");
+        restored.next().json().has(common + "restore_complete','bytes':" + archive.data().size());
+    }
+
+    @JetStreamCheck
     void shouldKeepTheNextSequenceOfAnEmptyStream(JetStreamClient js) throws IOException {
         js.createStream();
         takeAway(js, "S").restore(js).has("'state':{'messages':0,'last_seq':0}");
