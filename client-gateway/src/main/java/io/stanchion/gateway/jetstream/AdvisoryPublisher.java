@@ -1,8 +1,5 @@
 package io.stanchion.gateway.jetstream;
 
-import java.util.function.Supplier;
-import java.util.Locale;
-import java.util.ArrayList;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
@@ -11,7 +8,10 @@ import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.proto.jetstream.Advisory;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Publishes the advisories of one account as JSON. Thread-safe. */
@@ -124,8 +124,7 @@ final class AdvisoryPublisher {
             context.resources().execute(context.account(), this, () -> {
                 charge.release();
                 context.router()
-                        .publish(new Message(
-                                subject, null, 0, Unpooled.wrappedBuffer(json.get()), null, SERVER));
+                        .publish(new Message(subject, null, 0, Unpooled.wrappedBuffer(json.get()), null, SERVER));
             });
         }
     }

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.jetstream;
 
-import java.util.function.UnaryOperator;
 import io.stanchion.gateway.service.FencedRefusalSender;
+import java.util.function.UnaryOperator;
 
 /**
  * What the handlers of API requests share in one account.

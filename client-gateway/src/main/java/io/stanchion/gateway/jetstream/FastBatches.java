@@ -65,8 +65,7 @@ final class FastBatches {
         }
     }
 
-    private FastBatch findOrOpen(OpenBatches.Key key, Message message, FastBatchControl control)
-            throws ApiException {
+    private FastBatch findOrOpen(OpenBatches.Key key, Message message, FastBatchControl control) throws ApiException {
         FastBatch batch = open.find(key);
         if (batch == null) {
             ApiException.refuseIf(

@@ -45,7 +45,14 @@ public final class JetStreamService implements AutoCloseable {
         this.pulls = new PullRequestHandler(context, responses);
         this.api = new ApiDispatcher(
                 new ApiContext(
-                        context, domain, responses, refusals, advisories, new ApiCounters(), new QueryPacer(context), this::placementClusterOf),
+                        context,
+                        domain,
+                        responses,
+                        refusals,
+                        advisories,
+                        new ApiCounters(),
+                        new QueryPacer(context),
+                        this::placementClusterOf),
                 pulls);
         this.publishing = new PublishContext(
                 context.account(),

@@ -1,10 +1,10 @@
 package io.stanchion.gateway.jetstream;
 
-import io.stanchion.gateway.jetstream.AdvisoryPublisher.TransferEvent;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.jetstream.AdvisoryPublisher.TransferEvent;
 import io.stanchion.gateway.jetstream.archive.ArchiveWriter;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.ApiError;

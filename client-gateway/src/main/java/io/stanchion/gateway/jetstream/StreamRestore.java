@@ -1,12 +1,12 @@
 package io.stanchion.gateway.jetstream;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.stanchion.gateway.jetstream.AdvisoryPublisher.TransferEvent;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
+import io.stanchion.gateway.jetstream.AdvisoryPublisher.TransferEvent;
 import io.stanchion.gateway.jetstream.archive.ArchiveReader;
 import io.stanchion.gateway.jetstream.archive.ArchiveSink;
 import io.stanchion.gateway.jetstream.archive.ArchivedState;

@@ -1,12 +1,12 @@
 package io.stanchion.gateway.jetstream;
 
-import io.stanchion.gateway.jetstream.AdvisoryPublisher.TransferEvent;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.memory.MemoryCharge;
+import io.stanchion.gateway.jetstream.AdvisoryPublisher.TransferEvent;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.ApiError;

@@ -57,7 +57,9 @@ class JetStreamBackupIT {
         saving.next().json().has(common + "snapshot_create','state':{'messages':5}");
         saved.next().json().has(common + "snapshot_complete'").succeeds();
         restoring.next().json().has(common + "restore_create'");
-        restored.next().json().has(common + "restore_complete','bytes':" + archive.data().size());
+        restored.next()
+                .json()
+                .has(common + "restore_complete','bytes':" + archive.data().size());
     }
 
     @JetStreamCheck
