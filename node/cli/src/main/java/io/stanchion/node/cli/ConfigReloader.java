@@ -79,7 +79,8 @@ final class ConfigReloader {
                             || next.gateway().webSocket().tls().isOn();
             if (reached.contains(ReloadScope.CLIENTS)
                     || reached.contains(ReloadScope.WEBSOCKET)
-                    || mayHaveNewCertificate) {
+                    || mayHaveNewCertificate
+                    || hasOtherLogins(next)) {
                 node.reconfigureClients(next);
             }
             // Always, and after the clients: links use their users and inherit their timeouts.
@@ -106,6 +107,12 @@ final class ConfigReloader {
             log.error(FAILED, e.getMessage());
             return String.valueOf(e.getMessage());
         }
+    }
+
+    /** Settings of other scopes matter too: with {@code verify_and_map} at any port, a name alone is no longer a login. */
+    boolean hasOtherLogins(NodeConfig next) {
+        return next.gateway().authenticator().hasUsers()
+                && !next.gateway().authenticator().equals(latest.gateway().authenticator());
     }
 
     /** The file has a secret or certificates then, but only a restart applies them. */
