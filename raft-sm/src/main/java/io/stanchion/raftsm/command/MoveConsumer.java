@@ -1,6 +1,5 @@
 package io.stanchion.raftsm.command;
 
-import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.stream.MoveConsumerProto;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.model.EffectCollector;
@@ -8,23 +7,18 @@ import io.stanchion.raftsm.model.JetStreamMember;
 import io.stanchion.raftsm.model.JetStreamMembers;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.StartPosition;
-import io.stanchion.raftsm.model.Stream;
 import io.stanchion.raftsm.model.StreamContent;
 
 /** An administrator moves a JetStream consumer to another position, as {@link MoveDurable} does for NATS Streaming. */
 record MoveConsumer(String account, String name, MoveConsumerProto move) implements Command {
     @Override
     public CommandResult apply(EntryMetadata context, MachineState state) {
-        Stream stream = state.streams().get(account, name);
-        if (stream == null) {
-            return StreamReplies.NOT_FOUND;
-        }
-        JetStreamMembers members = JetStreamMembers.of(state, stream);
-        JetStreamMember member = members.get(move.getName());
-        if (member == null) {
-            return StreamReplies.error(JetStreamError.CONSUMER_NOT_FOUND.toProto());
-        }
-        StreamContent content = stream.content();
+        return StreamReplies.withConsumer(
+                state, account, name, move.getName(), member -> applyTo(member, context, state));
+    }
+
+    private CommandResult applyTo(JetStreamMember member, EntryMetadata context, MachineState state) {
+        StreamContent content = member.stream().content();
         long wanted = move.hasTimeNanos() ? content.firstSince(move.getTimeNanos()) : move.getSequence();
         long next = Long.compareUnsigned(wanted, content.last()) > 0
                 ? content.last() + 1
@@ -37,7 +31,7 @@ record MoveConsumer(String account, String name, MoveConsumerProto move) impleme
         if (member.isShared()) {
             state.subscriptions().seek(member.consumer(), StartPosition.after(next - 1), out);
         } else {
-            members.move(member, next - 1, out);
+            JetStreamMembers.of(state, member.stream()).move(member, next - 1, out);
         }
         return StreamReplies.of(reply, out);
     }

@@ -8,32 +8,27 @@ import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.JetStreamMember;
 import io.stanchion.raftsm.model.JetStreamMembers;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.Stream;
 
 /** A client lets a JetStream consumer forget its deliveries, and start again after its ack floor or at a sequence. */
 record ResetConsumer(String account, String name, ResetConsumerProto reset) implements Command {
     @Override
     public CommandResult apply(EntryMetadata context, MachineState state) {
-        Stream stream = state.streams().get(account, name);
-        if (stream == null) {
-            return StreamReplies.NOT_FOUND;
-        }
-        JetStreamMembers members = JetStreamMembers.of(state, stream);
-        JetStreamMember member = members.get(reset.getName());
-        if (member == null) {
-            return StreamReplies.error(JetStreamError.CONSUMER_NOT_FOUND.toProto());
-        }
+        return StreamReplies.withConsumer(
+                state, account, name, reset.getName(), member -> applyTo(member, context, state));
+    }
+
+    private CommandResult applyTo(JetStreamMember member, EntryMetadata context, MachineState state) {
         String refusal = refusalOf(member);
         if (!refusal.isEmpty()) {
             return StreamReplies.error(JetStreamError.INVALID_RESET.with(refusal));
         }
         long sequence = reset.getSequence() > 0 ? reset.getSequence() : member.firstUnacknowledged();
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
-        members.reset(member, sequence, out);
+        JetStreamMembers.of(state, member.stream()).reset(member, sequence, out);
         return StreamReplies.of(
                 StreamReply.newBuilder()
                         .setMovedTo(sequence)
-                        .setStreamIdentity(stream.identity())
+                        .setStreamIdentity(member.stream().identity())
                         .build(),
                 out);
     }

@@ -8,8 +8,12 @@ import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.model.ChannelBackedStream;
 import io.stanchion.raftsm.model.EffectCollector;
+import io.stanchion.raftsm.model.JetStreamMember;
+import io.stanchion.raftsm.model.JetStreamMembers;
+import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.Stream;
 import io.stanchion.raftsm.model.StreamConfigMapper;
+import java.util.function.Function;
 
 /** The outcomes of the commands of streams. */
 final class StreamReplies {
@@ -40,5 +44,20 @@ final class StreamReplies {
                 ? reply.setLimits(StreamConfigMapper.withLimits(
                         StreamConfig.getDefaultInstance(), stream.channel().limits()))
                 : reply;
+    }
+
+    /** Runs an action on a consumer, or replies that it or its stream does not exist. */
+    static CommandResult withConsumer(
+            MachineState state,
+            String account,
+            String streamName,
+            String name,
+            Function<JetStreamMember, CommandResult> action) {
+        Stream stream = state.streams().get(account, streamName);
+        if (stream == null) {
+            return NOT_FOUND;
+        }
+        JetStreamMember member = JetStreamMembers.of(state, stream).get(name);
+        return member == null ? error(JetStreamError.CONSUMER_NOT_FOUND.toProto()) : action.apply(member);
     }
 }
