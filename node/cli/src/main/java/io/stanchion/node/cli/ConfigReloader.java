@@ -79,8 +79,7 @@ final class ConfigReloader {
                             || next.gateway().webSocket().tls().isOn();
             if (reached.contains(ReloadScope.CLIENTS)
                     || reached.contains(ReloadScope.WEBSOCKET)
-                    || mayHaveNewCertificate
-                    || hasOtherLogins(next)) {
+                    || mayHaveNewCertificate) {
                 node.reconfigureClients(next);
             }
             // Always, and after the clients: links use their users and inherit their timeouts.
@@ -107,12 +106,6 @@ final class ConfigReloader {
             log.error(FAILED, e.getMessage());
             return String.valueOf(e.getMessage());
         }
-    }
-
-    /** Settings of other scopes matter too: with {@code verify_and_map} at any port, a name alone is no longer a login. */
-    boolean hasOtherLogins(NodeConfig next) {
-        return next.gateway().authenticator().hasUsers()
-                && !next.gateway().authenticator().equals(latest.gateway().authenticator());
     }
 
     /** The file has a secret or certificates then, but only a restart applies them. */

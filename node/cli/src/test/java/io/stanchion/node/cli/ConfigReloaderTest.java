@@ -61,22 +61,6 @@ class ConfigReloaderTest {
     }
 
     @Test
-    void shouldNoticeThatTheLeafPortEndsLoginsByName() throws Exception {
-        String secret = ", secret: \"known to the nodes only\"";
-        String text = """
-                authorization { users: [{ user: ann }] }
-                leaf { port: 1, tls { cert_file: c, key_file: k, ca_file: a, verify_and_map: %s } }
-                """;
-        NodeConfig next = config(text.formatted(true), secret);
-        ConfigReloader configReloader =
-                new ConfigReloader(config(text.formatted(false), secret), () -> next, new EndpointFile());
-
-        assertThat(configReloader.hasOtherLogins(next)).isTrue();
-        assertThat(configReloader.hasOtherLogins(config(text.formatted(false), secret)))
-                .isFalse();
-    }
-
-    @Test
     void shouldRefuseTheFirstLoginsWhileThePeerPortIsOpen() throws Exception {
         NodeConfig next = config("authorization { token: t }", ", secret: \"known to the nodes only\"");
         ConfigReloader configReloader = new ConfigReloader(config("", ""), () -> next, new EndpointFile());

@@ -109,8 +109,8 @@ final class LoginSettings {
         } else if (!mapsCertificates(values)) {
             errors.warn(
                     values.locationOf(setting),
-                    setting.path() + ": anybody who knows the name can log in as " + String.join(", ", names)
-                            + "; add a password");
+                    setting.path() + ": unlike in nats-server, a name alone is no login, so nobody can log in as "
+                            + String.join(", ", names) + "; add a password");
         }
     }
 
@@ -121,17 +121,6 @@ final class LoginSettings {
         return user.password() == null
                 && user.nkey() == null
                 && (user.name().isEmpty() || !guests.contains(user.name()));
-    }
-
-    /**
-     * As in nats-server, a user without a password logs in by name. If any port maps certificates to users, such a user needs its certificate:
-     * the name would bypass the certificate at another port.
-     */
-    private static User admitByName(User user, SettingValues values) {
-        return !lacksCredentials(user, values) || mapsCertificates(values)
-                ? user
-                : new User(
-                        user.name(), Password.of(""), null, user.permissions(), user.connectionTypes(), user.account());
     }
 
     private static boolean mapsCertificates(SettingValues values) {
@@ -166,9 +155,7 @@ final class LoginSettings {
      * the global account. Any block {@code authorization} disables that, even one with only a timeout.
      */
     static List<User> users(SettingValues values) {
-        List<User> users = new ArrayList<>(AccountSettings.users(values)
-                .map(user -> admitByName(user, values))
-                .toList());
+        List<User> users = new ArrayList<>(AccountSettings.users(values).toList());
         List<String> accounts = values.get(AccountSettings.ACCOUNTS).names();
         boolean isForOperators = accounts.equals(List.of(values.get(AccountSettings.SYSTEM)))
                 && values.find(SettingDefinitions.AUTHORIZATION) == null

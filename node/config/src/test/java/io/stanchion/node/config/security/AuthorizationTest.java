@@ -108,19 +108,18 @@ class AuthorizationTest {
         assertThat(login(text, "guest", "pw")).isNull();
     }
 
-    @Test
-    void shouldAdmitAUserByNameUnlessItIsForACertificate() throws Exception {
-        String text = "authorization { users: [{ user: ann }] }\n";
-        String mapped = "websocket { port: 8080, tls { cert_file: c, key_file: k, ca_file: a, verify_and_map: true } }";
+    @ParameterizedTest
+    @ValueSource(strings = {"", ", password: ''"})
+    void shouldWarnOfAUserWithoutAPasswordAndNotAdmitIt(String password) throws Exception {
+        String text = "authorization { users: [{ user: ann" + password + " }] }";
 
-        assertThat(login(text, "ann", "").name()).isEqualTo("ann");
+        assertThat(login(text, "ann", "")).isNull();
         assertThat(login(text, "ann", "pw")).isNull();
         assertThat(login(text, "", "")).isNull();
         assertThat(file.load(text).report().warnings())
                 .singleElement()
                 .asString()
-                .contains("log in as ann");
-        assertThat(login(text + mapped, "ann", "")).isNull();
+                .contains("nobody can log in as ann");
     }
 
     @ParameterizedTest

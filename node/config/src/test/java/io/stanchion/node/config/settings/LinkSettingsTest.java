@@ -142,21 +142,29 @@ class LinkSettingsTest {
         assertThat(group.faultTolerance().routeListener().port()).isEqualTo(6248);
         assertThat(discovering.cluster().self().peerPort()).isEqualTo(6248);
         assertThat(discovering.report().warnings()).isEmpty();
-        assertThat(file.problems(old + "streaming {}")).singleElement().asString().contains("nats_routes: true");
+        assertThat(file.problems(old + "streaming {}"))
+                .singleElement()
+                .asString()
+                .contains("nats_routes: true");
     }
 
     @Test
     void shouldOpenRoutesForAClusterOfCoreNats() throws Exception {
         NodeConfig seed = file.load("", "--cluster", "nats://127.0.0.1:6248");
-        NodeConfig member = file.load("cluster { name: file, port: 6249, routes: [nats://a:6248] }", "--cluster_name=flag");
+        NodeConfig member =
+                file.load("cluster { name: file, port: 6249, routes: [nats://a:6248] }", "--cluster_name=flag");
 
         assertThat(seed.links().routes().port()).isEqualTo(6248);
         assertThat(member.links().routes().routes()).hasSize(1);
         assertThat(member.natsClusterName()).isEqualTo("flag");
         assertThat(member.report().warnings()).isEmpty();
         assertThat(List.of(seed, member)).noneMatch(config -> config.streaming().servesLinks());
-        assertThat(file.load("cluster { port: 6248, routes: [] }").links().isOn()).isFalse();
-        assertThat(file.load("cluster { name: c, port: 6248, nats_routes: false }").links().isOn()).isFalse();
+        assertThat(file.load("cluster { port: 6248, routes: [] }").links().isOn())
+                .isFalse();
+        assertThat(file.load("cluster { name: c, port: 6248, nats_routes: false }")
+                        .links()
+                        .isOn())
+                .isFalse();
     }
 
     @Test
