@@ -78,7 +78,7 @@ public final class StreamCommands {
                 ByteString.copyFrom(ByteString.copyFrom(records).toByteArray()))));
     }
 
-    /** @param messages of the schedules that fire */
+    /** Advances schedules, and appends the messages of those that fire. */
     public static CommandProto advance(long streamId, List<ScheduleAdvance> advances, List<Message> messages) {
         CommandProto.Builder command = publish(messages).toBuilder();
         command.getStreamBuilder()

@@ -49,7 +49,7 @@ public record StreamImage(StreamConfig config, List<LoadProto.Builder> steps) {
         return StreamLog.command(StreamCommand.newBuilder().setLoad(step));
     }
 
-    /** @param createdNanos 0 for a restore */
+    /** The first step of a load. A restore has the creation time 0. */
     public CommandProto begin(long createdNanos) {
         return command(LoadProto.newBuilder()
                 .setBegin(LoadProto.Begin.newBuilder().setConfig(config).setCreatedNanos(createdNanos)));

@@ -118,7 +118,7 @@ class MessageTimersSimulationTest {
         }
 
         private void changeMaxAge() {
-            apply(StreamCommands.update(config.setMaxAgeNanos(random.nextInt(4) * 5 * SECOND)));
+            apply(StreamCommands.update(config.setMaxAgeNanos(random.nextInt(4) * 5L * SECOND)));
             expire();
         }
 
