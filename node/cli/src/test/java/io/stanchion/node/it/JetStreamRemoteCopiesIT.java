@@ -27,6 +27,7 @@ import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -39,6 +40,9 @@ class JetStreamRemoteCopiesIT {
 
     /** In place of a number of nodes. */
     private static final int NATS_SERVER = 0;
+
+    /** Several busy clusters in one JVM would starve each other, and lose their leaders. */
+    private static final String THREE_NODES = "three nodes";
 
     private final List<AutoCloseable> resources = new ArrayList<>();
     private final List<TcpProxy> proxies = new ArrayList<>();
@@ -101,6 +105,7 @@ class JetStreamRemoteCopiesIT {
 
     @ParameterizedTest
     @CsvSource({"3, 0", "0, 3", "3, 1"})
+    @ResourceLock(THREE_NODES)
     void shouldCopyOnceOverALeafLink(int hubNodes, int edgeNodes) throws Exception {
         int port = LoopbackPorts.free(3);
         String urls = urls(port, Math.max(1, hubNodes));
@@ -109,6 +114,7 @@ class JetStreamRemoteCopiesIT {
     }
 
     @Test
+    @ResourceLock(THREE_NODES)
     void shouldCopyOnceBetweenTwoClusters() throws Exception {
         int port = LoopbackPorts.free(4);
         copyBothWays(

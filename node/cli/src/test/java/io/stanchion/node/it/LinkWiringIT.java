@@ -44,8 +44,8 @@ class LinkWiringIT {
     private Path directory;
 
     @Test
-    void shouldOpenTheRoutePortOnlyWithNatsRoutes() throws Exception {
-        String block = "cluster { name: old, listen: \"127.0.0.1:" + firstPort + "\"%s }";
+    void shouldOpenTheRoutePortOfAStreamingServerOnlyWithNatsRoutes() throws Exception {
+        String block = "streaming {}\ncluster { name: old, listen: \"127.0.0.1:" + firstPort + "\"%s }";
         try (Stanchion old = Stanchion.builder().config(block.formatted("")).start()) {
             assertThatThrownBy(() -> infoAt(firstPort)).isInstanceOf(ConnectException.class);
         }
