@@ -130,10 +130,15 @@ class AuthorizationComparisonIT {
     @ValueSource(
             strings = {
                 "authorization { users: [{user: guest}] }",
-                "authorization { users: [{user: guest, password: \"\"}] }",
-                "authorization { user: guest }",
-                "authorization { password: pw }",
-                "authorization { timeout: 0 }"
+                "authorization { users: [{user: guest, password: \"\"}] }"
+            })
+    void shouldAdmitNobodyByNameAlone(String config) throws Exception {
+        Comparison.of(directory, config, GUEST).assertDifference(ACCEPTED, REFUSED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"authorization { user: guest }", "authorization { password: pw }", "authorization { timeout: 0 }"
             })
     void shouldRefuseTheFilesThatTheReferencePageLists(String config) throws Exception {
         Comparison.of(directory, config, GUEST).assertDifference(ACCEPTED, INVALID);
