@@ -106,6 +106,9 @@ final class JetStreamSimulation {
         /** Acks may be stale. They can settle a delivered message, and the next leader ignores those beyond its position. */
         boolean isReset;
 
+        /** The deleted stream had a consumer with this name, so the next leader ignores acks beyond its position, and delivers again. */
+        boolean isRestored;
+
         final Set<Long> received = new HashSet<>();
         final Set<Long> confirmed = new HashSet<>();
         final List<Long> unacknowledged = new ArrayList<>();
@@ -356,8 +359,9 @@ final class JetStreamSimulation {
                 ConsumerRequest.newBuilder().addAcked(acks.sequence).addAcked(0),
                 reply -> {
                     uncommitted.remove(acks);
-                    boolean isUnknown = (acks.client.hasUnknownDeliveries || acks.client.isReset)
-                            && reply.getDeliveredUntil() < acks.sequence;
+                    boolean isUnknown =
+                            (acks.client.hasUnknownDeliveries || acks.client.isReset || acks.client.isRestored)
+                                    && reply.getDeliveredUntil() < acks.sequence;
                     if (!reply.getNoResponders() && !isUnknown) {
                         assertThat(reply.getDeliveredUntil())
                                 .as("the ack of a delivered message counts")
@@ -396,7 +400,7 @@ final class JetStreamSimulation {
         });
     }
 
-    /** Replaces the stream with its backup, while leaders change. Unless a position is inexact, clients must notice no more than an election. */
+    /** Replaces the stream with its backup, while leaders change. Only if the backup has the exact position of every consumer. */
     private void restoreSometimes() {
         if (report != null || random.nextInt(4) > 0) {
             work();
@@ -415,6 +419,7 @@ final class JetStreamSimulation {
             return;
         }
         StreamImage image = StreamImage.of(log);
+        clients.values().forEach(client -> client.isRestored = true);
         leader.apply(StreamCommands.delete());
         long id = leader.apply(image.begin(0)).getStream().getStreamId();
         int election = random.nextInt(image.steps().size());
