@@ -6,6 +6,7 @@ import io.stanchion.proto.jetstream.ExportedConsumer;
 import io.stanchion.proto.jetstream.JetStreamMemberRecord;
 import io.stanchion.proto.jetstream.JetStreamProgress;
 import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
+import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
@@ -98,7 +99,12 @@ public final class ExportedConsumers {
 
     /** A work queue keeps its messages below the ack floor: the other server would have deleted them if they were acknowledged. */
     static JetStreamMemberRecord.Builder recordOf(ExportedConsumer consumer, long nowNanos) {
+        // An archive does not say whether an earlier filter has selected the pending messages, so assume that one has.
+        boolean isFiltered =
+                !JetStreamMemberState.filtersOf(consumer.getConfig()).isEmpty();
+        int filterChanges = isFiltered && consumer.getPendingCount() > 0 ? 1 : 0;
         JetStreamProgress.Builder progress = JetStreamProgress.newBuilder()
+                .setFilterChanges(filterChanges)
                 .setConsumerSeq(consumer.getConsumerSeq())
                 .setFloorConsumerSeq(consumer.getFloorConsumerSeq())
                 .setMaybeDelivered(consumer.getMaybeDelivered());
@@ -112,6 +118,7 @@ public final class ExportedConsumers {
                 .setCreatedNanos(consumer.getCreatedNanos() == 0 ? nowNanos : consumer.getCreatedNanos())
                 .setLastSent(consumer.getDelivered())
                 .setFilteredSince(LoadLimits.ackFloorOf(consumer))
+                .setFilterChanges(filterChanges)
                 .setProgress(progress);
     }
 

@@ -16,6 +16,7 @@ final class SimulationTest {
     private static final long IMPORT_SKIPS_SEQUENCES = 3691900214320407616L;
     private static final long ACK_AFTER_FAILOVER_AND_CLOSE = 5176542298811791730L;
     private static final long DEAD_LETTER_OWED_AT_FAILOVER = 286986940426255501L;
+    private static final long RESTORE_AFTER_FILTER_CHANGE = 1607828961479011424L;
 
     @Test
     void shouldKeepItsPromisesWhateverHappens() {
@@ -25,7 +26,8 @@ final class SimulationTest {
 
     @Test
     void shouldKeepThePromisesOfJetStreamConsumersWhateverHappens() {
-        Seeds.of(JETSTREAM_SEEDS).forEach(seed -> run(seed, () -> new JetStreamSimulation(seed).run()));
+        Seeds.of(JETSTREAM_SEEDS, RESTORE_AFTER_FILTER_CHANGE)
+                .forEach(seed -> run(seed, () -> new JetStreamSimulation(seed).run()));
     }
 
     @Test
