@@ -30,7 +30,8 @@ final class ClientInfoJson {
                 json.writeStringField("server", server.serverName());
                 Json.writeIfSet(json, "cluster", server.cluster());
                 json.writeStringField("kind", "Client");
-                json.writeStringField("client_type", client.type() == ConnectionType.WEBSOCKET ? "websocket" : "nats");
+                json.writeStringField("client_type", client.type().clientType());
+Json.writeIfSet(json, "client_id", client.mqttClient());
             }
         });
     }

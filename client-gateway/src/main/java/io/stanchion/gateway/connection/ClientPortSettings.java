@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The settings that all clients of one port share: INFO, authentication and TLS. A gateway has a port for plain NATS connections, and
- * optionally one for WebSockets. Thread-safe.
+ * optionally ports for WebSockets and MQTT. Thread-safe.
  */
 public final class ClientPortSettings {
     private final ConnectionType type;
@@ -54,6 +54,8 @@ public final class ClientPortSettings {
             clients().forEach(Connection::onInfoChanged);
         }
     }
+
+public long clientCount() { return clients().count(); }
 
     private Stream<Connection> clients() {
         return connections.stream().filter(connection -> connection.port() == this);
@@ -115,7 +117,7 @@ public final class ClientPortSettings {
     }
 
     private String tlsBlock() {
-        return type == ConnectionType.WEBSOCKET ? "websocket.tls" : "tls";
+        return switch (type) { case WEBSOCKET, MQTT_WS -> "websocket.tls"; case MQTT -> "mqtt.tls"; default -> "tls"; };
     }
 
     public @Nullable ServerTls tls() {

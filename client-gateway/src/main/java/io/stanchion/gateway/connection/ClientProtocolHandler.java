@@ -1,5 +1,6 @@
 package io.stanchion.gateway.connection;
 
+import java.util.concurrent.TimeUnit;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
@@ -165,9 +166,7 @@ final class ClientProtocolHandler implements NatsSink {
             return;
         }
         readThrottle.stopWaitingForService();
-        loopContext.traffic().inMessages.add(1);
-        loopContext.traffic().inBytes.add(frame.contentLength());
-        stats.onReceived(frame.contentLength());
+        countReceived(frame.contentLength());
         Subject subject = match.subject();
         if (options.pedantic() && !subject.isLiteral()) {
             writer.writeError("Invalid Publish Subject"); // as in nats-server, the message is still published
@@ -214,7 +213,7 @@ final class ClientProtocolHandler implements NatsSink {
         }
     }
 
-    private boolean mayContinue(int messageBytes) {
+    boolean mayContinue(int messageBytes) {
         pings.onActivity();
         return readThrottle.job().mayContinue(pings.lastActivityNanos(), messageBytes);
     }
@@ -361,6 +360,29 @@ final class ClientProtocolHandler implements NatsSink {
             case BAD_ARGUMENTS, REMOTE_ERROR -> connection.close(details, CloseReason.PROTOCOL_VIOLATION);
         }
     }
+
+    // What the packets of an MQTT client share with these operations
+
+    PublishingClient publisher() { return self; }
+
+    void onMqttConnect(String clientId) {
+        stats.onConnectAccepted(clientId, "", "");
+        connected = true;
+    }
+
+    long idleMillis() { return TimeUnit.NANOSECONDS.toMillis(gateway.nanoTime() - pings.lastActivityNanos()); }
+
+    void countReceived(int bytes) {
+        loopContext.traffic().inMessages.add(1);
+        loopContext.traffic().inBytes.add(bytes);
+        stats.onReceived(bytes);
+    }
+
+    SubjectMatch match(Subject subject) { return loopContext.matchCache().find(authorizer.router(), subject.array(), 0, subject.length()); }
+
+    boolean mayPublish(SubjectMatch match) { return check(match, null, null) == null; }
+
+    void route(Message message) { publish(message, match(message.subject()), null); }
 
     private final class Self implements PublishingClient {
         @Override

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * Writes protocol lines and messages to one client, in the format that its CONNECT has requested. Counts them, and logs them if tracing is
  * enabled. Owned by the connection's event loop.
  */
-final class ClientWriter {
+sealed class ClientWriter permits MqttWriter {
     private static final Logger log = LoggerFactory.getLogger(ClientWriter.class);
 
     private final ConnectionIdentity name;

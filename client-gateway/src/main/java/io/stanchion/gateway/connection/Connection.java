@@ -1,5 +1,6 @@
 package io.stanchion.gateway.connection;
 
+import io.stanchion.gateway.wire.IncrementalParser;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.stanchion.gateway.connection.status.ClientSubscriptionStatus;
@@ -35,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The lifecycle of one client connection, which ends in one of three ways: {@link #close} flushes pending output first, {@link #abort}
  * discards it, and {@link #closeGracefully} moves the client to another node without message loss. {@link ClientProtocolHandler} executes what
- * the client sends.
+ * a NATS client sends, and {@link MqttProtocolHandler} what an MQTT client sends.
  *
  * <p>Owned by its event loop. Other threads may call the methods marked "Any thread".
  */
@@ -63,6 +64,12 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
     private final ReadThrottle readThrottle;
     private final LargeMessageReader largeInput;
     private final AtomicBoolean dropped = new AtomicBoolean();
+
+    /** Null for a NATS client. */
+    private final @Nullable MqttProtocolHandler mqtt;
+
+    /** The parser for the protocol of the client. */
+    private final IncrementalParser<?> input;
 
     /** Size of the buffers that hold an incomplete operation, WebSocket frame or TLS record. */
     private final SingleWriterCounter incompleteBytes = new SingleWriterCounter();
@@ -100,7 +107,7 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
         this.outbound = new OutboundBuffer(socket, loopContext, limits, this::drop);
         this.stats = new ConnectionStats(name, gateway.nanoTime());
         this.trace = new ProtocolTrace(name, gateway::tracedBytesMax);
-        this.writer = new ClientWriter(name, new ConnectOptions(), loopContext, outbound, stats, trace);
+        this.writer = port.type().isMqtt() ? new MqttWriter(name, loopContext, outbound, stats, trace) : new ClientWriter(name, new ConnectOptions(), loopContext, outbound, stats, trace);
         this.authorizer = new ClientAuthorizer(gateway.accounts().global(), gateway::nanoTime);
         this.subscriptions = new SubscriptionTable(name, gateway, writer, stats, authorizer);
         this.readThrottle = new ReadThrottle(this, socket, loopContext, gateway);
@@ -113,6 +120,8 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
         this.operations = new ClientProtocolHandler(
                 this, gateway, parser, writer, subscriptions, readThrottle, pings, stats, login, authorizer);
         this.beforeLogin = new PreLoginSink(login, operations);
+this.mqtt = writer instanceof MqttWriter packets ? new MqttProtocolHandler(this, gateway, new MqttConnection(this, gateway, packets, operations, subscriptions, login, authorizer), new MqttParser(socket.alloc()), operations, login, readThrottle) : null;
+this.input = mqtt == null ? parser : mqtt.parser();
     }
 
     /** The connection ID that INFO and monitoring show. */
@@ -208,7 +217,7 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
         if (slot != null) {
             log.debug("{} - Client connection created", name);
             limitParser(); // the limits may have changed just before
-            pings.start();
+            if (mqtt == null) { pings.start(); } else { mqtt.start(); }
             login.start();
             renewLogin(); // a reload does not reach connections that are not admitted yet
         } else {
@@ -218,7 +227,7 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
 
     void read(ByteBuf bytes) {
         assert loopContext.inEventLoop();
-        if (!closed) {
+        if (!closed && mqtt != null) { readThrottle.feed(mqtt.parser(), bytes, mqtt); } else if (!closed) {
             readThrottle.feed(parser, bytes, sink());
         }
     }
@@ -229,7 +238,7 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
     }
 
     private void countIncompleteBytes() {
-        incompleteBytes.set((long) parser.bufferBytes() + decoderBufferBytes);
+        incompleteBytes.set((long) input.bufferBytes() + decoderBufferBytes);
     }
 
     boolean isClosed() {
@@ -252,7 +261,7 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
         assert loopContext.inEventLoop();
         if (!paused) {
             paused = true;
-            parser.pause();
+            input.pause();
             readThrottle.hold();
         }
     }
@@ -260,7 +269,7 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
     @Override
     public void resume() {
         assert loopContext.inEventLoop();
-        if (paused) {
+        if (paused && (mqtt == null || !mqtt.isPaused())) {
             paused = false;
             readThrottle.release();
             continueParsing();
@@ -280,7 +289,7 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
 
     void parseKeptInput() {
         if (!paused) {
-            parser.resume(sink());
+            if (mqtt == null) { parser.resume(sink()); } else { mqtt.parser().resume(mqtt); }
             countIncompleteBytes();
         }
         if (lostReason != null) {
@@ -321,7 +330,7 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
     }
 
     private void releaseSocket() {
-        parser.close();
+        input.close();
         outbound.dispose();
         lingeringClose.onClosed();
         gateway.onSocketClosed(this);
@@ -362,7 +371,11 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
 
     void limitParser() {
         parser.limit(gateway.limits().controlLineMaxBytes(), login.isRequired() ? 0 : payloadLimit());
+if (mqtt != null) { mqtt.parser().limit(payloadLimit()); }
     }
+
+    /** Charges further memory until the login is complete. */
+    void chargeLogin(long bytes) { if (slot != null) { slot.grow(bytes); } }
 
     /** From now on, the connection uses the time of this account. */
     void moveTo(Account account) {
@@ -452,7 +465,9 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
      */
     public void closeGracefully(CloseReason reason) {
         loopContext.tryExecute(() -> {
-            if (!closed && drainReason == null) {
+            if (mqtt != null) {
+closeFromServer(reason); // the client repeats what is not acknowledged
+} else if (!closed && drainReason == null) {
                 drainReason = reason;
                 pings.stop();
                 operations.endSubscribing();
@@ -526,7 +541,7 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
         close(reason);
     }
 
-    private void close(CloseReason reason) {
+    void close(CloseReason reason) {
         if (end(reason)) {
             outbound.whenDrained(() -> lingeringClose.close(reason));
         }
@@ -583,7 +598,7 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
         }
         closed = true;
         log.debug("{} - Client connection closed: {}", name, reason.text());
-        parser.stop();
+        input.stop();
         largeInput.close();
         readThrottle.job().stopWaiting();
         readThrottle.stopWaitingForService();
@@ -592,6 +607,7 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
         }
         pings.stop();
         login.stop();
+if (mqtt != null) { mqtt.onClosed(reason); }
         operations.order().onClosed(port.info().lameDuck());
         if (reason == CloseReason.STALE_CONNECTION) {
             loopContext.traffic().staleConnections.add(1);

@@ -16,7 +16,7 @@ record ConnectionIdentity(long id, ConnectionType type, String ip, int port, Str
                 + (ip.indexOf(':') < 0 ? ip : "[" + ip + "]")
                 + ":"
                 + port
-                + (type == ConnectionType.WEBSOCKET ? " - wid:" : " - cid:")
+                + switch (type) { case WEBSOCKET -> " - wid:"; case MQTT -> " - mid:"; case MQTT_WS -> " - mid_ws:"; default -> " - cid:"; }
                 + id;
     }
 }

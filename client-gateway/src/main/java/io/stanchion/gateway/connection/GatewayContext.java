@@ -1,5 +1,7 @@
 package io.stanchion.gateway.connection;
 
+import io.stanchion.gateway.mqtt.MqttOptions;
+import io.stanchion.gateway.mqtt.MqttService;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.stanchion.fair.ConcurrencyLimits;
@@ -64,6 +66,8 @@ public final class GatewayContext {
     private final Map<EventLoop, EventLoopContext> loopContexts = new ConcurrentHashMap<>();
     private volatile Predicate<String> isExempt = account -> false;
     private volatile ClientMemoryQuota allowance;
+    private volatile @Nullable MqttService mqtt;
+private volatile MqttOptions mqttOptions = MqttOptions.DEFAULTS;
     private final GatewayMetrics metrics;
     private final ConnectionDirectory directory = new ConnectionDirectory(connections);
 
@@ -137,6 +141,15 @@ public final class GatewayContext {
     ReconnectCoordinator reconnectCoordinator() {
         return reconnectCoordinator;
     }
+
+public void serveMqtt(MqttService service) { mqtt = service; }
+
+/** Null while no MQTT client can be served. */
+public @Nullable MqttService mqtt() { return mqtt; }
+
+public void configureMqtt(MqttOptions changed) { mqttOptions = changed; }
+
+MqttOptions mqttOptions() { return mqttOptions; }
 
     public DrainingPublishers drainingPublishers() {
         return drainingPublishers;

@@ -242,6 +242,21 @@ public final class OutboundBuffer {
         afterAppend(total);
     }
 
+    /** Appends the head of an MQTT packet and the last {@code contentBytes} of the content. */
+    void appendPacket(byte[] head, ByteBuf content, int contentBytes) {
+        int total = countedBytes(head.length, content, contentBytes) - 2; // no line end
+        if (!checkPendingLimit(total)) {
+            return;
+        }
+        if (contentBytes < SHARED_MIN_BYTES) {
+            writableChunk(total).writeBytes(head).writeBytes(content, content.writerIndex() - contentBytes, contentBytes);
+        } else {
+            writableChunk(head.length).writeBytes(head);
+            shareContent(content, contentBytes);
+        }
+        afterAppend(total);
+    }
+
     /** What a message counts against the limit of pending bytes. */
     private static int countedBytes(int lineBytes, ByteBuf content, int contentBytes) {
         boolean isLarge = contentBytes >= SHARED_MIN_BYTES && ChunkedBuffer.isChunked(content);
@@ -250,9 +265,13 @@ public final class OutboundBuffer {
 
     /** Queues the end of the content without a copy, and a line end. */
     private void share(ByteBuf content, int contentBytes) {
+        shareContent(content, contentBytes);
+        writableChunk(2).writeByte('\r').writeByte('\n');
+    }
+
+    private void shareContent(ByteBuf content, int contentBytes) {
         finishChunk();
         chunks.add(content.retainedSlice(content.writerIndex() - contentBytes, contentBytes));
-        writableChunk(2).writeByte('\r').writeByte('\n');
         if (ChunkedBuffer.isChunked(content)) {
             watchLarge(contentBytes);
         }

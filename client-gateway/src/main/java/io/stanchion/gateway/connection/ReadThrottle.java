@@ -1,5 +1,6 @@
 package io.stanchion.gateway.connection;
 
+import io.stanchion.gateway.wire.IncrementalParser;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.stanchion.gateway.connection.status.CloseReason;
@@ -105,7 +106,7 @@ final class ReadThrottle {
     }
 
     /** Executes as much input as the job may. The parser keeps the rest. */
-    void feed(NatsParser parser, ByteBuf bytes, NatsSink sink) {
+    <S> void feed(IncrementalParser<S> parser, ByteBuf bytes, S sink) {
         if (job.tryBegin()) {
             try {
                 parser.feed(bytes, sink);

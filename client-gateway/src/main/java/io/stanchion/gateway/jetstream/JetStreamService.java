@@ -1,5 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.gateway.service.StreamAccess;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
@@ -121,6 +122,10 @@ public final class JetStreamService implements AutoCloseable {
         if (deleted != null) {
             deleted.close();
         }
+    }
+
+    public StreamAccess newAccess() {
+        return new AccountStreams(context, responses, streams::containsKey);
     }
 
     public synchronized Set<String> streamNames() {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param authenticator who may connect
  * @param tls how clients connect with TLS
  * @param webSocket the port for clients with WebSockets
+ * @param mqtt the port for MQTT clients
  * @param jetStreamDomain null if JetStream is off; empty if it has no domain
  */
 public record GatewayConfig(
@@ -37,6 +38,7 @@ public record GatewayConfig(
         Authenticator authenticator,
         TlsSettings tls,
         WebSocketConfig webSocket,
+MqttConfig mqtt,
         @Nullable String jetStreamDomain) {
     static final int CONNECTIONS_MAX = 65_536;
 
@@ -55,6 +57,7 @@ public record GatewayConfig(
                 Authenticator.OPEN,
                 TlsSettings.OFF,
                 WebSocketConfig.OFF,
+MqttConfig.OFF,
                 null);
     }
 
@@ -89,6 +92,7 @@ public record GatewayConfig(
         private Authenticator authenticator;
         private TlsSettings tls;
         private WebSocketConfig webSocket;
+private MqttConfig mqtt;
         private @Nullable String jetStreamDomain;
 
         private Builder(GatewayConfig from) {
@@ -105,6 +109,7 @@ public record GatewayConfig(
             authenticator = from.authenticator;
             tls = from.tls;
             webSocket = from.webSocket;
+mqtt = from.mqtt;
             jetStreamDomain = from.jetStreamDomain;
         }
 
@@ -160,6 +165,8 @@ public record GatewayConfig(
             return this;
         }
 
+public Builder mqtt(MqttConfig mqtt) { this.mqtt = mqtt; return this; }
+
         public Builder jetStream(@Nullable String domain) {
             this.jetStreamDomain = domain;
             return this;
@@ -180,7 +187,7 @@ public record GatewayConfig(
                     authenticator,
                     tls,
                     webSocket,
-                    jetStreamDomain);
+                  mqtt, jetStreamDomain);
         }
     }
 }

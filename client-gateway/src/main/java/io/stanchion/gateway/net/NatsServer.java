@@ -61,12 +61,15 @@ public final class NatsServer implements AutoCloseable {
     /** The current settings, with the bound port. */
     private volatile WebSocketConfig webSocket = WebSocketConfig.OFF;
 
+private final MqttEndpoint mqtt;
+
     // Guarded by this.
     private ClientAddresses ofNodes = ClientAddresses.NONE;
     private ClientAddresses ofRoutedServers = ClientAddresses.NONE;
     private boolean hidesPeers;
 
-    private NatsServer(EventLoops loops, GatewayContext state, ClientEndpoint plain, ClientEndpoint web) {
+    private NatsServer(EventLoops loops, GatewayContext state, ClientEndpoint plain, ClientEndpoint web, ReservedPort forMqtt) {
+this.mqtt = new MqttEndpoint(state, forMqtt, plain.port().info());
         this.loops = loops;
         this.state = state;
         this.plain = plain;
@@ -115,8 +118,10 @@ public final class NatsServer implements AutoCloseable {
         ServerTls tls = ServerTls.loadIfOn(config.tls(), "tls");
         WebSocketConfig webSocket = config.webSocket();
         ServerTls webTls = ServerTls.loadIfOn(webSocket.tls(), "websocket.tls");
+ServerTls mqttTls = ServerTls.loadIfOn(config.mqtt().tls(), "mqtt.tls");
         ReservedPort reserved = ReservedPort.of(Purpose.CLIENTS, config.host(), Math.max(0, config.port()));
         Acceptor webAcceptor = new Acceptor(webSocket.isOn() ? reserve(webSocket, reserved) : ReservedPort.none());
+ReservedPort forMqtt = MqttEndpoint.reserve(config.mqtt(), reserved, webAcceptor);
         EventLoops loops = new EventLoops(config.threads());
         GatewayContext state = new GatewayContext(
                 accounts,
@@ -129,7 +134,8 @@ public final class NatsServer implements AutoCloseable {
         ClientEndpoint plain = endpoint(state, config, new Acceptor(reserved));
         ClientEndpoint web = webSocketEndpoint(
                 state, config, webAcceptor, plain.port().info().serverId());
-        NatsServer server = new NatsServer(loops, state, plain, web);
+        NatsServer server = new NatsServer(loops, state, plain, web, forMqtt);
+server.mqtt.configure(config, mqttTls);
         server.configureAccess(config, tls, webTls);
         var unused = loops.next()
                 .scheduleWithFixedDelay(
@@ -189,6 +195,7 @@ public final class NatsServer implements AutoCloseable {
             log.info("Listening for client connections on {}", plain.url());
         }
         openWebSockets();
+mqtt.open(loops);
         return hasOpened || port() == 0;
     }
 
@@ -220,7 +227,7 @@ public final class NatsServer implements AutoCloseable {
                 new Acceptor(ReservedPort.none()),
                 plain.port().info().serverId());
         plain.port().secure(ServerTls.loadIfOn(config.tls(), "tls")); // for monitoring
-        return new NatsServer(new EventLoops(1), state, plain, web);
+        return new NatsServer(new EventLoops(1), state, plain, web, ReservedPort.none());
     }
 
     /** The port for clients, open or not; 0 if there is none. */
@@ -242,8 +249,10 @@ public final class NatsServer implements AutoCloseable {
         ServerTls tls = ServerTls.loadIfOn(changed.tls(), "tls");
         WebSocketConfig changedWeb = changed.webSocket();
         ServerTls webTls = ServerTls.loadIfOn(changedWeb.tls(), "websocket.tls");
+ServerTls mqttTls = ServerTls.loadIfOn(changed.mqtt().tls(), "mqtt.tls");
         state.limit(changed.limits(), changed.connectionsMax(), changed.tracedBytesMax());
         configureAccess(changed, tls, webTls);
+mqtt.configure(changed, mqttTls);
         warnOfExpiry(Instant.now());
         if (plain.boundPort() > 0) {
             plain.change(
@@ -278,13 +287,16 @@ public final class NatsServer implements AutoCloseable {
     /** Logs a warning for each certificate and authority of the ports for clients that expires soon. */
     public void warnOfExpiry(Instant now) {
         plain.port().expiryWarnings(now).forEach(log::warn);
+mqtt.port().expiryWarnings(now).forEach(log::warn);
         web.port().expiryWarnings(now).forEach(log::warn);
     }
 
-    /** The port for plain NATS connections, whose TLS also serves monitoring, or the port for WebSockets. */
+    /** The port for plain NATS connections, whose TLS also serves monitoring, or the port for WebSockets or for MQTT. */
     public ClientPortSettings clientPort(ConnectionType type) {
-        return type == ConnectionType.WEBSOCKET ? web.port() : plain.port();
-    }
+        return switch (type) { case WEBSOCKET -> web.port(); case MQTT -> mqtt.port(); default -> plain.port(); };
+}
+
+public MqttStatus mqtt() { return mqtt.status(); }
 
     /** Applies new limits and imports to an account. */
     public void change(String account, AccountLimitsAndImports rules) {
@@ -390,6 +402,7 @@ public final class NatsServer implements AutoCloseable {
      * stay usable until {@link #drainClients}.
      */
     public void becomeLameDuck() {
+mqtt.stopAccepting();
         web.becomeLameDuck();
         plain.becomeLameDuck();
         closeHandshakes();
@@ -433,6 +446,7 @@ public final class NatsServer implements AutoCloseable {
     /** Stops listening, writes all pending messages, and closes all connections. Blocks for a few seconds at most. */
     @Override
     public void close() {
+mqtt.stopAccepting();
         web.acceptor().close();
         plain.acceptor().close();
         closeHandshakes();

@@ -36,7 +36,12 @@ public record User(
         LEAFNODE_WS,
         MQTT,
         MQTT_WS,
-        IN_PROCESS
+        IN_PROCESS;
+
+public boolean isMqtt() { return this == MQTT || this == MQTT_WS; }
+
+/** The type of a client in monitoring and in events. */
+public String clientType() { return switch (this) { case MQTT, MQTT_WS -> "mqtt"; case WEBSOCKET -> "websocket"; default -> "nats"; }; }
     }
 
     /** A user of the global account. */

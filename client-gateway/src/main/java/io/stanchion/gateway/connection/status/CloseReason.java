@@ -26,6 +26,10 @@ public enum CloseReason {
     WRITE_ERROR("Write Error"),
     SERVER_SHUTDOWN("Server Shutdown"),
     KICKED("Kicked"),
+
+    // Only MQTT connections end for these reasons.
+    DUPLICATE_CLIENT_ID("Duplicate Client ID"),
+    SESSION_UNAVAILABLE("Session Unavailable"),
     // Only links to other servers end for these reasons.
     WRONG_PORT("Incorrect Port"),
     DUPLICATE_LINK("Duplicate Link"),

@@ -36,4 +36,6 @@ public record ConnectionStatus(
         String user,
         String account,
         String tlsVersion,
-        String tlsCipherSuite) {}
+        String tlsCipherSuite) {
+/** The client ID of an MQTT client, which is also its name; empty for other clients. */
+public String mqttClient() { return type.isMqtt() ? name : ""; } }

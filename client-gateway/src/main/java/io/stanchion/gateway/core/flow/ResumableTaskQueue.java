@@ -21,7 +21,7 @@ public final class ResumableTaskQueue {
         this.job = new ResumableJob(share, policy, this::runTasks);
     }
 
-    /** The task waits for {@link #run}. */
+    /** Any thread. The task waits for {@link #run}. */
     public void add(Runnable task) {
         addSteps(() -> {
             task.run();

@@ -57,7 +57,7 @@ final class ConnectionJson {
             long outBytes,
             long subscriptions,
             String name,
-            String lang,
+String mqttClient, String lang,
             String version,
             String tlsVersion,
             String tlsCipherSuite) {
@@ -70,7 +70,7 @@ final class ConnectionJson {
                     connection.outBytes(),
                     connection.subscriptions(),
                     connection.name(),
-                    connection.lang(),
+                    connection.mqttClient(), connection.lang(),
                     connection.version(),
                     connection.tlsVersion(),
                     connection.tlsCipherSuite());

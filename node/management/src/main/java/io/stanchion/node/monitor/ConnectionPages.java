@@ -69,13 +69,15 @@ final class ConnectionPages {
         boolean withUser = query.flag("auth");
         String user = withUser ? query.text("user") : "";
         String account = query.text("acc");
+String mqttClient = query.text("mqtt_client");
         long wanted = query.number("cid");
         int offset = query.offset();
         int limit = query.limit();
         List<ConnectionStatus> all = found(state, wanted)
                 .filter(connection -> user.isEmpty() || connection.user().equals(user))
                 .filter(connection -> account.isEmpty() || connection.account().equals(account))
-                .sorted(order)
+.filter(connection -> mqttClient.isEmpty() || connection.mqttClient().equals(mqttClient))
+.sorted(order)
                 .toList();
         List<ConnectionStatus> page =
                 all.stream().skip(wanted > 0 ? 0 : offset).limit(limit).toList();
@@ -166,7 +168,7 @@ final class ConnectionPages {
         return new Connection(
                 status.id(),
                 "Client",
-                status.type() == ConnectionType.WEBSOCKET ? "websocket" : "nats",
+                status.type().clientType(),
                 status.ip(),
                 status.port(),
                 status.start(),

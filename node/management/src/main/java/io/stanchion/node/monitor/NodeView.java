@@ -1,5 +1,6 @@
 package io.stanchion.node.monitor;
 
+import io.stanchion.gateway.net.MqttStatus;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
@@ -98,6 +99,8 @@ public interface NodeView {
 
     /** The port for WebSockets. A reload of the configuration can change its settings. */
     WebSocketConfig webSocket();
+
+MqttStatus mqtt();
 
     /** The stored channels, sessions and subscriptions. */
     ReplicaView replica();

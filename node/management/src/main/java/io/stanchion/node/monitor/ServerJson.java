@@ -1,5 +1,6 @@
 package io.stanchion.node.monitor;
 
+import io.stanchion.gateway.net.MqttConfig;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 
@@ -94,7 +95,7 @@ final class ServerJson {
             long writeDeadline) {}
 
     /** The settings of a feature. */
-    sealed interface Section permits Off, Cluster, Links, WebSocket, JetStreamJson.Summary {}
+    sealed interface Section permits Off, Cluster, Links, Mqtt, WebSocket, JetStreamJson.Summary {}
 
     /** A feature that is off or not supported, as an empty object. */
     record Off() implements Section {}
@@ -175,6 +176,9 @@ final class ServerJson {
                     .toList();
         }
     }
+
+record Mqtt(String host, int port, long ackWait, int maxAckPending) implements Section {
+static Mqtt of(MqttConfig config) { return new Mqtt(config.host(), config.port(), config.options().ackWait().toNanos(), config.options().ackPendingMax()); } }
 
     record WebSocket(
             String host,

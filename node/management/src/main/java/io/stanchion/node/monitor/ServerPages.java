@@ -1,5 +1,6 @@
 package io.stanchion.node.monitor;
 
+import io.stanchion.gateway.net.MqttConfig;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
@@ -212,6 +213,7 @@ final class ServerPages {
 
     private Features features(ServerLinksStatus network) {
         WebSocketConfig webSocket = node.webSocket();
+MqttConfig mqtt = node.mqtt().config();
         ServerTls tls = node.tls();
         TlsSettings settings = tls == null ? TlsSettings.OFF : tls.settings();
         Off off = new Off();
@@ -219,7 +221,7 @@ final class ServerPages {
                 cluster(network),
                 links(network, LinkProtocol.SUPER_CLUSTER),
                 links(network, LinkProtocol.LEAF),
-                off,
+mqtt.isOn() ? ServerJson.Mqtt.of(mqtt) : off,
                 JetStreamPages.of(nodeInfo, node)
                         .<Section>map(JetStreamPages::section)
                         .orElse(off),

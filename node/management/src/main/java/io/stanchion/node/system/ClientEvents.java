@@ -70,7 +70,8 @@ final class ClientEvents implements ConnectionListener {
             json.writeStringField("stop", stop.toString());
         }
         json.writeStringField("kind", "Client");
-        json.writeStringField("client_type", client.type() == ConnectionType.WEBSOCKET ? "websocket" : "nats");
+        json.writeStringField("client_type", client.type().clientType());
+Json.writeIfSet(json, "client_id", client.mqttClient());
         json.writeEndObject();
     }
 }

@@ -1,5 +1,6 @@
 package io.stanchion.node.monitor;
 
+import io.stanchion.gateway.net.MqttStatus;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
@@ -181,7 +182,10 @@ public final class PopulatedNode implements NodeView {
     }
 
     @Override
-    public WebSocketConfig webSocket() {
+    public MqttStatus mqtt() { return MqttStatus.OFF; }
+
+@Override
+public WebSocketConfig webSocket() {
         return gateway.webSocket();
     }
 

@@ -24,6 +24,7 @@ final class CertificateReloader implements AutoCloseable {
 
     private final WatchedTlsFiles clientFiles;
     private final WatchedTlsFiles webSocketFiles;
+private final WatchedTlsFiles mqttFiles;
     private final WatchedTlsFiles linkFiles;
     private final WatchedTlsFiles peerFiles;
     private final WatchedTlsFiles resolverFiles;
@@ -39,6 +40,7 @@ final class CertificateReloader implements AutoCloseable {
         this.clientFiles = new WatchedTlsFiles("tls", config.gateway().tls().files());
         this.webSocketFiles = new WatchedTlsFiles(
                 "websocket.tls", config.gateway().webSocket().tls().files());
+this.mqttFiles = new WatchedTlsFiles("mqtt.tls", config.gateway().mqtt().tls().files());
         this.linkFiles = new WatchedTlsFiles("links", config.links().tlsFiles());
         this.peerFiles = new WatchedTlsFiles(
                 "streaming.cluster.tls", config.cluster().security().files());
@@ -55,6 +57,7 @@ final class CertificateReloader implements AutoCloseable {
         Runnable poll = () -> {
             poll(clientFiles, gateway.clientPort(ConnectionType.STANDARD));
             poll(webSocketFiles, gateway.clientPort(ConnectionType.WEBSOCKET));
+poll(mqttFiles, gateway.clientPort(ConnectionType.MQTT));
             linkFiles.poll(serverLinks.tlsFiles(), serverLinks::reloadTls);
             pollPeerFiles(links);
             if (resolver != null) {

@@ -88,7 +88,7 @@ final class ComponentConfigs {
                 .clientAdvertise(next.clientAdvertise())
                 .authenticator(next.authenticator())
                 .tls(next.tls())
-                .webSocket(reloaded(running.webSocket(), next.webSocket()))
+                .webSocket(reloaded(running.webSocket(), next.webSocket())).mqtt(next.mqtt())
                 .connectionsMax(next.connectionsMax())
                 .tracedBytesMax(next.tracedBytesMax())
                 .limits(running.limits()

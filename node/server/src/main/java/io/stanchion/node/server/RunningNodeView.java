@@ -1,5 +1,6 @@
 package io.stanchion.node.server;
 
+import io.stanchion.gateway.net.MqttStatus;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
@@ -166,7 +167,10 @@ record RunningNodeView(
     }
 
     @Override
-    public WebSocketConfig webSocket() {
+    public MqttStatus mqtt() { return clients.gateway().mqtt(); }
+
+@Override
+public WebSocketConfig webSocket() {
         return clients.gateway().webSocket();
     }
 

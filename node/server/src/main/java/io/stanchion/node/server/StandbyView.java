@@ -1,5 +1,6 @@
 package io.stanchion.node.server;
 
+import io.stanchion.gateway.net.MqttStatus;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
@@ -147,7 +148,10 @@ record StandbyView(StandbyActivation activation, NatsServer server, AdminConfig 
     }
 
     @Override
-    public WebSocketConfig webSocket() {
+    public MqttStatus mqtt() { return server.mqtt(); }
+
+@Override
+public WebSocketConfig webSocket() {
         return server.webSocket();
     }
 

@@ -39,7 +39,7 @@ final class AdminAuthSettings {
                 || OperatorSettings.areOn(values)
                 || AccountSettings.users(values).findAny().isPresent()
                 || needsCertificate(ServerTlsSettings.build(values))
-                || hasWebSocketLogins(values)
+                || (WebSocketSettings.areOn(values) && hasLogins(values, WebSocketSettings.AUTHORIZATION, WebSocketSettings.TLS)) || (MqttSettings.areOn(values) && hasLogins(values, MqttSettings.AUTHORIZATION, MqttSettings.TLS))
                 || hasExternalLogin(values);
     }
 
@@ -47,10 +47,7 @@ final class AdminAuthSettings {
         return tls.clientCertificate() != ClientCertificate.NONE;
     }
 
-    private static boolean hasWebSocketLogins(SettingValues values) {
-        Authorization own = values.find(WebSocketSettings.AUTHORIZATION);
-        return WebSocketSettings.areOn(values)
-                && ((own != null && !own.users().isEmpty()) || needsCertificate(values.get(WebSocketSettings.TLS)));
+    private static boolean hasLogins(SettingValues values, Setting<Authorization> block, Setting<TlsSettings> tls) { Authorization own = values.find(block); return (own != null && !own.users().isEmpty()) || needsCertificate(values.get(tls));
     }
 
     /** If the node connects without credentials, any other process of its machine can too, and gets the same permissions. */

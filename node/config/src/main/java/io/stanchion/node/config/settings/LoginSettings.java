@@ -78,6 +78,9 @@ final class LoginSettings {
         }
         List<User> common = AccountSettings.users(values).toList();
         Authorization web = values.find(WebSocketSettings.AUTHORIZATION);
+Authorization mqtt = values.find(MqttSettings.AUTHORIZATION);
+checkUsers(MqttSettings.AUTHORIZATION, values.get(MqttSettings.TLS).clientCertificate() == ClientCertificate.IS_LOGIN, values, errors);
+checkNoAuthUser(MqttSettings.NO_AUTH_USER, mqtt == null || mqtt.users().isEmpty() ? common : mqtt.users(), values, errors);
         checkNoAuthUser(SettingDefinitions.NO_AUTH_USER, common, values, errors);
         checkNoAuthUser(
                 WebSocketSettings.NO_AUTH_USER,
@@ -101,7 +104,7 @@ final class LoginSettings {
         if (names.isEmpty()) {
             return;
         }
-        if (names.contains("") || setting.equals(WebSocketSettings.AUTHORIZATION)) {
+        if (names.contains("") || setting.equals(WebSocketSettings.AUTHORIZATION) || setting.equals(MqttSettings.AUTHORIZATION)) {
             errors.add(
                     values.locationOf(setting),
                     setting.path(),
@@ -117,14 +120,14 @@ final class LoginSettings {
     /** The {@code no_auth_user} needs none. */
     private static boolean lacksCredentials(User user, SettingValues values) {
         List<String> guests =
-                List.of(values.get(SettingDefinitions.NO_AUTH_USER), values.get(WebSocketSettings.NO_AUTH_USER));
+                List.of(values.get(SettingDefinitions.NO_AUTH_USER), values.get(WebSocketSettings.NO_AUTH_USER), values.get(MqttSettings.NO_AUTH_USER));
         return user.password() == null
                 && user.nkey() == null
                 && (user.name().isEmpty() || !guests.contains(user.name()));
     }
 
     private static boolean mapsCertificates(SettingValues values) {
-        return Stream.of(SettingDefinitions.TLS, WebSocketSettings.TLS, LeafSettings.TLS)
+        return Stream.of(SettingDefinitions.TLS, WebSocketSettings.TLS, MqttSettings.TLS, LeafSettings.TLS)
                 .anyMatch(tls -> values.get(tls).clientCertificate() == ClientCertificate.IS_LOGIN);
     }
 

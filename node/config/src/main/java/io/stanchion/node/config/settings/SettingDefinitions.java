@@ -187,6 +187,7 @@ public final class SettingDefinitions {
         TABLE.addAll(AccountSettings.ALL);
         TABLE.addAll(OperatorSettings.ALL);
         TABLE.addAll(WebSocketSettings.ALL);
+TABLE.addAll(MqttSettings.ALL);
         TABLE.addAll(JetStreamBlock.ALL);
         TABLE.add(DefaultDomainSettings.DOMAINS);
     }
@@ -339,7 +340,7 @@ public final class SettingDefinitions {
                     Section.STREAMING,
                     "websocket",
                     Section.WEBSOCKET,
-                    "ws",
+                    "mqtt", Section.MQTT, "ws",
                     Section.WEBSOCKET,
                     "jetstream",
                     Section.JETSTREAM,
@@ -406,6 +407,7 @@ public final class SettingDefinitions {
         Map<Setting<Integer>, String> ports = new LinkedHashMap<>();
         ports.put(PORT, "clients");
         ports.put(WebSocketSettings.PORT, "WebSockets");
+ports.put(MqttSettings.PORT, "MQTT");
         ports.put(HTTP_PORT, "monitoring");
         ports.put(HTTPS_PORT, "monitoring");
         ports.putAll(LinkSettings.ports());

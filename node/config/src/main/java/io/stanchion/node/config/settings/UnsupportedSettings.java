@@ -148,11 +148,7 @@ public final class UnsupportedSettings {
     }
 
     private static void otherProtocols() {
-        refuse(
-                Section.TOP,
-                "mqtt",
-                ValueTypes.ANYTHING,
-                askedFor("MQTT clients are not served; remove it, or run a nats-server for them", "port", "listen"));
+warn(Section.MQTT, "consumer_replicas consumer_memory_storage", ValueTypes.ANYTHING, "no effect here: every node stores every consumer on disk");
         // Accepted silently: ServerModeValidator validates them together with other settings.
         ALL.add(new UnsupportedSetting<>(ServerModeValidator.NATS_CLUSTER, false, always("")));
         ALL.add(new UnsupportedSetting<>(ServerModeValidator.ROUTES, false, always("")));

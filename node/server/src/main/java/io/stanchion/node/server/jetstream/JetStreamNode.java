@@ -1,5 +1,6 @@
 package io.stanchion.node.server.jetstream;
 
+import io.stanchion.gateway.mqtt.MqttService;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.jetstream.JetStreamContext;
 import io.stanchion.gateway.jetstream.JetStreamResources;
@@ -35,6 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class JetStreamNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(JetStreamNode.class);
     private static final long POLL_MILLIS = 50;
+private static final long MQTT_POLL_MILLIS = 2_000;
 
     private final JetStreamParts parts;
     private final ConfiguredJetStream configured;
@@ -46,6 +48,10 @@ public final class JetStreamNode implements AutoCloseable {
     private final StreamCopier copier;
     private final Republisher republisher;
     private final JetStreamResources resources;
+
+    /** Also without a port for MQTT: as the leader, this node releases the sessions of dead nodes. */
+    private final MqttService mqtt;
+
     private final AtomicBoolean isProposalOutdated = new AtomicBoolean(true);
 
     /** The replicated settings, with this node's domain. */
@@ -76,6 +82,9 @@ public final class JetStreamNode implements AutoCloseable {
         this.queries = new LeaderQueryHandler(parts, catalog, group, configured, copier);
         this.server = parts.calls().server();
         this.calls = parts.calls().forwarder();
+String cluster = config.cluster().isStandalone() ? parts.gateway().serverId() : config.gateway().clusterName();
+this.mqtt = new MqttService(new MqttCluster(cluster, parts, catalog, group), parts.calls().context().timers());
+parts.gateway().state().serveMqtt(mqtt);
         server.serveJetStream(queries);
         configured.follow(parts.gateway().authenticator().jwtVerifier());
         parts.leadership()
@@ -135,6 +144,7 @@ public final class JetStreamNode implements AutoCloseable {
             }
         });
         copier.start(timers);
+FailureLoggingTask.schedule(timers, "watching MQTT sessions", () -> services().keySet().forEach(mqtt::watch), MQTT_POLL_MILLIS, MQTT_POLL_MILLIS);
         FailureLoggingTask.schedule(timers, "following the settings of JetStream", this::poll, 0, POLL_MILLIS);
     }
 
@@ -233,6 +243,7 @@ public final class JetStreamNode implements AutoCloseable {
         if (event instanceof ReplicaEvent.StreamChanged changed) {
             catalog.onStream(changed.account(), changed.name(), changed.config());
             copier.onStreamChanged(changed.account(), changed.id());
+if (changed.config() == null) { mqtt.onStreamDeleted(changed.account()); }
         } else if (event instanceof ReplicaEvent.CopiesDue due) {
             copier.onDue(due.account(), due.streamIds());
         } else if (event instanceof ReplicaEvent.MessagesToRepublish stored) {
@@ -250,7 +261,7 @@ public final class JetStreamNode implements AutoCloseable {
     /** Whether no ack or query is waiting for the leader, and no response for a reconnecting client. */
     public boolean hasAnsweredAll() {
         return !resources.hasDelayedAcks()
-                && calls.hasOnlyPulls()
+                && mqtt.hasReleasedAll() && calls.hasOnlyPulls()
                 && services().values().stream().allMatch(JetStreamService::hasAnsweredAll);
     }
 

@@ -1,0 +1,137 @@
+package io.stanchion.gateway.connection;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.stanchion.gateway.connection.status.CloseReason;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.util.concurrent.FastThreadLocal;
+import io.stanchion.gateway.wire.IncrementalParser;
+import io.stanchion.proto.LargeMessageReference;
+import io.netty.handler.codec.mqtt.MqttDecoder;
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.netty.util.ReferenceCountUtil;
+import io.netty.buffer.Unpooled;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * Splits the input of an MQTT client into packets, and lets Netty's codec decode each. The size of a packet is checked before its body is buffered.
+ * Owned by one event loop.
+ *
+ * <p>The codec is not in the socket's pipeline, because there it could not pause between two packets.
+ */
+final class MqttParser extends IncrementalParser<MqttParser.Sink> {
+    /** For a packet other than PUBLISH, and for what a PUBLISH has besides its payload. */
+    static final int CONTROL_BYTES_MAX = 80 << 10;
+
+    private static final int HEADER_BYTES_MAX = 5;
+    private static final int CLIENT_ID_LENGTH_MAX = 0xffff;
+    private static final ByteBuf PROTOCOL = Unpooled.wrappedBuffer("\0\4MQTT\4".getBytes(UTF_8));
+
+    /** A decoder gets whole packets, so the connections of a thread can share it. */
+    private static final FastThreadLocal<EmbeddedChannel> DECODER = new FastThreadLocal<>() {
+        @Override
+        protected EmbeddedChannel initialValue() {
+            return new EmbeddedChannel(new MqttDecoder(Integer.MAX_VALUE, CLIENT_ID_LENGTH_MAX, true));
+        }
+    };
+
+    private int payloadBytesMax;
+    private int awaited = HEADER_BYTES_MAX;
+    private boolean hasConnect;
+
+    /** Receives the packets in order. The first is the only CONNECT. */
+    interface Sink {
+        /** Borrows a packet. Returns false to pause the parser, and to get the packet again when it resumes. */
+        boolean tryExecute(MqttMessage packet, int packetBytes);
+
+        /** The last call. */
+        void onViolation(String details, CloseReason reason);
+    }
+
+    MqttParser(ByteBufAllocator allocator) {
+        super(allocator);
+    }
+
+    /** A large message would have to be read in chunks. */
+    void limit(int payloadMax) {
+        payloadBytesMax = Math.min(payloadMax, LargeMessageReference.INLINE_BYTES_MAX);
+    }
+
+    int payloadBytesMax() {
+        return payloadBytesMax;
+    }
+
+    @Override
+    protected int awaitedBytes() {
+        return awaited;
+    }
+
+    @Override
+    protected void releaseLongLine() {}
+
+    @Override
+    protected boolean step(ByteBuf in, Sink sink) {
+        int start = in.readerIndex();
+        int type = in.getUnsignedByte(start) >> 4;
+        if (hasConnect == (type == MqttMessageType.CONNECT.value())) {
+            return violation(hasConnect ? "a second CONNECT" : "the first packet is no CONNECT; this port is for MQTT", CloseReason.PROTOCOL_VIOLATION, sink);
+        }
+        int headerBytes = 1;
+        int bodyBytes = 0;
+        for (boolean hasMore = true; hasMore; headerBytes++) {
+            if (headerBytes == HEADER_BYTES_MAX) {
+                return violation("the length of a packet has more than four bytes", CloseReason.PROTOCOL_VIOLATION, sink);
+            } else if (headerBytes == in.readableBytes()) {
+                awaited = headerBytes + 1;
+                return false;
+            }
+            byte digit = in.getByte(start + headerBytes);
+            bodyBytes |= (digit & 0x7f) << (7 * (headerBytes - 1));
+            hasMore = digit < 0;
+        }
+        if (bodyBytes > CONTROL_BYTES_MAX + (type == MqttMessageType.PUBLISH.value() ? payloadBytesMax : 0)) {
+            return violation("maximum payload exceeded: a packet of " + bodyBytes + " bytes", CloseReason.PAYLOAD_EXCEEDED, sink);
+        }
+        awaited = headerBytes + bodyBytes;
+        if (in.readableBytes() < awaited) {
+            return false;
+        } else if (!hasConnect && !PROTOCOL.equals(in.slice(start + headerBytes, Math.min(bodyBytes, PROTOCOL.capacity())))) {
+            return violation("unacceptable protocol version; use MQTT 3.1.1", CloseReason.BAD_PROTOCOL_VERSION, sink);
+        }
+        hasConnect = true;
+        return decode(in, awaited, sink);
+    }
+
+    private boolean decode(ByteBuf in, int bytes, Sink sink) {
+        EmbeddedChannel decoder = DECODER.get();
+        ByteBuf whole = in.slice(in.readerIndex(), bytes);
+        decoder.writeInbound(whole.retain());
+        MqttMessage packet = decoder.readInbound();
+        try {
+            if (packet == null || packet.decoderResult().isFailure() || whole.isReadable() || !decoder.inboundMessages().isEmpty()) {
+                DECODER.remove(); // it is not at the beginning of a packet
+                decoder.finishAndReleaseAll();
+                return violation("a malformed packet of type " + (whole.getUnsignedByte(0) >> 4), CloseReason.PROTOCOL_VIOLATION, sink);
+            } else if (packet instanceof MqttPublishMessage publish && publish.payload().readableBytes() > payloadBytesMax) {
+                return violation("maximum payload exceeded: " + publish.payload().readableBytes() + " vs " + payloadBytesMax, CloseReason.PAYLOAD_EXCEEDED, sink);
+            }
+            int start = in.readerIndex();
+            in.skipBytes(bytes);
+            if (!sink.tryExecute(packet, bytes)) {
+                in.readerIndex(start);
+                pause();
+            }
+            return true;
+        } finally {
+            ReferenceCountUtil.release(packet);
+        }
+    }
+
+    private boolean violation(String details, CloseReason reason, Sink sink) {
+        stop();
+        sink.onViolation(details, reason);
+        return true;
+    }
+}

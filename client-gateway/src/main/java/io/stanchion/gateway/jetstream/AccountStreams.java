@@ -1,0 +1,60 @@
+package io.stanchion.gateway.jetstream;
+
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
+import io.stanchion.proto.command.CommandProto;
+import java.util.function.Consumer;
+import io.stanchion.gateway.service.LeaderRpcClient;
+import io.stanchion.gateway.core.memory.MemoryCharge;
+import java.util.function.Predicate;
+import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.service.ReplicatedLog;
+import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.service.StreamAccess;
+import io.stanchion.gateway.service.StreamLog;
+
+/** Gives other protocols the paths of a {@link JetStreamService}. Thread-safe. */
+record AccountStreams(JetStreamContext context, ApiResponseSender responses, Predicate<String> isKnown) implements StreamAccess {
+    @Override
+    public String account() { return context.account(); }
+
+    @Override
+    public Router router() { return context.router(); }
+
+    @Override
+    public StreamLog log() { return context.log(); }
+
+    @Override
+    public LeaderRpcClient leader() { return context.leader(); }
+
+    @Override
+    public void append(CommandProto command, PublishingClient client, Consumer<ReplyProto> onReply) {
+        JetStreamResources resources = context.resources();
+        ApiCommandLimiter commands = resources.commands();
+        ClientMemoryQuota.Owner user = ClientMemoryQuota.Owner.of(account(), client.user(), client.source());
+        resources.execute(account(), user, () -> commands.add(user, release -> log().append(ReplicatedLog.NO_CHANNEL, command, reply -> {
+            resources.execute(account(), commands, release);
+            onReply.accept(reply);
+        })));
+    }
+
+    @Override
+    public boolean hasStream(String name) { return isKnown.test(name); }
+
+    @Override
+    public String publisherOf(PublishingClient client) { return context.publishers().of(client).name(); }
+
+    @Override
+    public void acknowledge(String stream, String consumer, long sequence, PublishingClient client) {
+        AckBatch batch = AckBatch.of(context, responses, stream, consumer, client);
+        batch.addPlain(sequence);
+        if (batch.releaseNext(sequence)) {
+            batch.sendLater();
+        } else {
+            AckBatch.sendAllSoon();
+        }
+    }
+
+    @Override
+    public MemoryCharge newCharge(PublishingClient client) { return context.newCharge(client); }
+}

@@ -1,0 +1,46 @@
+package io.stanchion.gateway.mqtt;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.jetstream.StoredMessage;
+import io.stanchion.proto.StreamRecordCursor;
+import io.stanchion.gateway.core.Subject;
+
+/** A message of an MQTT client, with its topic as a subject. */
+public record ApplicationMessage(Subject subject, ByteString payload, int qos, boolean retain) {
+    /** As in nats-server, this header tells NATS subscribers the QoS. */
+    static final String HEADER_START = "NATS/1.0\r\nNmqtt-Pub:";
+
+    private static final String PREFIX = "$MQTT.msgs.";
+
+    /** With one more token, the single pattern {@code a.>} selects the topics of {@code a/#}, which include {@code a}. */
+    private static final String SUFFIX = ".$";
+
+    private static final int OVERHEAD_BYTES = 256;
+
+    /** The filter for the stored messages of a subscription. */
+    static String storedPattern(Subject pattern) {
+        return PREFIX + pattern + (Topics.endsWithRest(pattern) ? "" : SUFFIX);
+    }
+
+    /** The inverse of {@link #toRecord}. */
+    static ApplicationMessage ofStored(byte[] subject, ByteString headers, ByteString payload) {
+        int length = Math.max(1, subject.length - PREFIX.length() - SUFFIX.length());
+        int qos = headers.size() > HEADER_START.length() ? headers.byteAt(HEADER_START.length()) & 3 : 0;
+        return new ApplicationMessage(Subject.copyOf(subject, PREFIX.length(), length), payload, qos, false);
+    }
+
+    static ApplicationMessage ofRetained(StoredMessage stored) {
+        ApplicationMessage read = ofStored(stored.getSubject().toByteArray(), stored.getHeaders(), stored.getData());
+        return new ApplicationMessage(read.subject, read.payload, read.qos, true);
+    }
+
+    ByteString toRecord() {
+        return StreamRecordCursor.of(
+                ByteString.copyFromUtf8(PREFIX + subject + SUFFIX), ByteString.copyFromUtf8(HEADER_START + qos + "\r\n\r\n"), payload);
+    }
+
+    /** With its topic and its entry in a queue. */
+    int heapBytes() {
+        return OVERHEAD_BYTES + 2 * subject.length() + payload.size();
+    }
+}

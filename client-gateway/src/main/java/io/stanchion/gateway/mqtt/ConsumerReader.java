@@ -1,0 +1,222 @@
+package io.stanchion.gateway.mqtt;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+import io.stanchion.proto.AuthorizedRecipient;
+import io.netty.buffer.ByteBufUtil;
+import com.google.protobuf.ByteString;
+import java.util.concurrent.CompletableFuture;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.gateway.core.JetStreamDelivery;
+import io.stanchion.gateway.core.Message;
+import org.jspecify.annotations.Nullable;
+import io.stanchion.proto.mqtt.SessionRecord;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionHandle;
+import io.stanchion.gateway.core.SubscriptionScope;
+import com.google.protobuf.UnsafeByteOperations;
+
+/**
+ * Reads the push consumer of one subscription in the order of the stream. Owned by the connection's event loop.
+ *
+ * <p>JetStream repeats a lost delivery after newer ones, which MQTT forbids. So the reader accepts only consecutive consumer sequences. After a gap it
+ * resets the consumer, and waits for delivery 1. It can therefore also drop deliveries for which the session has no room.
+ */
+final class ConsumerReader {
+    private static final long RESTART_MILLIS_MAX = 2_000;
+
+    /** Deliveries from before a reset have arrived by then. */
+    private static final long RESET_MILLIS = 1_000;
+
+    // The tokens of an ack subject, from its end
+    private static final int DELIVERIES = 5;
+    private static final int STREAM_SEQUENCE = 4;
+    private static final int CONSUMER_SEQUENCE = 3;
+
+    final long number;
+    final String name;
+
+    private final SessionContext context;
+    private final OutboundMessages outbound;
+    private final MqttSubscription subscription;
+    private final AuthorizedRecipient recipient;
+    private final AtomicBoolean hasOverflowed = new AtomicBoolean();
+    private @Nullable SubscriptionHandle interest;
+    private State state = State.NEW;
+    private boolean isChecking;
+    private long restartMillis = 1;
+
+    /** Each message up to this stream sequence is in flight or done. */
+    private long position;
+
+    /** Like {@link #position}, for what this connection has seen. */
+    private long seen;
+
+    private long nextDelivery = 1;
+
+    private enum State {
+        NEW,
+        READING,
+        RESTARTING,
+        CLOSED
+    }
+
+    ConsumerReader(SessionContext context, OutboundMessages outbound, MqttSubscription subscription, SessionRecord session, long number, long position) {
+        this.context = context;
+        this.outbound = outbound;
+        this.subscription = subscription;
+        this.number = number;
+        this.position = position;
+        this.name = StoredSession.consumerName(session.getId(), number);
+        this.recipient = PrivateSubscriber.recipientFor(session.getCreator());
+    }
+
+    long position() {
+        return position;
+    }
+
+    /** Creates the consumer, or applies the present options to it. */
+    CompletableFuture<Boolean> put(String clientId) {
+        ConsumerConfig.Builder config = ConsumerConfig.newBuilder()
+                .setDescription(clientId)
+                .setFilterSubject(ApplicationMessage.storedPattern(subscription.pattern))
+                .setDeliverPolicy(ConsumerConfig.DeliverPolicy.DELIVER_NEW)
+                .setAckWaitNanos(context.options.ackWait().toNanos())
+                .setMaxAckPending(context.options.ackPendingMax())
+                .setInactiveThresholdNanos(context.options.inactiveThreshold().toNanos());
+        return context.store.putConsumer(name, config, recipient);
+    }
+
+    /** Starts reading a consumer that has delivered nothing. Has no effect later. */
+    void start() {
+        if (state == State.NEW) {
+            state = State.READING;
+            listen();
+        }
+    }
+
+    /** Starts reading at the first unacknowledged message. */
+    void restart() {
+        if (state == State.CLOSED) {
+            return;
+        }
+        state = State.RESTARTING;
+        if (!context.client.isWritable()) {
+            context.schedule(SessionContext.RETRY_MILLIS, this::restart);
+            return;
+        }
+        listen();
+        context.after(context.store.awaitLeader(), done -> {
+            if (state == State.RESTARTING) {
+                state = State.READING;
+                nextDelivery = 1;
+                context.after(context.store.resetConsumer(name), reset -> {});
+            }
+        });
+    }
+
+    private void listen() {
+        if (interest == null && !context.isClosed()) {
+            interest = context.store.router().subscribe(Subject.of(MqttStore.deliverSubject(name)), null, SubscriptionScope.CLUSTER,
+                    new PrivateSubscriber(recipient, context.client, this::onDelivery));
+        }
+    }
+
+    private void stopListening() {
+        if (interest != null) {
+            interest.close();
+            interest = null;
+        }
+    }
+
+    void close() {
+        state = State.CLOSED;
+        stopListening();
+    }
+
+    /** Any thread. */
+    private void onDelivery(Message delivery) {
+        Message stored = JetStreamDelivery.forClient(delivery);
+        Subject ack = stored.reply();
+        if (ack == null || !JetStreamDelivery.isAckSubject(ack)) {
+            return;
+        }
+        ByteString content = UnsafeByteOperations.unsafeWrap(ByteBufUtil.getBytes(stored.content()));
+        ApplicationMessage message = ApplicationMessage.ofStored(stored.subject().array(), content.substring(0, stored.headerBytes()), content.substring(stored.headerBytes()));
+        int bytes = message.heapBytes() + ack.heapBytes();
+        if (context.tryBuffer(bytes)) {
+            context.execute(() -> {
+                checkOrder(message, ack);
+                outbound.afterOutput(() -> context.unbuffer(bytes));
+            });
+        } else if (!hasOverflowed.getAndSet(true)) {
+            context.execute(() -> {
+                hasOverflowed.set(false);
+                backOff();
+            });
+        }
+    }
+
+    private static long numberIn(Subject ack, int tokenFromEnd) {
+        int start = ack.length();
+        for (int dots = 0; dots < tokenFromEnd; ) {
+            dots += ack.byteAt(--start) == '.' ? 1 : 0;
+        }
+        long value = 0;
+        for (int i = start + 1; ack.byteAt(i) != '.'; i++) {
+            value = 10 * value + ack.byteAt(i) - '0';
+        }
+        return value;
+    }
+
+    private void checkOrder(ApplicationMessage message, Subject ack) {
+        if (state != State.READING) {
+            return;
+        }
+        long delivery = numberIn(ack, CONSUMER_SEQUENCE);
+        if (delivery == nextDelivery || delivery == 1) {
+            nextDelivery = delivery + 1;
+            take(message, numberIn(ack, STREAM_SEQUENCE), numberIn(ack, DELIVERIES));
+        } else if (nextDelivery > 1) {
+            restart();
+        } else if (!isChecking) {
+            isChecking = true; // either this delivery is from before the reset, or delivery 1 is lost
+            context.schedule(RESET_MILLIS, () -> {
+                isChecking = false;
+                if (state == State.READING && nextDelivery == 1) {
+                    restart();
+                }
+            });
+        }
+    }
+
+    private void take(ApplicationMessage message, long sequence, long deliveries) {
+        if (seen < Math.min(sequence, position)) {
+            outbound.abandonBetween(number, seen, sequence);
+        }
+        if (!context.client.isWritable()) {
+            backOff();
+            return;
+        } else if (sequence <= position) {
+            if (!outbound.trySettle(number, sequence) && (sequence > seen || deliveries > 1)) {
+                outbound.repeat(message, number, sequence);
+            }
+        } else if (outbound.trySend(message, subscription, number, sequence)) {
+            position = sequence;
+            restartMillis = 1;
+        } else {
+            backOff();
+            return;
+        }
+        seen = Math.max(seen, sequence);
+    }
+
+    /** Without a subscriber the leader stops sending. */
+    private void backOff() {
+        if (state == State.READING) {
+            state = State.RESTARTING;
+            stopListening();
+            restartMillis = Math.min(RESTART_MILLIS_MAX, 4 * restartMillis);
+            outbound.afterOutput(() -> context.schedule(restartMillis, this::restart));
+        }
+    }
+}

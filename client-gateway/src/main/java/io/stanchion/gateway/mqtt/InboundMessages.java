@@ -1,0 +1,119 @@
+package io.stanchion.gateway.mqtt;
+
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import io.stanchion.proto.mqtt.SessionRecord;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Routes and stores what a client publishes, and acknowledges it in order. Owned by the connection's event loop. */
+public final class InboundMessages {
+    /** With the session record and one more message, this fits into an atomic batch. */
+    private static final int WAITING_BYTES_MAX = 1 << 20;
+
+    private static final int ANSWER_BYTES = 512;
+    static final int PACKET_ID_BYTES = 80;
+
+    private final SessionContext context;
+    private final SessionWriter writer;
+    private final String sessionId;
+    private final OrderedActions answers;
+    private final Set<Integer> received;
+    private long receivedTotal;
+    private int waitingBytes;
+    private int admittedBytes;
+    private boolean isPaused;
+
+    InboundMessages(SessionContext context, SessionWriter writer, SessionRecord stored) {
+        this.context = context;
+        this.writer = writer;
+        this.sessionId = stored.getId();
+        this.answers = new OrderedActions(context);
+        this.received = new TreeSet<>(stored.getReceivedList());
+        this.receivedTotal = stored.getReceivedTotal();
+    }
+
+    void addTo(SessionRecord.Builder record) {
+        record.addAllReceived(received).setReceivedTotal(receivedTotal);
+    }
+
+    /**
+     * Must precede each PUBREL, and each PUBLISH that is stored. If it returns false, the connection is paused, and must offer the packet again.
+     *
+     * @param keptBytes the size of a QoS 2 message, which may wait here. Other messages wait in the log
+     */
+    public boolean tryAdmit(int keptBytes) {
+        int bytes = ANSWER_BYTES + keptBytes;
+        if (waitingBytes < WAITING_BYTES_MAX && context.tryBuffer(bytes)) {
+            waitingBytes += bytes;
+            admittedBytes = bytes;
+            return true;
+        }
+        context.client.pause();
+        if (waitingBytes == 0) {
+            context.schedule(SessionContext.RETRY_MILLIS, context.client::resume);
+        } else {
+            isPaused = true;
+        }
+        return false;
+    }
+
+    /** The message is routed first. So a stream that captures it has it in the log before the client gets its answer. */
+    public void onPublish(ApplicationMessage message, int packetId) {
+        CompletableFuture<?> stored = OrderedActions.NOW;
+        if (message.qos() < 2) {
+            route(message, "");
+            stored = message.qos() == 0 ? stored : context.store.store(message);
+        } else if (!received.contains(packetId)) {
+            if (!context.tryGrow(PACKET_ID_BYTES)) {
+                context.client.close(SessionException.outOfMemory());
+                return;
+            }
+            received.add(packetId);
+            receivedTotal++;
+            // A client repeats its messages in order. So if the commit fails, the repeat gets the same ID.
+            route(message, sessionId + "." + receivedTotal + "." + packetId + "." + message.payload().hashCode());
+            stored = writer.commitWith(message);
+        }
+        answer(message.retain() ? CompletableFuture.allOf(stored, context.store.retain(message)) : stored, ackOf(message.qos(), packetId));
+    }
+
+    /** As in nats-server, a message that permissions or a mapping drop is acknowledged. Otherwise the client would repeat it forever. */
+    public void onDropped(int qos, int packetId) {
+        answer(OrderedActions.NOW, ackOf(qos, packetId));
+    }
+
+    /** After PUBCOMP the client may use the ID for another message, which must not be taken for a repeat. */
+    public void onRelease(int packetId) {
+        boolean isKnown = received.remove(packetId);
+        context.shrink(isKnown ? PACKET_ID_BYTES : 0);
+        answer(isKnown ? writer.commitIfPersistent() : OrderedActions.NOW, Packets.ack(Packets.PUBCOMP, packetId));
+    }
+
+    private void route(ApplicationMessage message, String messageId) {
+        context.store.copies().route(message, messageId, context.client.publisher(), context.client::route);
+    }
+
+    private static byte @Nullable [] ackOf(int qos, int packetId) {
+        return qos == 0 ? null : Packets.ack(qos == 1 ? Packets.PUBACK : Packets.PUBREC, packetId);
+    }
+
+    private void answer(CompletableFuture<?> write, byte @Nullable [] packet) {
+        int bytes = admittedBytes;
+        if (bytes == 0) {
+            return; // QoS 0, and not retained
+        }
+        admittedBytes = 0;
+        answers.add(write, () -> {
+            if (packet != null) {
+                context.client.write(packet);
+            }
+            waitingBytes -= bytes;
+            context.unbuffer(bytes);
+            if (isPaused) {
+                isPaused = false;
+                context.execute(context.client::resume);
+            }
+        });
+    }
+}

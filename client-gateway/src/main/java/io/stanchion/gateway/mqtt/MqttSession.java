@@ -1,0 +1,70 @@
+package io.stanchion.gateway.mqtt;
+
+import java.util.concurrent.CompletableFuture;
+import io.stanchion.proto.mqtt.SessionRecord;
+
+/** The state of a session while a connection holds it. Owned by the connection's event loop. */
+public final class MqttSession {
+    private final SessionContext context;
+    private final String clientId;
+    private final SessionWriter writer;
+    private final InboundMessages inbound;
+    private final OutboundMessages outbound;
+    private final SessionSubscriptions subscriptions;
+    private SessionRecord identity;
+
+    MqttSession(SessionContext context, StoredSession stored) {
+        this.context = context;
+        this.clientId = stored.clientId();
+        this.identity = identityOf(stored.record());
+        this.writer = new SessionWriter(context, stored, this::toRecord);
+        this.inbound = new InboundMessages(context, writer, stored.record());
+        this.outbound = new OutboundMessages(context, writer, stored.record());
+        this.subscriptions = new SessionSubscriptions(context, writer, outbound, stored);
+    }
+
+    /** The record without the lists, which the parts of the session keep. */
+    static SessionRecord identityOf(SessionRecord record) {
+        return record.toBuilder().clearFilters().clearReceived().clearInFlight().build();
+    }
+
+    /** What the lists of a record take in a session. */
+    static long heapBytes(SessionRecord record) {
+        return (long) InboundMessages.PACKET_ID_BYTES * record.getReceivedCount()
+                + (long) OutboundMessages.IN_FLIGHT_BYTES * record.getInFlightCount()
+                + record.getFiltersList().stream().mapToLong(SessionSubscriptions::heapBytes).sum();
+    }
+
+    public InboundMessages inbound() {
+        return inbound;
+    }
+
+    public OutboundMessages outbound() {
+        return outbound;
+    }
+
+    public SessionSubscriptions subscriptions() {
+        return subscriptions;
+    }
+
+    /** Takes effect with the next version of the record. */
+    public void discardWill() {
+        identity = identity.toBuilder().clearWill().build();
+    }
+
+    private SessionRecord toRecord() {
+        SessionRecord.Builder record = identity.toBuilder();
+        subscriptions.addTo(record);
+        if (!identity.getClean()) {
+            inbound.addTo(record);
+            outbound.addTo(record);
+        }
+        return record.build();
+    }
+
+    /** Fails after a failed write. The next connection or the {@link SessionReaper} then releases the last version that was stored. */
+    CompletableFuture<?> release() {
+        subscriptions.close();
+        return writer.latest().thenComposeAsync(sequence -> context.store.release(new StoredSession(clientId, sequence, toRecord())), context.client::execute);
+    }
+}

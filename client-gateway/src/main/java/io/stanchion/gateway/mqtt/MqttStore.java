@@ -1,0 +1,274 @@
+package io.stanchion.gateway.mqtt;
+
+import io.stanchion.proto.jetstream.ApiError;
+import java.util.ArrayList;
+import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.jetstream.BatchQuery;
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.command.CommandProto;
+import java.util.concurrent.CompletableFuture;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.DeleteConsumerProto;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.jetstream.LeaderReply;
+import io.stanchion.proto.jetstream.LeaderRequest;
+import java.util.List;
+import io.stanchion.gateway.core.memory.MemoryCharge;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.proto.jetstream.MessageBatch;
+import io.stanchion.proto.jetstream.MessageQuery;
+import org.jspecify.annotations.Nullable;
+import io.stanchion.proto.jetstream.ProgressBarrier;
+import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.PublishProto;
+import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.proto.jetstream.PutConsumerProto;
+import io.stanchion.proto.jetstream.Query;
+import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.proto.jetstream.ResetConsumerProto;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.proto.RunRecordCursor;
+import io.stanchion.proto.mqtt.SessionRecord;
+import io.stanchion.gateway.service.StreamAccess;
+import io.stanchion.proto.stream.StreamCommand;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.StreamRecordCursor;
+import io.stanchion.gateway.core.Subject;
+import io.netty.buffer.Unpooled;
+import io.stanchion.proto.mqtt.WillRecord;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+/**
+ * The two streams of an account, as one client uses them. Thread-safe; no call blocks. The futures complete on any thread, and fail with a
+ * {@link SessionException}.
+ */
+final class MqttStore {
+    /** Session records and QoS 1 and 2 messages. They share a stream, so that one atomic batch can store both. */
+    static final String SESSIONS = "$MQTT_sessions";
+
+    static final String RETAINED = "$MQTT_retained";
+
+    /** Never read. Its interest keeps the session records in the stream. */
+    private static final String KEEPER = "keep_sessions";
+
+    private static final int PAGE_MESSAGES = 256;
+    private static final int PAGE_BYTES = 128 << 10;
+
+    private final StreamAccess streams;
+    private final PublishingClient client;
+    private final String publisher;
+    private final StreamWrite.Target sessions;
+    private final StreamWrite.Target retained;
+    private final RoutedCopies copies;
+
+    MqttStore(StreamAccess streams, String cluster, PublishingClient client) {
+        this.streams = streams;
+        this.client = client;
+        this.publisher = streams.publisherOf(client);
+        this.sessions = new StreamWrite.Target(streams.account(), SESSIONS);
+        this.retained = new StreamWrite.Target(streams.account(), RETAINED);
+        this.copies = new RoutedCopies(cluster, streams.account());
+    }
+
+    String account() {
+        return streams.account();
+    }
+
+    Router router() {
+        return streams.router();
+    }
+
+    RoutedCopies copies() {
+        return copies;
+    }
+
+    /** For messages that wait in a session. */
+    MemoryCharge newCharge() {
+        return streams.newCharge(client);
+    }
+
+    /** Keeps streams that exist. The streams have no subjects, so no client can publish into them. */
+    CompletableFuture<?> createStreams(int replicas) {
+        StreamConfig common = StreamConfig.newBuilder().setMaxConsumers(-1).setMaxMsgs(-1).setMaxBytes(-1).setMaxMsgsPerSubject(-1)
+                .setMaxMsgSize(-1).setNumReplicas(replicas).build();
+        ConsumerConfig.Builder keeper = ConsumerConfig.newBuilder()
+                .setDescription("Keeps the MQTT sessions. Do not read or delete it.")
+                .setFilterSubject(StoredSession.PREFIX + "*")
+                .setAckWaitNanos(MqttOptions.DEFAULTS.ackWait().toNanos());
+        return CompletableFuture.allOf(
+                create(retained, common.toBuilder().setDescription("Retained MQTT messages").setMaxMsgsPerSubject(1)),
+                create(sessions, common.toBuilder().setDescription("MQTT sessions and their messages")
+                        .setRetention(StreamConfig.Retention.INTEREST).setDiscard(StreamConfig.Discard.NEW).setAllowAtomic(true).setAllowRollup(true)),
+                putConsumer(KEEPER, keeper, PrivateSubscriber.CONNECTIONS));
+    }
+
+    private CompletableFuture<?> create(StreamWrite.Target stream, StreamConfig.Builder config) {
+        return append(stream.command().toBuilder().setCreate(config.setName(stream.command().getName())), JetStreamError.STREAM_NAME_IN_USE);
+    }
+
+    // Messages
+
+    CompletableFuture<?> store(ApplicationMessage message) {
+        return new StreamWrite(sessions, publisher, message.toRecord(), null).submitTo(streams.log());
+    }
+
+    /** An empty message replaces the retained one in the order of the publishes, and is then deleted. */
+    CompletableFuture<?> retain(ApplicationMessage message) {
+        CompletableFuture<Long> stored = new StreamWrite(retained, publisher, message.toRecord(), null).submitTo(streams.log());
+        return message.payload().isEmpty() ? stored.thenCompose(sequence -> tryDelete(retained, sequence)) : stored;
+    }
+
+    /** The next messages that match a pattern; none at the end. */
+    CompletableFuture<MessageBatch> readPage(String stream, String pattern, PageCursor cursor) {
+        BatchQuery.Builder page = BatchQuery.newBuilder().setMaxMessages(PAGE_MESSAGES).setMaxBytes(PAGE_BYTES)
+                .setStreamId(cursor.streamId).setUpToSeq(cursor.last);
+        return read(stream, MessageQuery.newBuilder().setNextBySubject(pattern).setSeq(cursor.next).setBatch(page));
+    }
+
+    /** The first page fixes the last sequence, so that reading ends however fast messages are added. */
+    record PageCursor(long streamId, long next, long last) {
+        static final PageCursor START = new PageCursor(0, 1, 0);
+
+        static PageCursor after(MessageBatch page) {
+            return new PageCursor(page.getStreamId(), page.getMessages(page.getMessagesCount() - 1).getSequence() + 1, page.getUpToSeq());
+        }
+    }
+
+    CompletableFuture<MessageBatch> read(String stream, MessageQuery.Builder selection) {
+        return query(Query.newBuilder().setStream(stream).setMessage(selection))
+                .thenApply(reply -> reply.hasMessage() ? MessageBatch.newBuilder().addMessages(reply.getMessage()).build() : reply.getBatch());
+    }
+
+    // Sessions
+
+    CompletableFuture<StoredSession> readSession(String clientId) {
+        return read(SESSIONS, MessageQuery.newBuilder().setLastBySubject(StoredSession.PREFIX + clientId))
+                .thenApply(found -> found.getMessagesCount() == 0
+                        ? new StoredSession(clientId, 0, SessionRecord.getDefaultInstance())
+                        : StoredSession.of(found.getMessages(0)));
+    }
+
+    /** Replaces the record at {@code expected} and stores the messages, or does neither. The result is the sequence of the new record. */
+    CompletableFuture<Long> writeSession(String clientId, long expected, SessionRecord record, List<ApplicationMessage> messages) {
+        List<ByteString> records = new ArrayList<>();
+        records.add(RunRecordCursor.of(StreamRecordCursor.of(ByteString.copyFromUtf8(StoredSession.PREFIX + clientId), ByteString.EMPTY, record.toByteString())));
+        messages.forEach(message -> records.add(RunRecordCursor.of(message.toRecord())));
+        PublishProto batch = PublishProto.newBuilder().setAtomic(true).setRecords(ByteString.copyFrom(records))
+                .addConditions(PublishConditions.newBuilder().setExpectedLastSubjectSequence(expected).setRollup(PublishConditions.Rollup.SUBJECT))
+                .build();
+        return new StreamWrite(sessions, publisher, ByteString.EMPTY, batch).submitTo(streams.log());
+    }
+
+    /** Marks a session as offline, or deletes a clean one. Only one caller can succeed, and that one publishes the will. */
+    CompletableFuture<?> release(StoredSession session) {
+        SessionRecord record = session.record();
+        CompletableFuture<Boolean> released = record.getClean()
+                ? deleteConsumers(record).thenCompose(done -> tryDelete(sessions, session.sequence()))
+                : writeSession(session.clientId(), session.sequence(), record.toBuilder().clearConnection().clearWill().build(), List.of()).thenApply(sequence -> true);
+        return released.thenCompose(isFirst -> isFirst ? publishWill(record) : completedFuture(null));
+    }
+
+    CompletableFuture<Void> publishWill(SessionRecord record) {
+        if (!record.hasWill()) {
+            return completedFuture(null);
+        }
+        WillRecord will = record.getWill();
+        ApplicationMessage message = new ApplicationMessage(Subject.ofBytes(will.getSubject().toByteArray()), will.getPayload(), will.getQos(), will.getRetain());
+        copies.route(message, "", PublishingClient.remote(will.getUser(), will.getRestricted()), router()::publishOrQueue);
+        return CompletableFuture.allOf(message.retain() ? retain(message) : OrderedActions.NOW, message.qos() > 0 ? store(message) : OrderedActions.NOW);
+    }
+
+    /** Whether the connection that holds the session is on a node that this node can reach. */
+    boolean isHolderReachable(StoredSession session) {
+        return router().nodeOf(StoredSession.subjectOf(session.record().getConnection()), PrivateSubscriber.CONNECTIONS, "") != null;
+    }
+
+    void askToRelease(StoredSession session) {
+        router().publish(new Message(StoredSession.subjectOf(session.record().getConnection()), null, 0, Unpooled.EMPTY_BUFFER, null, null, PrivateSubscriber.CONNECTIONS));
+    }
+
+    // Consumers
+
+    static String deliverSubject(String consumer) {
+        return Topics.INTERNAL + "sub." + consumer;
+    }
+
+    /** The result says whether the consumer is new. */
+    CompletableFuture<Boolean> putConsumer(String name, ConsumerConfig.Builder config, AuthorizedRecipient recipient) {
+        config.setName(name).setDurableName(name).setDeliverSubject(deliverSubject(name)).setAckPolicy(ConsumerConfig.AckPolicy.ACK_EXPLICIT).setMaxDeliver(-1);
+        PutConsumerProto.Builder put = PutConsumerProto.newBuilder().setAccount(account()).setStream(SESSIONS).setName(name).setConfig(config).setRequester(recipient.toRequester());
+        return append(CommandProto.newBuilder().setPutConsumer(put), null).thenApply(reply -> reply.getConsumer().getCreated());
+    }
+
+    /** Completes when the leader knows the earlier subscriptions of this thread, and the log has its earlier acks. */
+    CompletableFuture<?> awaitLeader() {
+        return query(Query.newBuilder().setStream(SESSIONS).setProgress(ProgressBarrier.getDefaultInstance()));
+    }
+
+    /** The consumer starts again at its first unacknowledged message, and numbers its deliveries from 1. */
+    CompletableFuture<?> resetConsumer(String name) {
+        return append(sessions.command().toBuilder().setResetConsumer(ResetConsumerProto.newBuilder().setName(name)), null);
+    }
+
+    void acknowledge(String consumer, long sequence) {
+        streams.acknowledge(SESSIONS, consumer, sequence, client);
+    }
+
+    CompletableFuture<?> deleteConsumer(String name) {
+        DeleteConsumerProto.Builder delete = DeleteConsumerProto.newBuilder().setAccount(account()).setStream(SESSIONS).setName(name);
+        return append(CommandProto.newBuilder().setDeleteConsumer(delete), JetStreamError.CONSUMER_NOT_FOUND);
+    }
+
+    CompletableFuture<?> deleteConsumers(SessionRecord record) {
+        return CompletableFuture.allOf(record.getFiltersList().stream()
+                .filter(filter -> filter.getConsumer() != 0)
+                .map(filter -> deleteConsumer(StoredSession.consumerName(record.getId(), filter.getConsumer())))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletableFuture<Boolean> tryDelete(StreamWrite.Target stream, long sequence) {
+        return append(stream.command().toBuilder().setDeleteMessage(sequence), null).handle((reply, failure) -> failure == null);
+    }
+
+    private CompletableFuture<ReplyProto> append(StreamCommand.Builder command, @Nullable JetStreamError tolerated) {
+        return append(CommandProto.newBuilder().setStream(command), tolerated);
+    }
+
+    private CompletableFuture<ReplyProto> append(CommandProto.Builder command, @Nullable JetStreamError tolerated) {
+        CompletableFuture<ReplyProto> result = new CompletableFuture<>();
+        streams.append(command.build(), client, reply -> complete(result, reply, errorOf(reply), tolerated));
+        return result;
+    }
+
+    private static @Nullable ApiError errorOf(ReplyProto reply) {
+        if (reply.hasRefusal()) {
+            return JetStreamError.ofRefusal(reply.getRefusal());
+        } else if (reply.getStream().hasError()) {
+            return reply.getStream().getError();
+        }
+        return reply.getConsumer().hasError() ? reply.getConsumer().getError() : null;
+    }
+
+    private CompletableFuture<QueryReply> query(Query.Builder query) {
+        CompletableFuture<QueryReply> result = new CompletableFuture<>();
+        LeaderRequest request = LeaderRequest.newBuilder().setAccount(account()).setUser(client.login().user()).setRead(query).build();
+        streams.leader().call(request, reply -> {
+            QueryReply read = reply.getRead();
+            if (reply.getFailure() == LeaderReply.Failure.NONE) {
+                complete(result, read, read.hasError() ? read.getError() : null, JetStreamError.NO_MESSAGE_FOUND);
+            } else {
+                result.completeExceptionally(SessionException.of(JetStreamError.UNAVAILABLE.toProto()));
+            }
+        });
+        return result;
+    }
+
+    private static <T> void complete(CompletableFuture<T> result, T reply, @Nullable ApiError error, @Nullable JetStreamError tolerated) {
+        if (error == null || JetStreamError.of(error) == tolerated) {
+            result.complete(reply);
+        } else {
+            result.completeExceptionally(SessionException.of(error));
+        }
+    }
+}

@@ -1,0 +1,174 @@
+package io.stanchion.gateway.mqtt;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.List;
+import io.stanchion.proto.Login;
+import io.stanchion.gateway.core.Nuid;
+import org.jspecify.annotations.Nullable;
+import io.stanchion.proto.mqtt.SessionRecord;
+import io.stanchion.gateway.core.SubscriptionHandle;
+import io.stanchion.gateway.core.SubscriptionScope;
+import java.util.concurrent.ThreadLocalRandom;
+import io.stanchion.gateway.core.Timers;
+import com.google.protobuf.UnsafeByteOperations;
+import io.stanchion.proto.mqtt.WillRecord;
+
+/**
+ * Takes the session of a client ID for one connection, and releases it in the end. Owned by the connection's event loop.
+ *
+ * <p>A connection that holds the session is first asked to release it, because it may have read acks or a DISCONNECT that are not stored. If it does
+ * not, a new version of the record fences it off.
+ */
+public final class SessionClaim {
+    /** The waits double, so the holder has about a second in total. */
+    private static final long WAIT_MILLIS_MAX = 512;
+
+    /** A request to release is lost while nodes cannot reach each other, so the holder also reads the record now and then. */
+    private static final long VERIFY_MILLIS = 60_000;
+
+    /** The objects of a session without subscriptions. */
+    private static final int SESSION_BYTES = 3 << 10;
+
+    private final MqttService service;
+    private final SessionContext context;
+    private final Request request;
+    private final String connection = Nuid.next();
+    private @Nullable SubscriptionHandle interest;
+    private Timers.@Nullable Timer verification;
+    private @Nullable MqttSession session;
+    private long waitMillis = 4;
+
+    /** The read or write that is under way before there is a session. */
+    private CompletableFuture<?> opening = OrderedActions.NOW;
+
+    /** What CONNECT asks for. */
+    public record Request(String clientId, boolean isClean, @Nullable ApplicationMessage will) {}
+
+    SessionClaim(MqttService service, SessionContext context, Request request) {
+        this.service = service;
+        this.context = context;
+        this.request = request;
+    }
+
+    /** Ends with {@link MqttTransport#accept} or {@link MqttTransport#close}. */
+    public void open() {
+        if (!context.tryGrow(SESSION_BYTES + 2L * request.clientId.length() + (request.will == null ? 0 : request.will.heapBytes()))) {
+            context.client.close(SessionException.outOfMemory());
+            return;
+        }
+        interest = context.store.router().subscribe(StoredSession.subjectOf(connection), null, SubscriptionScope.CLUSTER,
+                new PrivateSubscriber(PrivateSubscriber.CONNECTIONS, context.client, message -> context.execute(this::onReplaced)));
+        opening = service.prepare(context.store, context.options);
+        context.after(opening, done -> read());
+    }
+
+    private void onReplaced() {
+        context.client.close(SessionException.replaced());
+    }
+
+    private void read() {
+        CompletableFuture<StoredSession> found = context.store.readSession(request.clientId);
+        opening = found;
+        context.after(found, this::onFound);
+    }
+
+    private void onFound(StoredSession found) {
+        String owner = found.record().getUser();
+        if (!owner.isEmpty() && !context.client.publisher().login().mayActFor(Login.ofRestrictedUser(owner))) {
+            context.client.close(new SessionException(SessionException.Kind.OF_ANOTHER_USER,
+                    "the session belongs to another user; use another client ID, or end it with a clean session of that user or of one without permissions"));
+            return;
+        }
+        if (found.isHeld()) {
+            context.store.askToRelease(found);
+            if (waitMillis <= WAIT_MILLIS_MAX && context.store.isHolderReachable(found)) {
+                context.schedule(waitMillis, this::read);
+                waitMillis *= 2;
+                return;
+            }
+        }
+        take(found);
+    }
+
+    private void take(StoredSession found) {
+        boolean isResumed = found.sequence() != 0 && !found.record().getClean() && !request.isClean;
+        SessionRecord record = claimed(isResumed ? found.record().toBuilder() : newRecord());
+        long bytes = MqttSession.heapBytes(record);
+        if (!context.tryGrow(bytes)) {
+            context.client.close(SessionException.outOfMemory());
+            return;
+        }
+        opening = (isResumed ? OrderedActions.NOW : context.store.deleteConsumers(found.record()))
+                .thenCompose(done -> context.store.writeSession(request.clientId, found.sequence(), record, List.of()))
+                .whenCompleteAsync((sequence, failure) -> {
+                    if (failure == null) {
+                        MqttSession taken = new MqttSession(context, new StoredSession(request.clientId, sequence, record));
+                        session = taken;
+                        context.after(context.store.publishWill(found.record()), done -> resume(taken, Packets.accepted(isResumed)));
+                    } else if (SessionException.of(failure).kind() == SessionException.Kind.REPLACED) {
+                        context.shrink(bytes);
+                        context.execute(this::read);
+                    } else {
+                        context.client.close(SessionException.of(failure));
+                    }
+                }, context.client::execute);
+    }
+
+    private SessionRecord.Builder newRecord() {
+        return SessionRecord.newBuilder().setId(connection).setCreator(context.client.publisher().login().user()).setClean(request.isClean);
+    }
+
+    private SessionRecord claimed(SessionRecord.Builder record) {
+        Login login = context.client.publisher().login();
+        record.setConnection(connection).setUser(record.getUser().isEmpty() ? login.user() : record.getUser()).clearWill();
+        ApplicationMessage will = request.will;
+        if (will != null) {
+            record.setWill(WillRecord.newBuilder().setSubject(UnsafeByteOperations.unsafeWrap(will.subject().array())).setPayload(will.payload())
+                    .setQos(will.qos()).setRetain(will.retain()).setUser(login.user()).setRestricted(login.isRestricted()));
+        }
+        return record.build();
+    }
+
+    private void resume(MqttSession taken, byte[] connAck) {
+        taken.subscriptions().resume(() -> {
+            verifyLater();
+            context.client.accept(taken, connAck);
+        });
+    }
+
+    private void verifyLater() {
+        verification = context.schedule(VERIFY_MILLIS + ThreadLocalRandom.current().nextLong(VERIFY_MILLIS), () -> {
+            verifyLater();
+            var unused = context.store.readSession(request.clientId).thenAccept(found -> {
+                if (!found.record().getConnection().equals(connection)) {
+                    context.execute(this::onReplaced);
+                }
+            });
+        });
+    }
+
+    /** The connection has ended. Its memory stays charged until the session is released. */
+    public void close() {
+        context.close();
+        service.onReleasing();
+        if (verification != null) {
+            verification.cancel();
+        }
+        var unused = opening.thenComposeAsync(done -> release(), context.client::execute).whenCompleteAsync((done, failure) -> {
+            if (interest != null) {
+                interest.close();
+            }
+            context.releaseMemory();
+            service.onReleased(context.store, failure);
+        }, context.client::execute);
+    }
+
+    private CompletableFuture<?> release() {
+        if (session == null) {
+            return OrderedActions.NOW;
+        } else if (verification == null) {
+            session.discardWill(); // the client was never accepted
+        }
+        return session.release();
+    }
+}

@@ -1,0 +1,91 @@
+package io.stanchion.gateway.mqtt;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import io.stanchion.gateway.core.memory.MemoryCharge;
+import io.stanchion.gateway.core.Timers;
+
+/** What the parts of one session share: the connection, the store and the memory. Owned by the connection's event loop. */
+final class SessionContext {
+    /** How long to wait for memory, or for the client to read. */
+    static final long RETRY_MILLIS = 50;
+
+    private static final int BUFFERED_BYTES_MAX = 16 << 20;
+
+    final MqttTransport client;
+    final MqttStore store;
+    final MqttOptions options;
+
+    private final MemoryCharge state;
+
+    /** Guarded by this object. */
+    private final MemoryCharge buffers;
+
+    private volatile boolean isClosed;
+
+    SessionContext(MqttTransport client, MqttStore store, MqttOptions options) {
+        this.client = client;
+        this.store = store;
+        this.options = options;
+        this.state = client.newCharge();
+        this.buffers = store.newCharge();
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    /** From now on, no task runs and no memory is reserved. */
+    void close() {
+        isClosed = true;
+    }
+
+    /** Any thread. */
+    void execute(Runnable task) {
+        client.execute(() -> runIfOpen(task));
+    }
+
+    Timers.Timer schedule(long delayMillis, Runnable task) {
+        return client.schedule(delayMillis, () -> runIfOpen(task));
+    }
+
+    private void runIfOpen(Runnable task) {
+        if (!isClosed) {
+            task.run();
+        }
+    }
+
+    /** Continues on the event loop. A failure ends the connection. */
+    <T> void after(CompletableFuture<T> step, Consumer<T> next) {
+        var unused = step.whenComplete((result, failure) -> execute(() -> {
+            if (failure == null) {
+                next.accept(result);
+            } else {
+                client.close(SessionException.of(failure));
+            }
+        }));
+    }
+
+    /** Reserves memory for subscriptions and packet IDs. */
+    boolean tryGrow(long bytes) {
+        return !isClosed && state.tryResize(state.bytes() + bytes);
+    }
+
+    void shrink(long bytes) {
+        state.tryResize(Math.max(0, state.bytes() - bytes));
+    }
+
+    /** Any thread. Reserves memory for messages that wait. */
+    synchronized boolean tryBuffer(long bytes) {
+        return !isClosed && buffers.bytes() < BUFFERED_BYTES_MAX && buffers.tryResize(buffers.bytes() + bytes);
+    }
+
+    synchronized void unbuffer(long bytes) {
+        buffers.tryResize(Math.max(0, buffers.bytes() - bytes));
+    }
+
+    synchronized void releaseMemory() {
+        state.release();
+        buffers.release();
+    }
+}

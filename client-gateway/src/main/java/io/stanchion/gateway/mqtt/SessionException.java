@@ -1,0 +1,49 @@
+package io.stanchion.gateway.mqtt;
+
+import io.stanchion.proto.jetstream.ApiError;
+import java.util.concurrent.CompletionException;
+import io.stanchion.proto.JetStreamError;
+
+/** Why a session cannot be opened or continued. MQTT has no negative acknowledgement, so the connection ends, and the client tries again. */
+public final class SessionException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private final Kind kind;
+
+    /** What the client and monitoring are told. */
+    public enum Kind {
+        UNAVAILABLE,
+        /** Another connection has changed the session, or asks for it. */
+        REPLACED,
+        OF_ANOTHER_USER
+    }
+
+    public SessionException(Kind kind, String message) {
+        super(message, null, false, false);
+        this.kind = kind;
+    }
+
+    static SessionException replaced() {
+        return new SessionException(Kind.REPLACED, "another connection has the same client ID; give each client its own");
+    }
+
+    static SessionException outOfMemory() {
+        return new SessionException(Kind.UNAVAILABLE, "the session exceeds max_subscriptions, or its user's share of the memory; raise the limit or STANCHION_HEAP");
+    }
+
+    static SessionException of(ApiError error) {
+        return JetStreamError.of(error) == JetStreamError.WRONG_LAST_SEQUENCE
+                ? replaced()
+                : new SessionException(Kind.UNAVAILABLE, "JetStream: " + JetStreamError.describe(error));
+    }
+
+    /** The reason for which a future has failed. */
+    static SessionException of(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof SessionException known ? known : new SessionException(Kind.UNAVAILABLE, String.valueOf(cause));
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+}

@@ -1,0 +1,92 @@
+package io.stanchion.gateway.mqtt;
+
+import io.stanchion.proto.jetstream.ApiError;
+import com.google.protobuf.ByteString;
+import java.util.concurrent.CompletableFuture;
+import io.stanchion.proto.JetStreamError;
+import org.jspecify.annotations.Nullable;
+import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.PublishProto;
+import io.stanchion.proto.command.Refusal;
+import io.stanchion.proto.stream.StreamCommand;
+import io.stanchion.gateway.service.StreamLog;
+import io.stanchion.gateway.service.StreamPublication;
+
+/** One record, or one atomic batch, on its way into a stream. Owned by the log. */
+final class StreamWrite implements StreamPublication {
+    /** This object, its future, and what waits for the future. */
+    private static final int OVERHEAD_BYTES = 128;
+
+    private final Target target;
+    private final String publisher;
+    private final int bytes;
+    private final @Nullable PublishProto batch;
+    private final CompletableFuture<Long> stored = new CompletableFuture<>();
+    private ByteString record;
+
+    record Target(StreamCommand command, String fullName) {
+        Target(String account, String stream) {
+            this(StreamCommand.newBuilder().setAccount(account).setName(stream).build(), account + "/" + stream);
+        }
+    }
+
+    /** @param batch if not null, it is stored in place of the record */
+    StreamWrite(Target target, String publisher, ByteString record, @Nullable PublishProto batch) {
+        this.target = target;
+        this.publisher = publisher;
+        this.record = record;
+        this.batch = batch;
+        this.bytes = batch == null ? record.size() : batch.getSerializedSize();
+    }
+
+    /** The result is the sequence of the first record. */
+    CompletableFuture<Long> submitTo(StreamLog log) {
+        log.publish(this);
+        return stored;
+    }
+
+    @Override
+    public StreamCommand command() { return target.command; }
+
+    @Override
+    public PublishConditions.@Nullable Builder conditions() { return null; }
+
+    @Override
+    public @Nullable PublishProto atomicBatch() { return batch; }
+
+    @Override
+    public String channel() { return target.fullName; }
+
+    @Override
+    public String publisher() { return publisher; }
+
+    @Override
+    public long linkEpoch() { return 0; }
+
+    @Override
+    public int recordBytes() { return bytes; }
+
+    @Override
+    public int overheadBytes() { return OVERHEAD_BYTES + target.fullName.length(); }
+
+    @Override
+    public void writeRecord(byte[] entry, int offset) {
+        record.copyTo(entry, offset);
+        record = ByteString.EMPTY;
+    }
+
+    @Override
+    public void onStored(long sequence) { stored.complete(sequence); }
+
+    @Override
+    public void onCounted(long sequence, String value) { onStored(sequence); }
+
+    @Override
+    public void onDuplicate(long sequence) { onStored(sequence); }
+
+    @Override
+    public void onError(ApiError error) { stored.completeExceptionally(SessionException.of(error)); }
+
+    @Override
+    public void onRefused(Refusal reason) { onError(JetStreamError.ofRefusal(reason)); }
+}

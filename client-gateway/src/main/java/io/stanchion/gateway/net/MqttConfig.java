@@ -1,0 +1,21 @@
+package io.stanchion.gateway.net;
+
+import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.mqtt.MqttOptions;
+import org.jspecify.annotations.Nullable;
+import io.stanchion.gateway.security.tls.TlsSettings;
+
+/**
+ * The port for MQTT clients. With it, the port for WebSockets serves them too.
+ *
+ * @param port 0 for none, -1 for any free one
+ * @param tls a connection uses it from the first byte, or not at all
+ * @param authenticator null to use the server-wide authenticator
+ */
+public record MqttConfig(String host, int port, TlsSettings tls, @Nullable Authenticator authenticator, MqttOptions options) {
+    public static final MqttConfig OFF = new MqttConfig("0.0.0.0", 0, TlsSettings.OFF, null, MqttOptions.DEFAULTS);
+
+    public boolean isOn() {
+        return port != 0;
+    }
+}

@@ -1,0 +1,34 @@
+package io.stanchion.gateway.service;
+
+import io.stanchion.proto.command.CommandProto;
+import java.util.function.Consumer;
+import io.stanchion.gateway.core.memory.MemoryCharge;
+import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.gateway.core.router.Router;
+
+/** The JetStream of one account, for another protocol that keeps its state in streams. Thread-safe; no call blocks. */
+public interface StreamAccess {
+    String account();
+
+    Router router();
+
+    StreamLog log();
+
+    LeaderRpcClient leader();
+
+    /** Appends a command in the turn of the client's user, as for an API request. The caller limits how many wait. */
+    void append(CommandProto command, PublishingClient client, Consumer<ReplyProto> onReply);
+
+    /** Whether the replica of this node knows the stream. */
+    boolean hasStream(String name);
+
+    /** The {@link AppendableMessage#publisher} of the messages that streams capture from this client. */
+    String publisherOf(PublishingClient client);
+
+    /** Acknowledges a delivery. The acks of one event loop iteration go to the leader together. */
+    void acknowledge(String stream, String consumer, long sequence, PublishingClient client);
+
+    /** A charge to the memory for open requests. */
+    MemoryCharge newCharge(PublishingClient client);
+}
