@@ -8,6 +8,7 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishOrderBarrier;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.ResponderTimer;
 import io.stanchion.gateway.core.router.SubjectMatch;
 import io.stanchion.gateway.core.trace.MessageTrace;
 import io.stanchion.gateway.core.trace.TraceHeaders;
@@ -265,6 +266,13 @@ final class ClientProtocolHandler implements NatsSink {
     private void publish(Message message, SubjectMatch match, @Nullable MessageTrace trace) {
         if (message.reply() != null) {
             expectAnswer(match, message.reply());
+        }
+        if (ResponderTimer.isTracked(message.subject())) {
+            authorizer
+                    .account()
+                    .responderTimer()
+                    .onAnswer(
+                            message.subject(), self, gateway.accounts().system().router());
         }
         boolean taken;
         subscriptions.beginPublish(message);

@@ -10,6 +10,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionOwner;
+import io.stanchion.gateway.core.account.ResponderTimer;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.trace.MessageTrace;
 import io.stanchion.gateway.core.trace.TraceAware;
@@ -294,6 +295,10 @@ final class ClientSubscription implements Subscriber, TraceAware {
         }
         written++;
         authorizer.onDelivered(message);
+        Subject reply = message.reply();
+        if (reply != null && ResponderTimer.isTracked(reply)) {
+            authorizer.account().responderTimer().onDelivered(message, reply);
+        }
         reserveFor(message.recipient());
         writer.write(message, this);
         if (written >= max) {

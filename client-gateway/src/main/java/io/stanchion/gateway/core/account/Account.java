@@ -45,6 +45,7 @@ public final class Account {
     private final Router router;
     private final TracingServer tracing;
     private final Tracer tracer;
+    private final ResponderTimer responderTimer;
     private final ClientMemoryQuota evictableMemory;
     private final AtomicInteger clients = new AtomicInteger();
     private final Set<AccountLink> links = ConcurrentHashMap.newKeySet();
@@ -67,6 +68,7 @@ public final class Account {
         this.router = new Router(onPeerBytes, newCharge(), System::nanoTime);
         this.tracing = tracing;
         this.tracer = new Tracer(name, tracing, router::publishTraceEvent, this::newCharge, System::nanoTime);
+        this.responderTimer = new ResponderTimer(name, tracer, newCharge(), System::nanoTime);
     }
 
     public String name() {
@@ -75,6 +77,10 @@ public final class Account {
 
     public Router router() {
         return router;
+    }
+
+    public ResponderTimer responderTimer() {
+        return responderTimer;
     }
 
     public Tracer tracer() {
@@ -247,7 +253,8 @@ public final class Account {
                             router,
                             accounts.named(added.exporter()).router(),
                             this::newCharge,
-                            System::nanoTime));
+                            System::nanoTime,
+                            newLatencyTracker(added, accounts)));
         }
         List<Import> wantedStreams = changed.imports(Import.Kind.STREAM);
         boolean hasChanged = !wantedStreams.equals(before.imports(Import.Kind.STREAM));
@@ -261,8 +268,19 @@ public final class Account {
         return hasChanged;
     }
 
+    private @Nullable LatencyTracker newLatencyTracker(Import service, Accounts accounts) {
+        return service.responses().latency() == null
+                ? null
+                : new LatencyTracker(
+                        service.responses(),
+                        this,
+                        accounts.named(service.exporter()),
+                        accounts.system().router(),
+                        System::nanoTime);
+    }
+
     /** The reply subjects that are kept for the imports and links of an account together count as one user. */
-    private MemoryCharge newCharge() {
+    MemoryCharge newCharge() {
         return new MemoryCharge(evictableMemory, ClientMemoryQuota.Owner.of(name, "", 0));
     }
 
@@ -270,6 +288,7 @@ public final class Account {
     void removeExpiredReplyPaths() {
         services.values().forEach(ImportedService::removeExpiredReplyPaths);
         router.removeExpiredReplies();
+        responderTimer.removeExpired();
     }
 
     @Override

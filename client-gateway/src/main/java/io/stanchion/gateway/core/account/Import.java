@@ -1,6 +1,7 @@
 package io.stanchion.gateway.core.account;
 
 import io.stanchion.gateway.core.SubjectMapping;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A stream or service that one account imports from another, as in nats-server.
@@ -27,8 +28,17 @@ public record Import(Kind kind, String exporter, SubjectMapping mapping, Respons
      * @param isSingle whether only the first reply to a request is forwarded
      * @param millisMax maximum time from a request, or its latest reply, to the next reply
      * @param sharesClientInfo whether the service receives the client's details in addition to its account
+     * @param latency null if no request is measured
      */
-    public record Responses(boolean isSingle, long millisMax, boolean sharesClientInfo) {
+    public record Responses(
+            boolean isSingle,
+            long millisMax,
+            boolean sharesClientInfo,
+            @Nullable LatencySampling latency) {
         public static final Responses DEFAULT = new Responses(true, 120_000, false);
+
+        public Responses(boolean isSingle, long millisMax, boolean sharesClientInfo) {
+            this(isSingle, millisMax, sharesClientInfo, null);
+        }
     }
 }

@@ -16,6 +16,7 @@ import io.stanchion.proto.Login;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,8 @@ final class ImportReplyRouter implements AutoCloseable {
 
     /** For replies that have a reply subject themselves; null for the reverse direction. */
     private final @Nullable ImportReplyRouter opposite;
+
+    private volatile Consumer<Message> answerListener = answer -> {};
 
     /** @param recipient see {@link ReplyAuthorizer#exclusiveRecipient} */
     private record Path(Subject reply, @Nullable AuthorizedRecipient recipient, long untilNanos) {
@@ -88,14 +91,28 @@ final class ImportReplyRouter implements AutoCloseable {
         this.rules = rules;
         this.nanoTime = nanoTime;
         this.opposite = opposite;
-        this.interest = there.subscribe(Subject.of(prefix + "*"), null, SubscriptionScope.CLUSTER, this::bringBack);
+        this.interest = there.subscribe(
+                Subject.of(prefix + (rules.latency() == null ? "*" : ">")),
+                null,
+                SubscriptionScope.CLUSTER,
+                this::bringBack);
+    }
+
+    /** The listener sees each reply before the requester does. */
+    void beforeEachAnswer(Consumer<Message> listener) {
+        answerListener = listener;
     }
 
     /** Returns the reply subject for the service's account. If too many replies are pending, the oldest paths are evicted. */
     Subject open(Subject reply, @Nullable PublishingClient requester) {
+        return open(reply, requester, "");
+    }
+
+    /** @param suffix further tokens, which mark a measured request */
+    Subject open(Subject reply, @Nullable PublishingClient requester, String suffix) {
         AuthorizedRecipient recipient = ReplyAuthorizer.exclusiveRecipient(here, requester, reply);
         synchronized (lock) {
-            Subject crossing = Subject.of(prefix + nextToken());
+            Subject crossing = Subject.of(prefix + nextToken() + suffix);
             open.put(crossing, newPath(reply, recipient));
             return crossing;
         }
@@ -141,6 +158,7 @@ final class ImportReplyRouter implements AutoCloseable {
         if (path == null) {
             return false; // a duplicate or late reply
         }
+        answerListener.accept(answer);
         PublishingClient sender = answer.sender();
         if (sender != null) {
             ImportPath hops = ImportPath.of(answer).tryExtend(null);

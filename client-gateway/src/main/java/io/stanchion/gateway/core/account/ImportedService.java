@@ -41,6 +41,9 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
     /** Brings back the events of other servers; null unless the export allows tracing. */
     private final @Nullable ImportReplyRouter traceEvents;
 
+    /** Null unless the export has {@code latency}. */
+    private final @Nullable LatencyTracker latency;
+
     /**
      * The requester as the exporting account sees it: a name without permissions. Its permissions refer to the subjects and channels of its
      * own account, and another account can use the same names. So the streaming service refuses requests from other accounts.
@@ -100,13 +103,18 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
             Router importer,
             Router exporter,
             Supplier<MemoryCharge> newCharge,
-            LongSupplier nanoTime) {
+            LongSupplier nanoTime,
+            @Nullable LatencyTracker latency) {
         this.importerName = importerName;
         this.importer = importer;
         this.exporter = exporter;
         this.there = definition.mapping().reversed();
         this.rules = definition.responses();
         this.replies = new ImportReplyRouter(exporter, importer, rules, newCharge, nanoTime);
+        this.latency = latency;
+        if (latency != null) {
+            replies.beforeEachAnswer(latency::onAnswer);
+        }
         this.exporterName = definition.exporter();
         this.traceEvents = definition.allowsTrace()
                 ? new ImportReplyRouter(exporter, importer, TRACE_EVENTS, newCharge, nanoTime)
@@ -148,8 +156,14 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
         }
         Requester requester = Requester.of(sender, path, importerName);
         Subject reply = request.reply();
-        Subject crossing = reply == null ? null : replies.open(reply, sender);
-        Message passedOn = passedOn(request, crossing, requester);
+        String client = requester.describe(rules.sharesClientInfo());
+        Subject crossing;
+        if (latency != null && (trace == null || !trace.isOnly())) {
+            crossing = latency.open(request, client, replies);
+        } else {
+            crossing = reply == null ? null : replies.open(reply, sender);
+        }
+        Message passedOn = passedOn(request, crossing, requester, client);
         boolean isTaken;
         try {
             isTaken = trace == null ? exporter.publish(passedOn) : publishTraced(request, passedOn, trace);
@@ -158,6 +172,9 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
         }
         if (crossing != null && (!isTaken || (trace != null && trace.isOnly()))) {
             replies.close(crossing);
+            if (latency != null) {
+                latency.onNoResponders(crossing);
+            }
         }
         return isTaken;
     }
@@ -173,14 +190,17 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
         return inside.continueAt(passedOn, copy -> exporter.publish(copy, inside));
     }
 
-    private Message passedOn(Message request, @Nullable Subject crossing, Requester requester) {
-        Message withInfo = RequestInfoHeader.add(request, requester.describe(rules.sharesClientInfo()));
+    private Message passedOn(Message request, @Nullable Subject crossing, Requester requester, String client) {
+        Message withInfo = RequestInfoHeader.add(request, client);
         return new Message(
                 there.apply(request.subject()), crossing, withInfo.headerBytes(), withInfo.content(), null, requester);
     }
 
     void removeExpiredReplyPaths() {
         replies.removeExpired();
+        if (latency != null) {
+            latency.expireLater();
+        }
         if (traceEvents != null) {
             traceEvents.removeExpired();
         }
@@ -190,6 +210,9 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
     public void close() {
         requests.close();
         replies.close();
+        if (latency != null) {
+            latency.close();
+        }
         if (traceEvents != null) {
             traceEvents.close();
         }

@@ -62,6 +62,11 @@ public final class FanOutQueue {
         return bytes.get() < WRITABLE_BYTES_MAX;
     }
 
+    /** Runs a short task in the turn of this account. The caller limits the number of its tasks. */
+    public void execute(Runnable task) {
+        THREAD.execute(account, () -> exports.run(task, nanoTime));
+    }
+
     public void add(Message message) {
         if (bytes.get() >= BYTES_MAX) {
             if (!isDropLogged.getAndSet(true)) {

@@ -46,6 +46,10 @@ public final class MemoryBoundedMap<V> {
         charge = changed;
     }
 
+    public boolean isEmpty() {
+        return entries.isEmpty();
+    }
+
     public void clear() {
         entries.clear();
         usedBytes = 0;

@@ -140,6 +140,11 @@ public final class Router implements MessageBus {
         }
     }
 
+    /** See {@link FanOutQueue#execute}. */
+    public void executeLater(Runnable task) {
+        fanOut.execute(task);
+    }
+
     /** Delivers to the plain subscribers of this node only. Returns false if there is none. */
     public boolean publishOnNode(Message message) {
         MessageFanOut delivery = new MessageFanOut(message, IngressOrigin.LOCAL, match(message.subject()));

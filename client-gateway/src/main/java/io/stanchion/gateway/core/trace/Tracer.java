@@ -1,10 +1,13 @@
 package io.stanchion.gateway.core.trace;
 
+import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.memory.MemoryCharge;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -112,7 +115,7 @@ public final class Tracer {
                 && isDestination(destination)
                 && publisher.publish().permits(destination)
                 && hop.length() <= HOP_LENGTH_MAX
-                && drainedAtNanos.get() - nanoTime.getAsLong() < BURST_NANOS
+                && hasBudget()
                 && (isFirst || TraceHeaders.areUnambiguous(message))) {
             event = new TraceEvent(server, account, message, ingress, newCharge.get(), destination, this::send);
         }
@@ -128,11 +131,29 @@ public final class Tracer {
         }
     }
 
+    /** Sends another kind of event that a client has caused, or drops it if the account has used up its rate of events. */
+    public void sendWithinBudget(Subject subject, Supplier<String> json, Consumer<Message> publish) {
+        if (hasBudget()) {
+            Message event = new Message(
+                    subject, null, 0, Unpooled.wrappedBuffer(json.get().getBytes(StandardCharsets.UTF_8)));
+            charge(event);
+            Backpressure.export(() -> publish.accept(event));
+        }
+    }
+
+    private boolean hasBudget() {
+        return drainedAtNanos.get() - nanoTime.getAsLong() < BURST_NANOS;
+    }
+
     private void send(Message event) {
+        charge(event);
+        events.accept(event);
+    }
+
+    private void charge(Message event) {
         long now = nanoTime.getAsLong();
         long nanos = NANOS_PER_EVENT_BYTE * event.content().readableBytes();
         drainedAtNanos.updateAndGet(drained -> now + Math.max(0, drained - now) + nanos);
-        events.accept(event);
     }
 
     /** The first server decides for all. */

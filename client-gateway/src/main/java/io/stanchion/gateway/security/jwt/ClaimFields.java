@@ -58,6 +58,10 @@ final class ClaimFields {
         return new ClaimFields(get(name, JsonNode::isObject));
     }
 
+    boolean isText(String name) {
+        return object.path(name).isTextual();
+    }
+
     boolean has(String name) {
         return object.has(name);
     }

@@ -82,7 +82,8 @@ final class ImportValidator {
                 importClaim.kind(),
                 importClaim.exporter(),
                 mapping,
-                new Import.Responses(export.isSingle(), export.responseMillis(), importClaim.sharesClientInfo()),
+                new Import.Responses(
+                        export.isSingle(), export.responseMillis(), importClaim.sharesClientInfo(), export.latency()),
                 importClaim.kind() == Import.Kind.STREAM ? importClaim.allowsTrace() : export.allowsTrace());
     }
 

@@ -3,6 +3,7 @@ package io.stanchion.gateway.security.jwt;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.account.Import.Kind;
+import io.stanchion.gateway.core.account.LatencySampling;
 import io.stanchion.gateway.core.trace.TraceSampling;
 import io.stanchion.gateway.core.trace.Tracer;
 import io.stanchion.gateway.security.JwtException;
@@ -36,18 +37,21 @@ record ImportsExports(
             int accountToken,
             boolean isSingle,
             long responseMillis,
+            @Nullable LatencySampling latency,
             boolean allowsTrace) {
         private static Export read(ClaimFields fields) throws JwtException {
             long nanos = fields.number("response_threshold", 0);
             String answers = fields.text("response_type");
+            boolean isSingle = answers.isEmpty() || answers.equalsIgnoreCase("singleton");
             return new Export(
                     kindOf(fields.text("type")),
                     Subject.of(fields.text("subject")),
                     fields.flag("token_req"),
                     fields.object("revocations").numbers(),
                     (int) Math.max(0, Math.min(fields.number("account_token_position", 0), Integer.MAX_VALUE)),
-                    answers.isEmpty() || answers.equalsIgnoreCase("singleton"),
+                    isSingle,
                     nanos <= 0 ? ANSWER_MILLIS : Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanos)),
+                    isSingle ? readLatency(fields.object("service_latency")) : null,
                     fields.flag("allow_trace"));
         }
     }
@@ -122,6 +126,18 @@ record ImportsExports(
             imports.add(ImportClaim.read(each));
         }
         return new ImportsExports(List.copyOf(exports), List.copyOf(imports), readTracing(account.object("trace")));
+    }
+
+    /** An invalid subject or percentage turns the measurement off. */
+    private static @Nullable LatencySampling readLatency(ClaimFields fields) throws JwtException {
+        Subject results = Subject.of(fields.text("results"));
+        boolean isByHeaders =
+                fields.isText("sampling") && fields.text("sampling").equalsIgnoreCase("headers");
+        long percent =
+                isByHeaders ? LatencySampling.HEADERS_ONLY : fields.number("sampling", LatencySampling.HEADERS_ONLY);
+        return Tracer.isDestination(results) && percent >= 0 && percent <= LatencySampling.ALL
+                ? new LatencySampling(results, (int) percent)
+                : null;
     }
 
     /** As in nats-server, an invalid destination is ignored, and an invalid percentage means all. */

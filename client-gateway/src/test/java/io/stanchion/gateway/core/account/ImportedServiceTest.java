@@ -59,8 +59,8 @@ class ImportedServiceTest {
         news.subscribe(Subject.of("ask"), null, SubscriptionScope.CLUSTER, asked::add);
         shop.subscribe(Subject.of("in"), null, SubscriptionScope.CLUSTER, answered::add);
 
-        try (ImportedService imported =
-                new ImportedService(definition, "SHOP", shop, news, ImportedServiceTest::newCharge, System::nanoTime)) {
+        try (ImportedService imported = new ImportedService(
+                definition, "SHOP", shop, news, ImportedServiceTest::newCharge, System::nanoTime, null)) {
             assertThat(imported.deliver(request(Subject.of("ask"), Subject.of("in"))))
                     .isTrue();
             news.publish(request(asked.get(0).reply(), null));
@@ -150,9 +150,9 @@ class ImportedServiceTest {
         Router middle = accounts.named(between).router();
 
         try (ImportedService out = new ImportedService(
-                        first, "SHOP", shop, middle, ImportedServiceTest::newCharge, System::nanoTime);
+                        first, "SHOP", shop, middle, ImportedServiceTest::newCharge, System::nanoTime, null);
                 ImportedService back = new ImportedService(
-                        second, "MIDDLE", middle, shop, ImportedServiceTest::newCharge, System::nanoTime)) {
+                        second, "MIDDLE", middle, shop, ImportedServiceTest::newCharge, System::nanoTime, null)) {
             shop.publish(request(Subject.of("first"), Subject.of("in")));
             assertThat(asked).hasSize(1);
             shop.publish(request(asked.get(0).reply(), null));

@@ -2,8 +2,10 @@ package io.stanchion.gateway.security.jwt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.core.account.Import.Kind;
+import io.stanchion.gateway.core.account.LatencySampling;
 import io.stanchion.gateway.security.JwtException;
 import java.time.Instant;
 import java.util.List;
@@ -83,6 +85,24 @@ class ImportValidatorTest {
         assertThat(found.allowed())
                 .singleElement()
                 .satisfies(one -> assertThat(one.responses()).isEqualTo(new Import.Responses(false, 5, true)));
+    }
+
+    @Test
+    void shouldTakeTheLatencySamplingFromTheExport() throws Exception {
+        assertThat(latencyFor("25")).isEqualTo(new LatencySampling(Subject.of("times"), 25));
+        assertThat(latencyFor("'headers'"))
+                .isEqualTo(new LatencySampling(Subject.of("times"), LatencySampling.HEADERS_ONLY));
+        assertThat(latencyFor("101")).isNull();
+    }
+
+    private LatencySampling latencyFor(String sampling) throws JwtException {
+        newsExports(
+                "{'subject':'ask','type':'service','service_latency':{'results':'times','sampling':" + sampling + "}}");
+        return shopImports("{'type':'service','account':'NEWS','subject':'ask'}")
+                .allowed()
+                .get(0)
+                .responses()
+                .latency();
     }
 
     @Test

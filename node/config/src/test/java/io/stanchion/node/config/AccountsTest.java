@@ -125,7 +125,9 @@ class AccountsTest {
             stream: "a.*"                        | stream: { account: B, subject: "a.*" }, to: "b"    | same wildcards
             stream: "a"                          | stream: { account: B }                             | an account and a subject
             stream: "a"                          | strem: { account: B }                              | known are
-            stream: "a", latency: x              | stream: { account: B, subject: "a" }               | not measured here
+            stream: "a", latency: x              | stream: { account: B, subject: "a" }               | only for a service
+            service: "a", latency: "x.*"         | service: { account: B, subject: "a" }              | without wildcards
+            service: "a", latency { subject: x, sampling: 0 } | service: { account: B, subject: "a" } | from 1 to 100
             service: "a", response_type: many    | service: { account: B, subject: "a" }              | must be single
             """)
     void shouldSayWhatIsWrongWithWhatAccountsShare(String exported, String imported, String message) {

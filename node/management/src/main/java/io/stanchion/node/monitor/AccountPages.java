@@ -8,6 +8,7 @@ import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.account.Import;
+import io.stanchion.gateway.core.account.LatencySampling;
 import io.stanchion.node.monitor.QueryParameters.BadQueryException;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -84,6 +85,15 @@ final class AccountPages {
             long subscriptions,
             @JsonInclude(NON_EMPTY) Iterator<ImportDetail> imports) {}
 
+    /** @param sampling a percentage, or {@code headers} */
+    private record LatencyDetail(Object sampling, String results) {
+        static LatencyDetail of(LatencySampling value) {
+            return new LatencyDetail(
+                    value.percent() == LatencySampling.HEADERS_ONLY ? "headers" : value.percent(),
+                    value.results().toString());
+        }
+    }
+
     private record ImportDetail(
             String subject,
             String account,
@@ -92,10 +102,12 @@ final class AccountPages {
             String type,
             boolean invalid,
             boolean share,
-            boolean tracking) {
+            boolean tracking,
+            @Nullable LatencyDetail latency) {
         static ImportDetail of(Import value) {
             boolean isService = value.kind() == Import.Kind.SERVICE;
             String local = value.mapping().target().toString();
+            LatencySampling latency = value.responses().latency();
             return new ImportDetail(
                     value.mapping().source().toString(),
                     value.exporter(),
@@ -104,7 +116,8 @@ final class AccountPages {
                     isService ? "service" : "stream",
                     false,
                     value.responses().sharesClientInfo(),
-                    false);
+                    false,
+                    latency == null ? null : LatencyDetail.of(latency));
         }
     }
 }

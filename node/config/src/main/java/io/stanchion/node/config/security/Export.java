@@ -2,6 +2,7 @@ package io.stanchion.node.config.security;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Import;
+import io.stanchion.gateway.core.account.LatencySampling;
 import io.stanchion.node.config.type.ValueTypes;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +46,12 @@ record Export(
         }
         if (allowsTrace) {
             parts.add("allow_trace: true");
+        }
+        LatencySampling latency = responses.latency();
+        if (latency != null) {
+            parts.add("latency: { subject: "
+                    + ValueTypes.TEXT.show(latency.results().toString()) + ", sampling: "
+                    + (latency.percent() == LatencySampling.HEADERS_ONLY ? "headers" : latency.percent()) + " }");
         }
         if (!responses.isSingle()) {
             parts.add("response_type: stream");

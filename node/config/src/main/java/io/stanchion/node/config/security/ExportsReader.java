@@ -4,6 +4,8 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.core.account.Import.Kind;
 import io.stanchion.gateway.core.account.Import.Responses;
+import io.stanchion.gateway.core.account.LatencySampling;
+import io.stanchion.gateway.core.trace.Tracer;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.syntax.ConfigValue.Listing;
 import io.stanchion.node.config.type.BlockReader;
@@ -53,8 +55,8 @@ final class ExportsReader {
         List<String> accounts = names(block.take("accounts"));
         Long token = block.take("account_token_position", ValueTypes.NUMBER);
         Responses responses = responses(block);
-        if (block.take("latency") != null) {
-            block.fault("latency: is not measured here; remove it");
+        if (responses.latency() != null && (stream != null || !responses.isSingle())) {
+            block.fault("latency: is only for a service with a single response; remove it");
         }
         boolean allowsTrace = block.takeFlag("allow_trace");
         if (allowsTrace && stream != null) {
@@ -90,7 +92,7 @@ final class ExportsReader {
         return List.copyOf(names);
     }
 
-    private static Responses responses(BlockReader block) {
+    private Responses responses(BlockReader block) {
         String type = block.takeText("response_type response");
         Duration most = block.take("response_threshold threshold response_max_time response_time", ValueTypes.TIME);
         boolean isSingle = true;
@@ -101,6 +103,35 @@ final class ExportsReader {
                 default -> block.fault("response_type: must be single, stream or chunked");
             }
         }
-        return new Responses(isSingle, most == null ? Import.Responses.DEFAULT.millisMax() : most.toMillis(), false);
+        return new Responses(
+                isSingle, most == null ? Import.Responses.DEFAULT.millisMax() : most.toMillis(), false, latency(block));
+    }
+
+    /** A subject, or a block with {@code subject} and {@code sampling}. */
+    private @Nullable LatencySampling latency(BlockReader export) {
+        ConfigValue value = export.take("latency");
+        if (value == null) {
+            return null;
+        }
+        String subject = value.text();
+        String sampling = "100";
+        if (subject == null) {
+            BlockReader block = new BlockReader(value, faults);
+            subject = block.takeTextOr("subject", "");
+            sampling = block.takeTextOr("sampling", sampling).strip();
+            block.finish();
+        }
+        Subject results = Subject.of(subject);
+        if (!Tracer.isDestination(results)) {
+            export.fault(
+                    value, "latency: needs a subject without wildcards that does not begin with $, _STAN. or _GR_.");
+        } else if (sampling.equalsIgnoreCase("headers")) {
+            return new LatencySampling(results, LatencySampling.HEADERS_ONLY);
+        } else if (sampling.matches("([1-9]\\d?|100)%?")) {
+            return new LatencySampling(results, Integer.parseInt(sampling.replace("%", "")));
+        } else {
+            export.fault(value, "latency: sampling must be from 1 to 100, or headers");
+        }
+        return null;
     }
 }

@@ -11,6 +11,7 @@ import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
 import io.stanchion.node.config.type.ValueTypes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -107,7 +108,7 @@ final class ImportsReader {
         }
         Export export = offered.stream()
                 .filter(each -> each.admits(importer, kind, Subject.of(subject)))
-                .findFirst()
+                .min(Comparator.comparing(each -> !each.subject().equals(Subject.of(subject))))
                 .orElse(null);
         if (export == null) {
             block.fault("the other account does not export this subject to " + importer + "; add it to its exports");
@@ -115,7 +116,10 @@ final class ImportsReader {
         }
         try {
             Responses responses = new Responses(
-                    export.responses().isSingle(), export.responses().millisMax(), isShared);
+                    export.responses().isSingle(),
+                    export.responses().millisMax(),
+                    isShared,
+                    export.responses().latency());
             return new Import(kind, account, SubjectMapping.of(subject, local), responses, export.allowsTrace());
         } catch (IllegalArgumentException e) {
             block.fault("to: " + e.getMessage());

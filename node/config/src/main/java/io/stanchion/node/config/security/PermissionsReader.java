@@ -92,7 +92,7 @@ public final class PermissionsReader {
             max = block.take("max max_msgs max_messages max_responses", ValueTypes.NUMBER);
             expires = block.take("expires expiration ttl", ValueTypes.TIME);
             block.finish();
-        } else if (!"true".equalsIgnoreCase(value.text())) {
+        } else if (!FeaturePredicate.isOn(value)) {
             faults.add(new Fault(value.location(), "allow_responses: must be true, or a block with max and expires"));
         }
         int answersMax = max == null || max == 0 ? ANSWERS_MAX : max.intValue();

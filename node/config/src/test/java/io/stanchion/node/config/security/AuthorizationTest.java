@@ -133,7 +133,12 @@ class AuthorizationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"publish: [], allow_responses: true", "allow_responses { max: 2 }, pub { allow: [] }"})
+    @ValueSource(
+            strings = {
+                "publish: [], allow_responses: true",
+                "publish: [], allow_responses: yes",
+                "allow_responses { max: 2 }, pub { allow: [] }"
+            })
     void shouldNotWarnOfAnEmptyListThatAllowsOnlyAnswers(String rules) throws Exception {
         String text = "authorization { users: [{ user: ann, password: pw, permissions { " + rules + " } }] }";
 
