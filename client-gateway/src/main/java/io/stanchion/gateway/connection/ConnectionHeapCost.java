@@ -37,6 +37,11 @@ public final class ConnectionHeapCost {
                 + (port.tls() == null ? 0 : TLS_BYTES);
     }
 
+    /** What a link over a WebSocket takes in addition. */
+    public static int ofWebSocket(boolean isCompressed) {
+        return WEBSOCKET_BYTES + (isCompressed ? INFLATER_BYTES : 0);
+    }
+
     static int beforeLogin(ClientPortSettings port) {
         return of(port) + ofLogin(port.tls() != null);
     }

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.link;
 
 import io.stanchion.gateway.link.wire.LinkProtocol;
+import io.stanchion.gateway.websocket.WebSocketOffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls null if the configuration has none; if the link then starts TLS, it trusts the authorities of the JVM
  * @param isTlsFirst whether TLS starts at the first byte, and not with {@link Link#startTls}
  * @param firstInfoTimeoutMillis 0 if only the login timeout limits the wait for the first INFO
+ * @param webSocket for URLs with {@code ws://} or {@code wss://}
  */
 public record DialSettings(
         LinkProtocol protocol,
@@ -24,7 +26,8 @@ public record DialSettings(
         LinkTimeouts timeouts,
         long connectTimeoutMillis,
         long firstInfoTimeoutMillis,
-        RetryPolicy retries) {
+        RetryPolicy retries,
+        WebSocketOffer webSocket) {
     public DialSettings {
         urls = List.copyOf(urls);
     }

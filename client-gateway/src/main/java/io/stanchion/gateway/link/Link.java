@@ -77,6 +77,7 @@ public final class Link {
     private final LinkInput input;
     private final LinkOutput output;
     private final LinkTls tls;
+    private final LinkWebSocket webSocket;
     private final LinkHandshakeGuard login;
     private final LinkPings pings;
     private final LinkMemory memory;
@@ -104,6 +105,7 @@ public final class Link {
         this.input = new LinkInput(this, socket, context, limits);
         this.output = new LinkOutput(this, socket, limits, gateway::nanoTime);
         this.tls = new LinkTls(this, socket, endpoint);
+        this.webSocket = new LinkWebSocket(this, socket, endpoint);
         this.login = new LinkHandshakeGuard(this, gateway, endpoint);
         this.pings = new LinkPings(this, gateway, socket.eventLoop(), endpoint.timeouts());
     }
@@ -123,10 +125,10 @@ public final class Link {
         assert loopContext.inEventLoop();
         if (!isClosed()) {
             login.start();
-            tls.afterFirstHandshake(() -> {
+            tls.afterFirstHandshake(() -> webSocket.afterUpgrade(() -> {
                 login.awaitFirstInfo();
                 dialect().onOpen();
-            });
+            }));
         }
     }
 
@@ -181,6 +183,10 @@ public final class Link {
     public void startTls(Runnable next) {
         assert loopContext.inEventLoop();
         tls.start(next);
+    }
+
+    public boolean isWebSocket() {
+        return webSocket.isUsed();
     }
 
     public boolean isSecure() {
@@ -490,6 +496,10 @@ public final class Link {
 
     LinkTls tls() {
         return tls;
+    }
+
+    LinkWebSocket webSocket() {
+        return webSocket;
     }
 
     LinkPings pings() {

@@ -68,34 +68,49 @@ public final class LinkAcceptor implements AutoCloseable {
         settings = new Settings(timeouts, tls);
     }
 
-    /** Begins to accept links. {@code dialects} is called on the event loop of each new link. */
+    /** Begins to accept links, leaf links also at the port for WebSockets. {@code dialects} is called on the event loop of each new link. */
     public void open(Function<Link, LinkDialect> dialects) throws IOException {
         if (context.server().eventLoops().listen(acceptor, pipeline -> accept(pipeline, dialects))) {
             log.info(
                     "Listening for {} connections on {}",
                     protocol.title().toLowerCase(Locale.ROOT),
                     ClientUrls.url(acceptor.host(), port()));
+            if (protocol == LinkProtocol.LEAF) {
+                context.server().acceptLeafNodes((socket, tls) -> tryCreateHandler(socket, tls, dialects));
+            }
         }
     }
 
     private void accept(ChannelPipeline pipeline, Function<Link, LinkDialect> dialects) {
-        Settings present = settings;
-        ServerTls tls = present.tls;
+        ServerTls tls = settings.tls;
         Channel socket = pipeline.channel();
-        ConnectionSlots.Slot slot = tryAcquireSlot(socket, tls != null);
-        if (slot == null) {
+        LinkSocketHandler handler = tryCreateHandler(socket, tls, dialects);
+        if (handler == null) {
             var unused = socket.close();
             return;
         }
-        socket.closeFuture().addListener(closed -> slot.release());
-        LinkEndpoint endpoint = new LinkEndpoint.Accepted(present.timeouts, tls, slot);
-        pipeline.addLast(new LinkSocketHandler(() -> new Link(context, protocol, socket, endpoint).open(dialects)));
+        pipeline.addLast(handler);
         if (tls != null && protocol == LinkProtocol.LEAF) {
             TlsUpgrade.addTo(pipeline, tls);
             context.gateway().decodeInTurns(socket);
         } else if (tls != null) {
             TlsUpgrade.addFirst(pipeline, tls);
         }
+    }
+
+    private @Nullable LinkSocketHandler tryCreateHandler(
+            Channel socket, @Nullable ServerTls tls, Function<Link, LinkDialect> dialects) {
+        ConnectionSlots.Slot slot = tryAcquireSlot(socket, tls != null);
+        if (slot == null) {
+            return null;
+        }
+        socket.closeFuture().addListener(closed -> slot.release());
+        LinkEndpoint endpoint = new LinkEndpoint.Accepted(settings.timeouts, tls, slot);
+        return new LinkSocketHandler(() -> {
+            Link link = new Link(context, protocol, socket, endpoint).open(dialects);
+            slot.grow(link.webSocket().memoryBytes());
+            return link;
+        });
     }
 
     private ConnectionSlots.@Nullable Slot tryAcquireSlot(Channel socket, boolean hasTls) {
@@ -117,5 +132,8 @@ public final class LinkAcceptor implements AutoCloseable {
     @Override
     public void close() {
         acceptor.close();
+        if (protocol == LinkProtocol.LEAF) {
+            context.server().acceptLeafNodes(null);
+        }
     }
 }

@@ -101,7 +101,7 @@ public final class LinkDialler implements AutoCloseable {
                 .toList();
     }
 
-    /** The configured URLs, then the discovered ones. No two have the same address. */
+    /** The configured URLs, then the discovered ones. No two have the same address and path. */
     public List<LinkUrl> urls() {
         return List.copyOf(urlsByAddress().values());
     }
@@ -109,14 +109,16 @@ public final class LinkDialler implements AutoCloseable {
     private Map<String, LinkUrl> urlsByAddress() {
         List<LinkUrl> configured = settings.urls();
         Map<String, LinkUrl> urls = new LinkedHashMap<>();
-        configured.forEach(url -> urls.putIfAbsent(url.address(), url));
+        configured.forEach(url -> urls.putIfAbsent(url.addressAndPath(), url));
         LinkUrl model = configured.stream()
                 .filter(url -> url.address().equals(lastWorkingAddress))
                 .findFirst()
                 .orElse(configured.isEmpty() ? new LinkUrl("", "", "", "", 0) : configured.get(0));
         Discovered present = discovered;
         for (LinkUrl url : present.withLogin) {
-            urls.putIfAbsent(url.address(), url.withSchemeAndLoginOf(model));
+            if (configured.stream().noneMatch(known -> known.address().equals(url.address()))) {
+                urls.putIfAbsent(url.address(), url.withSchemeAndLoginOf(model));
+            }
         }
         for (LinkUrl url : present.withoutLogin) {
             urls.putIfAbsent(url.address(), new LinkUrl(model.scheme(), "", "", url.host(), url.port()));

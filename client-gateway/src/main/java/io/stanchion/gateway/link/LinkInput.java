@@ -60,7 +60,7 @@ final class LinkInput implements LinkSink {
     private final ResumableJob job;
     private final LoadShedder shedder;
 
-    /** Null unless this is an accepted leaf link with TLS. */
+    /** Null unless this is an accepted leaf link with TLS or WebSocket. */
     private final @Nullable InboundTimeSliceHandler decoding;
 
     private LinkParser parser;
@@ -199,7 +199,9 @@ final class LinkInput implements LinkSink {
     }
 
     void onReadComplete() {
-        incompleteBytes.set((long) parser.bufferBytes() + link.tls().bufferBytes());
+        incompleteBytes.set((long) parser.bufferBytes()
+                + link.tls().bufferBytes()
+                + link.webSocket().bufferBytes());
         link.memory().chargeLine(parser.lineHeapBytes());
         if (hasNewTraffic) {
             hasNewTraffic = false;

@@ -45,7 +45,7 @@ final class LinkMemory implements EvictableSocket {
 
     /** Charges the link itself, its login, and all that was charged so far, to the owner that has logged in. */
     boolean tryTransferTo(ClientMemoryQuota.Owner loggedIn, long loginBytes) {
-        long bytes = charge.bytes() + ofLink(link.isSecure()) + loginBytes;
+        long bytes = charge.bytes() + ofLink(link.isSecure()) + link.webSocket().memoryBytes() + loginBytes;
         charge.release();
         owner = loggedIn;
         charge = newCharge();

@@ -140,6 +140,7 @@ final class LinkOutput {
         } else if (link.protocol() == LinkProtocol.LEAF) {
             payloadMaxBytes = ownPayloadMaxBytes;
         }
+        link.webSocket().acceptPeerLimit(payloadMaxBytes);
     }
 
     /** Returns false, and counts the message, if it is too large for the other server. */

@@ -8,6 +8,8 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.websocket.FrameViolation;
+import io.stanchion.gateway.websocket.InflationBurstEvent;
 import java.io.IOException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
@@ -57,6 +59,10 @@ final class LinkSocketHandler extends ChannelInboundHandlerAdapter {
             link.input().onEnded();
         } else if (link != null && event instanceof SslHandshakeCompletionEvent handshake) {
             link.tls().onHandshakeEnded(handshake.cause());
+        } else if (link != null && event instanceof FrameViolation violation) {
+            link.webSocket().onViolation(violation.reason());
+        } else if (link != null && event == InflationBurstEvent.INSTANCE) {
+            link.webSocket().onInflationBurst();
         }
     }
 

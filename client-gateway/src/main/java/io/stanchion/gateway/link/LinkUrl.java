@@ -17,21 +17,26 @@ import java.util.regex.Pattern;
  * @param scheme in lower case, without {@code ://}; empty if there is none
  * @param user the user, or a token if there is no password; empty for no login
  * @param host an IPv6 address has no brackets
+ * @param path only for a WebSocket: escaped, and without a slash at its end
  */
-public record LinkUrl(String scheme, String user, String password, String host, int port) {
+public record LinkUrl(String scheme, String user, String password, String host, int port, String path) {
     private static final int PORT_MAX = 65_535;
 
     /** The last {@code @} ends the login, so that a password may contain one. */
     private static final Pattern FORM = Pattern.compile(
-            "(?:(?<scheme>nats|nats-leaf|nats-route|nats-gateway|leaf|route|tls)://)?"
+            "(?:(?<scheme>nats|nats-leaf|nats-route|nats-gateway|leaf|route|tls|wss?)://)?"
                     + "(?:(?<user>[^:/]*)(?::(?!//)(?<password>.*))?@)?"
                     + "(?:\\[(?<ipv6>[0-9a-f:.]{2,45})]|(?<host>[\\w.-]{1,253}))"
-                    + "(?::(?<port>[0-9]{1,5}))?/?",
+                    + "(?::(?<port>[0-9]{1,5}))?" + "(?<path>/[\\w.~%!$&'()*+;=:/-]{0,1024})?",
             Pattern.CASE_INSENSITIVE);
 
     private static final Pattern NO_ESCAPE = Pattern.compile("%(?![0-9a-fA-F]{2})");
 
-    /** Reads {@code [scheme://][user[:password]@]host[:port][/]}. Empty if the text has another form. */
+    public LinkUrl(String scheme, String user, String password, String host, int port) {
+        this(scheme, user, password, host, port, "");
+    }
+
+    /** Reads {@code [scheme://][user[:password]@]host[:port][/path]}. Empty if the text has another form. */
     public static Optional<LinkUrl> parse(String text, int defaultPort) {
         Matcher url = FORM.matcher(text.strip());
         if (!url.matches()) {
@@ -42,11 +47,13 @@ public record LinkUrl(String scheme, String user, String password, String host, 
             return Optional.empty();
         }
         return Optional.of(new LinkUrl(
-                part(url, "scheme").toLowerCase(Locale.ROOT),
-                unescaped(part(url, "user")),
-                unescaped(part(url, "password")),
-                part(url, "ipv6") + part(url, "host"),
-                port));
+                        part(url, "scheme").toLowerCase(Locale.ROOT),
+                        unescaped(part(url, "user")),
+                        unescaped(part(url, "password")),
+                        part(url, "ipv6") + part(url, "host"),
+                        port,
+                        part(url, "path").replaceFirst("/+$", "")))
+                .filter(read -> read.path.isEmpty() || read.isWebSocket());
     }
 
     private static String part(Matcher url, String name) {
@@ -64,7 +71,16 @@ public record LinkUrl(String scheme, String user, String password, String host, 
     }
 
     public boolean isTls() {
-        return scheme.equals("tls");
+        return scheme.equals("tls") || scheme.equals("wss");
+    }
+
+    public boolean isWebSocket() {
+        return scheme.equals("ws") || scheme.equals("wss");
+    }
+
+    /** Identifies a server. Behind a reverse proxy, several can have one address. */
+    public String addressAndPath() {
+        return address() + path;
     }
 
     boolean hasHostName() {
@@ -83,6 +99,6 @@ public record LinkUrl(String scheme, String user, String password, String host, 
     /** Without the login. */
     @Override
     public String toString() {
-        return scheme.isEmpty() ? address() : scheme + "://" + address();
+        return scheme.isEmpty() ? address() : scheme + "://" + addressAndPath();
     }
 }

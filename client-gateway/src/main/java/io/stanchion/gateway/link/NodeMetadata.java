@@ -33,6 +33,8 @@ public final class NodeMetadata {
         SERVER_NAME,
         /** {@code host:port} of the port for leaf nodes. */
         LEAF_URL,
+        /** {@code host:port} of the port for WebSockets, if it accepts leaf nodes. */
+        LEAF_WEBSOCKET_URL,
         /** The number of accepted leaf links in each account that limits them. */
         LEAF_COUNT,
         /** {@code host:port} of the port for other clusters. */

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.net;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelPipeline;
 import io.stanchion.gateway.connection.ClientPortSettings;
 import io.stanchion.gateway.connection.Connection;
@@ -53,10 +54,13 @@ public final class NatsServer implements AutoCloseable {
 
     private final EventLoops loops;
     private final GatewayContext state;
+    private final TlsRateLimiter tlsRate;
     private final ClientEndpoint plain;
 
     /** Its port is 0 if there is none for WebSockets. */
     private final ClientEndpoint web;
+
+    private volatile @Nullable LeafNodeHandlers leafNodes;
 
     /** The current settings, with the bound port. */
     private volatile WebSocketConfig webSocket = WebSocketConfig.OFF;
@@ -71,6 +75,7 @@ public final class NatsServer implements AutoCloseable {
         this.state = state;
         this.plain = plain;
         this.web = web;
+        this.tlsRate = new TlsRateLimiter(state, plain.port());
     }
 
     /** A server whose port is open from the start; the parameters are those of {@link #prepare}. */
@@ -452,6 +457,7 @@ public final class NatsServer implements AutoCloseable {
         if (tls != null) {
             TlsUpgrade.addTo(pipeline, tls);
             state.decodeInTurns(pipeline.channel());
+            tlsRate.addTo(pipeline, tls.settings());
         }
     }
 
@@ -478,8 +484,33 @@ public final class NatsServer implements AutoCloseable {
                 webSocket.handshake(),
                 tlsMillis,
                 state.clientErrors(),
-                upgradeRequest -> new NatsSocketHandler(state, web.port(), upgradeRequest, slot));
+                upgradeRequest -> upgradeRequest.isLeafNode()
+                        ? tryAcceptLeafNode(socket, tls, slot)
+                        : new NatsSocketHandler(state, web.port(), upgradeRequest, slot));
         state.decodeInTurns(socket);
+    }
+
+    private @Nullable ChannelHandler tryAcceptLeafNode(
+            Channel socket, @Nullable ServerTls tls, ConnectionSlots.Slot ofClient) {
+        LeafNodeHandlers present = leafNodes;
+        if (present == null) {
+            return null;
+        }
+        ofClient.release(); // links have slots of their own
+        return present.tryCreate(socket, tls);
+    }
+
+    /** Takes over the WebSockets of leaf nodes. */
+    @FunctionalInterface
+    public interface LeafNodeHandlers {
+        /** Returns the handler for the payload of the frames; null to refuse the leaf node. */
+        @Nullable
+        ChannelHandler tryCreate(Channel socket, @Nullable ServerTls tls);
+    }
+
+    /** @param handlers null to refuse leaf nodes at the port for WebSockets */
+    public void acceptLeafNodes(@Nullable LeafNodeHandlers handlers) {
+        leafNodes = handlers;
     }
 
     /** Tools recognise a server's ID by the shape of a public server key: 56 base32 characters, the first an N. There is no private key. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TlsUpgrade extends ChannelInboundHandlerAdapter {
     /** The first byte of a TLS connection: the content type of a handshake record. */
-    private static final byte HANDSHAKE = 0x16;
+    static final byte HANDSHAKE = 0x16;
 
     private final ServerTls tls;
     private boolean greeted;

@@ -1,7 +1,6 @@
 package io.stanchion.gateway.websocket;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -30,6 +29,7 @@ public final class FrameWriter extends ChannelOutboundHandlerAdapter {
     private static final int REASON_MAX_BYTES = 123;
 
     private final boolean mayCompress;
+    private int inflatedMaxBytes = Integer.MAX_VALUE;
     private Runnable onRead = () -> {};
     private @Nullable ChannelHandlerContext context;
 
@@ -74,6 +74,15 @@ public final class FrameWriter extends ChannelOutboundHandlerAdapter {
         CloseStatus closeStatus = answer == null ? closeStatus(status, reason) : answer;
         isOver = true;
         return context.writeAndFlush(closeStatus.frame());
+    }
+
+    public boolean mayCompress() {
+        return mayCompress;
+    }
+
+    /** Splits what is compressed into messages of at most this size before compression. */
+    public void limitCompressedMessages(int maxBytes) {
+        inflatedMaxBytes = Math.max(COMPRESSED_MIN_BYTES, maxBytes);
     }
 
     /** The listener is called whenever a read is requested. */
@@ -145,15 +154,22 @@ public final class FrameWriter extends ChannelOutboundHandlerAdapter {
             ReferenceCountUtil.release(message);
             promise.trySuccess();
         } else if (mayCompress && bytes.readableBytes() >= COMPRESSED_MIN_BYTES) {
-            here.write(new BinaryWebSocketFrame(true, COMPRESSED, compressed(bytes, here.alloc())), promise);
+            writeCompressed(here, bytes, promise);
         } else {
             here.write(new BinaryWebSocketFrame(bytes), promise);
         }
     }
 
-    private static ByteBuf compressed(ByteBuf bytes, ByteBufAllocator allocator) {
+    private void writeCompressed(ChannelHandlerContext here, ByteBuf bytes, ChannelPromise promise) {
         try {
-            return MessageDeflater.ofThread().deflate(bytes, allocator);
+            ByteBuf rest = bytes.duplicate();
+            while (rest.isReadable()) {
+                ByteBuf piece = rest.readSlice(Math.min(rest.readableBytes(), inflatedMaxBytes));
+                ByteBuf compressed = MessageDeflater.ofThread().deflate(piece, here.alloc());
+                here.write(
+                        new BinaryWebSocketFrame(true, COMPRESSED, compressed),
+                        rest.isReadable() ? here.voidPromise() : promise);
+            }
         } finally {
             bytes.release();
         }

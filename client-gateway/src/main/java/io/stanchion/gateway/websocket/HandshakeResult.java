@@ -30,8 +30,10 @@ import java.util.stream.Stream;
 record HandshakeResult(String key, boolean isCompressed, boolean isUnmasked, UpgradeClientInfo upgradeRequest) {
     static final String NO_MASKING = "Nats-No-Masking";
 
-    private static final String VERSION = "13";
-    private static final int KEY_BYTES = 16;
+    static final String COMPRESSION = "permessage-deflate; server_no_context_takeover; client_no_context_takeover";
+    static final String LEAF_NODE_PATH = "/leafnode";
+    static final String VERSION = "13";
+    static final int KEY_BYTES = 16;
     private static final String KEY_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"; // RFC 6455, 1.3
 
     /**
@@ -56,12 +58,14 @@ record HandshakeResult(String key, boolean isCompressed, boolean isUnmasked, Upg
         require(isKey(key), "invalid websocket key");
         require(headers.containsValue(HttpHeaderNames.SEC_WEBSOCKET_VERSION, VERSION, true), "invalid version");
         checkOrigin(headers, host, rules, isSecure);
-        checkPath(request.uri());
+        String path = new QueryStringDecoder(request.uri()).rawPath();
+        checkPath(path);
         return new HandshakeResult(
                 accepted(key),
                 rules.compression() && offersCompression(headers),
                 "true".equals(headers.get(NO_MASKING)),
-                new UpgradeClientInfo(credentials(headers, rules.cookies()), forwardedFor(headers)));
+                new UpgradeClientInfo(
+                        credentials(headers, rules.cookies()), forwardedFor(headers), path.endsWith(LEAF_NODE_PATH)));
     }
 
     private static void require(boolean isMet, String otherwise) throws HandshakeException {
@@ -78,7 +82,7 @@ record HandshakeResult(String key, boolean isCompressed, boolean isUnmasked, Upg
         }
     }
 
-    private static String accepted(String key) {
+    static String accepted(String key) {
         try {
             byte[] digest =
                     MessageDigest.getInstance("SHA-1").digest((key + KEY_SUFFIX).getBytes(StandardCharsets.US_ASCII));
@@ -105,11 +109,9 @@ record HandshakeResult(String key, boolean isCompressed, boolean isUnmasked, Upg
     }
 
     /** In nats-server, the path suffix selects other protocols. Any other path is accepted. */
-    private static void checkPath(String uri) throws HandshakeException {
-        String path = new QueryStringDecoder(uri).rawPath();
-        if (path.endsWith("/leafnode") || path.endsWith("/mqtt")) {
-            throw new HandshakeException(
-                    HttpResponseStatus.NOT_FOUND, "leaf nodes and MQTT clients are not served over WebSockets");
+    private static void checkPath(String path) throws HandshakeException {
+        if (path.endsWith("/mqtt")) {
+            throw new HandshakeException(HttpResponseStatus.NOT_FOUND, "MQTT clients are not served over WebSockets");
         }
     }
 

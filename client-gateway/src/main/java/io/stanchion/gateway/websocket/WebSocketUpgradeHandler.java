@@ -39,8 +39,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class WebSocketUpgradeHandler extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(WebSocketUpgradeHandler.class);
-    private static final String COMPRESSION =
-            "permessage-deflate; server_no_context_takeover; client_no_context_takeover";
 
     /** For the whole process, like the heap that it protects. Each of them can hold about 100 KB. */
     private static final Semaphore LARGE_REQUESTS = new Semaphore(128);
@@ -49,7 +47,7 @@ public final class WebSocketUpgradeHandler extends ChannelInboundHandlerAdapter 
     private final boolean isSecure;
     private final long timeoutMillis;
     private final ClientErrorLogger clientErrors;
-    private final Function<UpgradeClientInfo, ChannelHandler> newClient;
+    private final Function<UpgradeClientInfo, @Nullable ChannelHandler> newClient;
 
     private @Nullable HttpRequest request;
     private @Nullable SslHandshakeCompletionEvent secured;
@@ -62,7 +60,7 @@ public final class WebSocketUpgradeHandler extends ChannelInboundHandlerAdapter 
             boolean isSecure,
             long timeoutMillis,
             ClientErrorLogger clientErrors,
-            Function<UpgradeClientInfo, ChannelHandler> newClient) {
+            Function<UpgradeClientInfo, @Nullable ChannelHandler> newClient) {
         this.rules = rules;
         this.isSecure = isSecure;
         this.timeoutMillis = timeoutMillis;
@@ -74,14 +72,14 @@ public final class WebSocketUpgradeHandler extends ChannelInboundHandlerAdapter 
      * Adds the handlers for a new socket.
      *
      * @param tlsMillis the time allowed for the TLS handshake before HTTP starts; 0 without TLS
-     * @param newClient creates the handler that reads and writes the payload of the frames
+     * @param newClient creates the handler that reads and writes the payload of the frames; null if the path is not served
      */
     public static void addTo(
             ChannelPipeline pipeline,
             HandshakeSettings rules,
             long tlsMillis,
             ClientErrorLogger clientErrors,
-            Function<UpgradeClientInfo, ChannelHandler> newClient) {
+            Function<UpgradeClientInfo, @Nullable ChannelHandler> newClient) {
         pipeline.addLast(new UpgradeRequestDecoder(LARGE_REQUESTS));
         pipeline.addLast(new HttpResponseEncoder());
         pipeline.addLast(new WebSocketUpgradeHandler(
@@ -140,15 +138,19 @@ public final class WebSocketUpgradeHandler extends ChannelInboundHandlerAdapter 
         }
     }
 
-    private void begin(ChannelHandlerContext context, HandshakeResult handshakeResult) {
+    private void begin(ChannelHandlerContext context, HandshakeResult handshakeResult) throws HandshakeException {
+        ChannelHandler client = newClient.apply(handshakeResult.upgradeRequest());
+        if (client == null) {
+            throw new HandshakeException(
+                    HttpResponseStatus.NOT_FOUND, "this node does not accept leaf nodes; set leafnodes.port");
+        }
         end();
         var unused = context.writeAndFlush(response(handshakeResult));
         ChannelPipeline pipeline = context.pipeline();
         pipeline.remove(HttpResponseEncoder.class);
         FrameWriter writer = new FrameWriter(handshakeResult.isCompressed());
         FrameReader reader = new FrameReader(writer, handshakeResult.isCompressed(), handshakeResult.isUnmasked());
-        pipeline.addLast(
-                new WebSocket13FrameEncoder(false), reader, writer, newClient.apply(handshakeResult.upgradeRequest()));
+        pipeline.addLast(new WebSocket13FrameEncoder(false), reader, writer, client);
         ChannelHandlerContext frames = pipeline.context(reader);
         pipeline.remove(this);
         frames.fireChannelActive();
@@ -165,7 +167,7 @@ public final class WebSocketUpgradeHandler extends ChannelInboundHandlerAdapter 
                 .set("Connection", "Upgrade") // client libraries compare the whole line
                 .set("Sec-WebSocket-Accept", handshakeResult.key());
         if (handshakeResult.isCompressed()) {
-            response.headers().set("Sec-WebSocket-Extensions", COMPRESSION);
+            response.headers().set("Sec-WebSocket-Extensions", HandshakeResult.COMPRESSION);
         }
         if (handshakeResult.isUnmasked()) {
             response.headers().set(HandshakeResult.NO_MASKING, "true");

@@ -13,6 +13,7 @@ import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.gateway.websocket.WebSocketOffer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +74,8 @@ final class LinkFixture implements AutoCloseable {
                         NO_TIMEOUTS,
                         TIMEOUT_MILLIS,
                         0,
-                        retries),
+                        retries,
+                        WebSocketOffer.NONE),
                 link -> add(dialled, new MinimalDialect(context, link, Authenticator.OPEN, tls != null, hop)));
         opened.add(dialler);
         return dialler;

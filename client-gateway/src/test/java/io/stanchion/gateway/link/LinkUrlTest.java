@@ -22,7 +22,7 @@ class LinkUrlTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "ws://hub", "http://u:p@hub", "hub:0", "hub:65536", "hub/path", "a b", "nats://"})
+    @ValueSource(strings = {"", "ws://hub/a b", "http://u:p@hub", "hub:0", "hub:65536", "hub/path", "a b", "nats://"})
     void shouldRefuseAnythingElse(String text) {
         assertThat(LinkUrl.parse(text, 7422)).isEmpty();
     }

@@ -68,14 +68,14 @@ final class AcceptedLeafDialect implements LinkDialect {
     @Override
     public void onOpen() {
         link.sendInfo(newInfo().put("nonce", login.nonce()));
-        if (port.config().tls().isOn() && !link.isSecure()) {
+        if (port.config().tls().isOn() && !link.isSecure() && !link.isWebSocket()) {
             link.startTls(() -> {});
         }
     }
 
     private LinkJson newInfo() {
-        sentUrls = port.urls();
-        return port.newInfo(link.id(), sentUrls);
+        sentUrls = port.urls(link);
+        return port.newInfo(link, sentUrls);
     }
 
     /** A spoke has nothing to tell after CONNECT. */
@@ -182,7 +182,7 @@ final class AcceptedLeafDialect implements LinkDialect {
     /** Any thread. */
     void onUrlsChanged() {
         link.execute(() -> {
-            if (established != null && !port.urls().equals(sentUrls)) {
+            if (established != null && !port.urls(link).equals(sentUrls)) {
                 link.sendInfo(newInfo(established.account));
             }
         });

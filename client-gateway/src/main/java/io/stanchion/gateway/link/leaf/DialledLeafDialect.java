@@ -88,7 +88,7 @@ final class DialledLeafDialect implements LinkDialect {
         String nonce = info.text("nonce");
         if (info.number("client_id") == 0 || !(info.has("leafnode_urls") || info.flag("info_on_connect"))) {
             link.fail("this is not a port for leaf nodes; correct leafnodes.remotes", "", CloseReason.WRONG_PORT);
-        } else if (link.isSecure()) {
+        } else if (link.isSecure() || link.isWebSocket()) {
             logIn(nonce);
         } else if (info.flag("tls_required")) {
             link.startTls(() -> logIn(nonce));
@@ -165,8 +165,9 @@ final class DialledLeafDialect implements LinkDialect {
 
     /** Not from the first INFO, which may precede TLS: the login would be sent to these addresses. */
     private void discover(LinkJson info) {
-        if (!remote.ignoresDiscoveredServers() && info.has("leafnode_urls")) {
-            hub.dialler().discover(info.texts("leafnode_urls"));
+        String field = LeafPort.urlsField(link);
+        if (!remote.ignoresDiscoveredServers() && info.has(field)) {
+            hub.dialler().discover(info.texts(field));
         }
     }
 

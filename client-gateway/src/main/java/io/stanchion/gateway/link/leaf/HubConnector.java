@@ -60,11 +60,12 @@ final class HubConnector {
                 remote.urls(),
                 !remote.noRandomize(),
                 tls == null ? null : DialTls.of(tls.files(), tls.timeoutMillis()),
-                tls != null && tls.isFirst(),
+                remote.isWebSocket() ? remote.requiresTls() : tls != null && tls.isFirst(),
                 config.timeouts(LOGIN_MILLIS + remote.firstInfoTimeoutMillis()),
                 remote.dialTimeoutMillis(),
                 remote.firstInfoTimeoutMillis(),
-                RetryPolicy.forever(config.reconnectMillis()));
+                RetryPolicy.forever(config.reconnectMillis()),
+                remote.webSocket());
     }
 
     /** Does nothing if it has been called before. */

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.link.leaf;
 
+import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkAcceptor;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.NodeMetadata.Topic;
@@ -69,6 +70,7 @@ final class LeafPort {
     synchronized void open() throws IOException {
         context.server().clientPort(ConnectionType.STANDARD).listenToLogins(spokes::renewLogins);
         context.facts().listen(Topic.LEAF_URL, spokes::sendUrls);
+        context.facts().listen(Topic.LEAF_WEBSOCKET_URL, spokes::sendUrls);
         listener.open(link -> new AcceptedLeafDialect(context, link, this));
         isOpen = true;
         advertise();
@@ -84,7 +86,12 @@ final class LeafPort {
     }
 
     private void advertise() {
-        context.facts().set(Topic.LEAF_URL, isOpen && !config().noAdvertise() ? ownUrls : List.of());
+        boolean isAdvertised = isOpen && !config().noAdvertise();
+        context.facts().set(Topic.LEAF_URL, isAdvertised ? ownUrls : List.of());
+        context.facts()
+                .set(
+                        Topic.LEAF_WEBSOCKET_URL,
+                        isAdvertised ? context.server().addresses().webSocket() : List.of());
         spokes.sendUrls();
     }
 
@@ -103,9 +110,26 @@ final class LeafPort {
         return settings.config.listener();
     }
 
-    Authenticator authenticator() {
+    Authenticator authenticator(ConnectionType type) {
         Authenticator own = settings.users;
-        return own == null ? context.server().authenticator().forConnectionType(ConnectionType.LEAFNODE) : own;
+        return (own == null ? context.server().authenticator() : own).forConnectionType(type);
+    }
+
+    /** Whether the certificate of a spoke meets the demands of this port. The port for WebSockets may trust other authorities. */
+    boolean acceptsCertificateOf(Link link) {
+        TlsSettings own = config().tls();
+        TlsSettings web = context.server().webSocket().tls();
+        return !link.isWebSocket()
+                || own.clientCertificate() == TlsSettings.ClientCertificate.NONE
+                || (link.peerCertificate() != null
+                        && own.authorityFile().equals(web.authorityFile())
+                        && (own.pinnedKeys().isEmpty() || own.pinnedKeys().equals(web.pinnedKeys())));
+    }
+
+    /** The path of a WebSocket must not be a way around the certificates of this port, or around the logins of the port for WebSockets. */
+    boolean admitsWithoutLogin(Link link) {
+        Authenticator ofWeb = context.server().webSocket().authenticator();
+        return !link.isWebSocket() || (acceptsCertificateOf(link) && (ofWeb == null || ofWeb.beforeConnect() != null));
     }
 
     SpokeRegistry spokes() {
@@ -116,23 +140,30 @@ final class LeafPort {
         return loopDetectors.apply(account);
     }
 
-    /** The addresses at which spokes reach the nodes of this cluster. */
-    List<String> urls() {
-        return config().noAdvertise() ? List.of() : List.copyOf(context.facts().ofAll(Topic.LEAF_URL));
+    /** The addresses at which this spoke reaches the nodes of this cluster. */
+    List<String> urls(Link link) {
+        Topic topic = link.isWebSocket() ? Topic.LEAF_WEBSOCKET_URL : Topic.LEAF_URL;
+        return config().noAdvertise() ? List.of() : List.copyOf(context.facts().ofAll(topic));
+    }
+
+    /** The field of INFO that has those addresses. */
+    static String urlsField(Link link) {
+        return link.isWebSocket() ? "ws_connect_urls" : "leafnode_urls";
     }
 
     /**
      * The fields of every INFO. Without {@code client_id} or {@code leafnode_urls}, even an empty list, a spoke believes that it has reached a
      * port for clients. There is no {@code cluster}: a spoke would keep our markers from its other links to us, and so hide a loop.
      */
-    LinkJson newInfo(long linkId, List<String> urls) {
-        TlsSettings tls = config().tls();
+    LinkJson newInfo(Link link, List<String> urls) {
+        TlsSettings tls = link.isWebSocket() ? TlsSettings.OFF : config().tls();
         return context.newInfo()
-                .put("client_id", linkId)
+                .put("client_id", link.id())
                 .put("auth_required", true)
                 .putIfSet("tls_required", tls.isOn())
                 .putIfSet("tls_verify", tls.clientCertificate() != TlsSettings.ClientCertificate.NONE)
-                .put("leafnode_urls", urls)
+                .put("leafnode_urls", List.<String>of())
+                .put(urlsField(link), urls)
                 .put("info_on_connect", true);
     }
 }

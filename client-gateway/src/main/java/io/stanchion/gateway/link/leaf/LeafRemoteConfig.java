@@ -3,6 +3,7 @@ package io.stanchion.gateway.link.leaf;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.security.tls.OutboundTlsSettings;
+import io.stanchion.gateway.websocket.WebSocketOffer;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -29,12 +30,18 @@ public record LeafRemoteConfig(
         boolean noRandomize,
         boolean ignoresDiscoveredServers,
         long firstInfoTimeoutMillis,
-        long dialTimeoutMillis) {
+        long dialTimeoutMillis,
+        WebSocketOffer webSocket) {
     public static final long FIRST_INFO_TIMEOUT_MILLIS = 1_000;
     public static final long DIAL_TIMEOUT_MILLIS = 1_000;
 
     /** @param isFirst whether the TLS handshake precedes the hub's INFO ({@code handshake_first}) */
     public record Tls(OutboundTlsSettings files, long timeoutMillis, boolean isFirst) {}
+
+    /** Either all URLs are for WebSockets, or none. */
+    boolean isWebSocket() {
+        return urls.stream().anyMatch(LinkUrl::isWebSocket);
+    }
 
     /** Whether a hub without TLS must be refused. */
     boolean requiresTls() {

@@ -26,6 +26,7 @@ final class SpokeLogin {
     private final LinkContext context;
     private final Link link;
     private final LeafPort port;
+    private final ConnectionType type;
     private final String nonce = Nkey.newNonce();
 
     /** Null until the login has succeeded. */
@@ -46,6 +47,7 @@ final class SpokeLogin {
         this.context = context;
         this.link = link;
         this.port = port;
+        this.type = link.isWebSocket() ? ConnectionType.LEAFNODE_WS : ConnectionType.LEAFNODE;
     }
 
     String nonce() {
@@ -54,7 +56,7 @@ final class SpokeLogin {
 
     /** @param onAccepted called at once or later on the event loop; for wrong credentials, the link is closed instead */
     void check(Credentials shown, Runnable onAccepted) {
-        Authenticator authenticator = port.authenticator();
+        Authenticator authenticator = port.authenticator(type);
         JwtVerifier verifier = authenticator.jwtVerifier();
         if (verifier != null) {
             link.pauseReading();
@@ -74,6 +76,11 @@ final class SpokeLogin {
     }
 
     private void checkCertificate(Authenticator authenticator, Runnable onAccepted) {
+        if (!port.acceptsCertificateOf(link)) {
+            link.failLoginFor(
+                    "leaf nodes log in with certificates; give websocket.tls verify, and the ca_file and pinned_certs of leafnodes.tls");
+            return;
+        }
         X509Certificate certificate = link.peerCertificate();
         user = certificate == null ? null : authenticator.find(certificate);
         if (user != null) {
@@ -89,7 +96,7 @@ final class SpokeLogin {
     private void checkJwt(JwtVerifier verifier, Credentials shown, Runnable onAccepted) {
         Runnable check = () -> {
             try {
-                JwtPrincipal found = verifier.check(shown, nonce, link.ip(), ConnectionType.LEAFNODE);
+                JwtPrincipal found = verifier.check(shown, nonce, link.ip(), type);
                 link.execute(() -> {
                     queuedCheck = null;
                     principal = found;
@@ -121,7 +128,7 @@ final class SpokeLogin {
 
     /** Looks the user up again, after a change of the configuration or of a JWT. Closes the link, and returns false, if it may not stay. */
     boolean renew() {
-        Authenticator authenticator = port.authenticator();
+        Authenticator authenticator = port.authenticator(type);
         JwtVerifier verifier = authenticator.jwtVerifier();
         if (principal != null && verifier != null) {
             return renewJwt(verifier, principal);
@@ -131,6 +138,13 @@ final class SpokeLogin {
         if (present == null) {
             link.fail(
                     "authentication error - User \"" + before.name() + "\" may no longer be connected",
+                    "Authorization Violation",
+                    CloseReason.AUTHENTICATION_FAILURE);
+            return false;
+        }
+        if ((isAnonymous || present.equals(User.ANONYMOUS)) && !port.admitsWithoutLogin(link)) {
+            link.fail(
+                    "authentication error - a leaf node needs a login at the websocket port; add leafnodes.authorization",
                     "Authorization Violation",
                     CloseReason.AUTHENTICATION_FAILURE);
             return false;
@@ -172,7 +186,7 @@ final class SpokeLogin {
         User present = Objects.requireNonNull(user);
         String account = port.config().authorization().account();
         boolean needsNoLogin =
-                present.equals(User.ANONYMOUS) && !port.authenticator().isRequired();
+                present.equals(User.ANONYMOUS) && !port.authenticator(type).isRequired();
         return needsNoLogin && !account.isEmpty() ? present.in(account) : present;
     }
 

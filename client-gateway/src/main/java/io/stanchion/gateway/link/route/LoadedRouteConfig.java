@@ -10,6 +10,7 @@ import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.gateway.websocket.WebSocketOffer;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +77,7 @@ record LoadedRouteConfig(
                 timeouts,
                 CONNECT_TIMEOUT_MILLIS,
                 0,
-                retries);
+                retries,
+                WebSocketOffer.NONE);
     }
 }

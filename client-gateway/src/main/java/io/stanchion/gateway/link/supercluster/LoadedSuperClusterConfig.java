@@ -10,6 +10,7 @@ import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.gateway.websocket.WebSocketOffer;
 import io.stanchion.gateway.wire.Credentials;
 import java.io.IOException;
 import java.util.Collections;
@@ -110,6 +111,7 @@ final class LoadedSuperClusterConfig {
                 timeouts,
                 CONNECT_TIMEOUT_MILLIS,
                 0,
-                retries);
+                retries,
+                WebSocketOffer.NONE);
     }
 }

@@ -244,7 +244,9 @@ public final class JwtAuthenticator implements JwtVerifier {
     private static JwtPrincipal.Limits limits(
             UserPermissionsAndLimits user, AccountJwt.Limits account, ConnectionType type) {
         return new JwtPrincipal.Limits(
-                type == ConnectionType.LEAFNODE ? account.leafLinks() : account.connections(),
+                type == ConnectionType.LEAFNODE || type == ConnectionType.LEAFNODE_WS
+                        ? account.leafLinks()
+                        : account.connections(),
                 lower(user.subscriptionsMax(), account.subscriptions()),
                 lower(user.payloadMaxBytes(), account.payloadBytes()));
     }

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * @param firstMillis how long the server waits for the handshake before it sends INFO in plain text: 0 for no wait, {@link #ALWAYS} to
  *     never send INFO in plain text
  * @param allowsPlaintext whether clients may also connect without TLS
+ * @param connectionsPerSecondMax new TLS connections, 0 for no limit; as in nats-server, only the plain client port applies it
  */
 public record TlsSettings(
         List<Files> certificates,
@@ -28,12 +29,39 @@ public record TlsSettings(
         Set<String> pinnedKeys,
         long timeoutMillis,
         long firstMillis,
-        boolean allowsPlaintext) {
+        boolean allowsPlaintext,
+        long connectionsPerSecondMax) {
     public static final long ALWAYS = Long.MAX_VALUE;
 
     /** No TLS. */
     public static final TlsSettings OFF = new TlsSettings(
             List.of(), "", ClientCertificate.NONE, "TLSv1.2", List.of(), List.of(), Set.of(), 2_000, 0, false);
+
+    /** Without a rate limit. */
+    public TlsSettings(
+            List<Files> certificates,
+            String authorityFile,
+            ClientCertificate clientCertificate,
+            String minVersion,
+            List<String> cipherSuites,
+            List<String> curves,
+            Set<String> pinnedKeys,
+            long timeoutMillis,
+            long firstMillis,
+            boolean allowsPlaintext) {
+        this(
+                certificates,
+                authorityFile,
+                clientCertificate,
+                minVersion,
+                cipherSuites,
+                curves,
+                pinnedKeys,
+                timeoutMillis,
+                firstMillis,
+                allowsPlaintext,
+                0);
+    }
 
     /** PEM files with a certificate chain and its private key. */
     public record Files(String certificate, String key) {}

@@ -9,10 +9,15 @@ import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.link.leaf.LeafConfig.Authorization;
 import io.stanchion.gateway.link.leaf.LeafConfig.Listener;
+import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
+import io.stanchion.gateway.security.TestKeys;
 import io.stanchion.gateway.security.User;
+import io.stanchion.gateway.security.tls.OutboundTlsSettings;
+import io.stanchion.gateway.security.tls.TlsIdentity.Named;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.gateway.websocket.HandshakeSettings;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
 import java.io.IOException;
@@ -20,6 +25,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -85,6 +91,44 @@ final class LeafNetwork implements AutoCloseable {
     /** A hub whose spokes log in like its clients. */
     TestLeafNode hub(Authenticator clients) throws IOException {
         return node("hub", clients, hubConfig(TlsSettings.OFF));
+    }
+
+    /** @param ofWeb the logins of the port for WebSockets; null for none of its own */
+    TestLeafNode webSocketHub(LeafConfig config, TlsSettings tls, Authenticator ofWeb) throws IOException {
+        HandshakeSettings handshake =
+                new HandshakeSettings(false, List.of(), true, TIMEOUT_MILLIS, HandshakeSettings.Cookies.NONE, Map.of());
+        return add(new TestLeafNode(
+                "hub",
+                "hub",
+                Authenticator.OPEN,
+                config,
+                new WebSocketConfig(LOOPBACK, -1, "", tls, ofWeb, handshake, 0)));
+    }
+
+    /** @param keys also the authority of client certificates */
+    static TlsSettings serverTls(TestKeys keys, TlsSettings.ClientCertificate clients) throws Exception {
+        return new TlsSettings(
+                List.of(new TlsSettings.Files(keys.certificateFile(), keys.keyFile())),
+                keys.certificateFile(),
+                clients,
+                "TLSv1.2",
+                List.of(),
+                List.of(),
+                Set.of(),
+                TIMEOUT_MILLIS,
+                0,
+                false);
+    }
+
+    static LeafRemoteConfig.Tls remoteTls(TestKeys keys) throws Exception {
+        return new LeafRemoteConfig.Tls(
+                new OutboundTlsSettings(
+                        new Named("cert_file", keys.certificateFile()),
+                        new Named("key_file", keys.keyFile()),
+                        new Named("ca_file", keys.certificateFile()),
+                        false),
+                TIMEOUT_MILLIS,
+                false);
     }
 
     TestLeafNode spoke(LeafRemoteBuilder remote) throws IOException {

@@ -3,6 +3,7 @@ package io.stanchion.gateway.link.leaf;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.link.LinkUrl;
+import io.stanchion.gateway.websocket.WebSocketOffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,7 @@ final class LeafRemoteBuilder {
     private List<Subject> denyImports = List.of();
     private List<Subject> denyExports = List.of();
     private boolean noRandomize;
+    private WebSocketOffer webSocket = WebSocketOffer.NONE;
     private boolean ignoresDiscoveredServers;
     private long firstInfoTimeoutMillis = LeafRemoteConfig.FIRST_INFO_TIMEOUT_MILLIS;
     private long dialTimeoutMillis = LeafRemoteConfig.DIAL_TIMEOUT_MILLIS;
@@ -74,6 +76,11 @@ final class LeafRemoteBuilder {
         return this;
     }
 
+    LeafRemoteBuilder webSocket(WebSocketOffer webSocket) {
+        this.webSocket = webSocket;
+        return this;
+    }
+
     LeafRemoteConfig build() {
         return new LeafRemoteConfig(
                 urls,
@@ -86,6 +93,7 @@ final class LeafRemoteBuilder {
                 noRandomize,
                 ignoresDiscoveredServers,
                 firstInfoTimeoutMillis,
-                dialTimeoutMillis);
+                dialTimeoutMillis,
+                webSocket);
     }
 }

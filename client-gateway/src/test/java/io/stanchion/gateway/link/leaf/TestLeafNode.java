@@ -14,6 +14,7 @@ import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
+import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
 import java.io.IOException;
 import java.util.List;
@@ -30,10 +31,16 @@ final class TestLeafNode implements AutoCloseable {
     private boolean isClosed;
 
     TestLeafNode(String name, String cluster, Authenticator clients, LeafConfig config) throws IOException {
+        this(name, cluster, clients, config, WebSocketConfig.OFF);
+    }
+
+    TestLeafNode(String name, String cluster, Authenticator clients, LeafConfig config, WebSocketConfig webSocket)
+            throws IOException {
         gateway = GatewayConfig.builder()
                 .address(LeafNetwork.LOOPBACK, 0)
                 .names(name, cluster)
                 .threads(1)
+                .webSocket(webSocket)
                 .authenticator(clients)
                 .build();
         server = NatsServer.start(gateway, accounts, () -> false, () -> true);

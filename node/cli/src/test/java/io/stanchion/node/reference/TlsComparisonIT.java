@@ -105,6 +105,7 @@ class TlsComparisonIT {
     @ValueSource(
             strings = {
                 "insecure: true",
+                "connection_rate_limit: 100",
                 "allow_insecure_cipher_suites: true",
                 "connection_rate_limit: 0, ocsp_peer: false, verify_cert_and_check_known_urls: false",
                 "verify_cert_and_check_known_urls: true",
@@ -128,7 +129,7 @@ class TlsComparisonIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"verify: optional", "connection_rate_limit: 100", "ocsp_peer: true, verify: true"})
+    @ValueSource(strings = {"verify: optional", "ocsp_peer: true, verify: true"})
     void shouldRefuseTheKeysThatTheReferencePageLists(String entry) throws Exception {
         String config = tls(pair(server) + ", ca_file: " + file(root.pem()) + ", " + entry);
 

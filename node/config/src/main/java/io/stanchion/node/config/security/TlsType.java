@@ -45,6 +45,7 @@ public final class TlsType extends NestedType<TlsSettings> {
         boolean verify = block.takeFlag("verify");
         boolean map = block.takeFlag("verify_and_map");
         Duration timeout = block.take("timeout", ValueTypes.SECONDS);
+        Long rateLimit = block.take("connection_rate_limit", ValueTypes.NUMBER);
         TlsSettings off = TlsSettings.OFF;
         TlsSettings settings = new TlsSettings(
                 certificates,
@@ -56,7 +57,8 @@ public final class TlsType extends NestedType<TlsSettings> {
                 pins(block, faults),
                 timeout == null ? off.timeoutMillis() : timeout.toMillis(),
                 firstMillis(block),
-                false);
+                false,
+                rateLimit == null ? 0 : Math.max(0, rateLimit));
         readUnsupportedKeys(block);
         block.finish();
         boolean asksForTls = settings.clientCertificate() != ClientCertificate.NONE
@@ -72,7 +74,7 @@ public final class TlsType extends NestedType<TlsSettings> {
     private static void readUnsupportedKeys(BlockReader block) {
         block.take("insecure", ValueTypes.BOOL);
         block.take("allow_insecure_cipher_suites", ValueTypes.BOOL);
-        for (String key : List.of("connection_rate_limit", "ocsp_peer", "verify_cert_and_check_known_urls")) {
+        for (String key : List.of("ocsp_peer", "verify_cert_and_check_known_urls")) {
             ConfigValue value = block.take(key);
             if (value != null && !FeaturePredicate.isOff(value)) {
                 block.fault(value, key + ": is not supported; remove it");
@@ -222,6 +224,9 @@ public final class TlsType extends NestedType<TlsSettings> {
         if (value.firstMillis() > 0) {
             parts.add("handshake_first: "
                     + (value.firstMillis() == TlsSettings.ALWAYS ? "true" : "\"" + value.firstMillis() + "ms\""));
+        }
+        if (value.connectionsPerSecondMax() > 0) {
+            parts.add("connection_rate_limit: " + value.connectionsPerSecondMax());
         }
         parts.add("timeout: \"" + GoDuration.print(Duration.ofMillis(value.timeoutMillis())) + '"');
         return "{ " + String.join(", ", parts) + " }";

@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.link.leaf.LeafRemoteConfig;
+import io.stanchion.gateway.websocket.WebSocketOffer;
 import io.stanchion.node.config.type.Secret;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +29,7 @@ record LeafRemoteEntry(
         boolean ignoresDiscoveredServers,
         Duration firstInfoTimeout,
         @Nullable Duration dialTimeout,
+        WebSocketOffer webSocket,
         boolean isDisabled) {
 
     LeafRemoteConfig build(Duration commonDialTimeout) {
@@ -44,6 +46,7 @@ record LeafRemoteEntry(
                 noRandomize,
                 ignoresDiscoveredServers,
                 firstInfoTimeout.toMillis(),
-                Objects.requireNonNullElse(dialTimeout, commonDialTimeout).toMillis());
+                Objects.requireNonNullElse(dialTimeout, commonDialTimeout).toMillis(),
+                webSocket);
     }
 }

@@ -1,10 +1,12 @@
 package io.stanchion.node.config.settings;
 
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.link.leaf.LeafConfig;
 import io.stanchion.gateway.link.leaf.LeafRemoteConfig;
 import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.NkeyPair;
+import io.stanchion.gateway.websocket.WebSocketOffer;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.type.BlockReader;
@@ -21,15 +23,13 @@ import java.util.TreeMap;
 
 /** The list {@code leafnodes.remotes}. */
 final class LeafRemotesType extends NestedType<List<LeafRemoteEntry>> {
-    private static final UrlsType URLS = new UrlsType(LeafConfig.PORT);
+    private static final UrlsType URLS = new UrlsType(LeafConfig.PORT, true);
     private static final Duration FIRST_INFO_TIMEOUT = Duration.ofMillis(LeafRemoteConfig.FIRST_INFO_TIMEOUT_MILLIS);
 
     /** The keys of nats-server without effect, with the reason. */
     private static final Map<String, String> IGNORED = new TreeMap<>(Map.of(
             "compression", "links are not compressed",
-            "jetstream_cluster_migrate js_cluster_migrate", "streams do not move between nodes",
-            "ws_compression ws_compress websocket_compression websocket_compress", "links do not use WebSockets",
-            "ws_no_masking websocket_no_masking", "links do not use WebSockets"));
+            "jetstream_cluster_migrate js_cluster_migrate", "streams do not move between nodes"));
 
     LeafRemotesType() {
         super("a list like [{ url: \"nats://host:7422\" }]");
@@ -70,7 +70,13 @@ final class LeafRemotesType extends NestedType<List<LeafRemoteEntry>> {
                 block.takeFlag("ignore_discovered_servers"),
                 seconds(block, "first_info_timeout", FIRST_INFO_TIMEOUT),
                 block.take("dial_timeout", ValueTypes.SECONDS),
+                new WebSocketOffer(
+                        block.takeFlag("ws_compression ws_compress websocket_compression websocket_compress"),
+                        block.takeFlag("ws_no_masking websocket_no_masking")),
                 block.takeFlag("disabled"));
+        if (remote.urls().stream().map(LinkUrl::isWebSocket).distinct().count() > 1) {
+            block.fault("urls: mixes WebSocket URLs with others; use one kind");
+        }
         refuse(block, "hub", "remove it, and let the other server dial this one");
         refuse(block, "isolate_leafnode_interest isolate", "remove it");
         refuse(block, "request_isolation", "remove it, or set isolate at the hub");
@@ -122,6 +128,8 @@ final class LeafRemotesType extends NestedType<List<LeafRemoteEntry>> {
                 .flag("ignore_discovered_servers", remote.ignoresDiscoveredServers())
                 .time("first_info_timeout", remote.firstInfoTimeout())
                 .time("dial_timeout", remote.dialTimeout())
+                .flag("ws_compression", remote.webSocket().compression())
+                .flag("ws_no_masking", remote.webSocket().noMasking())
                 .flag("disabled", remote.isDisabled())
                 .toString();
     }

@@ -165,7 +165,10 @@ final class LeafSettings {
             LeafRemoteConfig built = remote.build(values.get(DIAL_TIMEOUT));
             checkAccount(built.account(), REMOTES, values, errors);
             if (!names.add(built.account()
-                    + built.urls().stream().map(LinkUrl::address).sorted().toList())) {
+                    + built.urls().stream()
+                            .map(LinkUrl::addressAndPath)
+                            .sorted()
+                            .toList())) {
                 errors.add(location, key, "two remotes have the same account and addresses; remove one");
             }
         }

@@ -11,9 +11,13 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** URLs of other servers: a list, or text with commas between them. Each may contain a login, so errors never quote the value. */
-record UrlsType(int defaultPort) implements ValueType<List<LinkUrl>> {
+record UrlsType(int defaultPort, boolean allowsWebSockets) implements ValueType<List<LinkUrl>> {
     /** A comma may also be part of a password. */
     private static final Pattern BEFORE_SCHEME = Pattern.compile(",(?=\\s*[a-z-]+://)");
+
+    UrlsType(int defaultPort) {
+        this(defaultPort, false);
+    }
 
     @Override
     public List<LinkUrl> read(ConfigValue value) throws InvalidValueException {
@@ -25,7 +29,9 @@ record UrlsType(int defaultPort) implements ValueType<List<LinkUrl>> {
         List<LinkUrl> urls = new ArrayList<>();
         for (String url : text.contains("@") ? BEFORE_SCHEME.split(text, -1) : text.split(",", -1)) {
             if (!url.isBlank()) {
-                urls.add(LinkUrl.parse(url.strip(), defaultPort).orElseThrow(() -> invalidUrl(url.strip())));
+                urls.add(LinkUrl.parse(url.strip(), defaultPort)
+                        .filter(read -> allowsWebSockets || !read.isWebSocket())
+                        .orElseThrow(() -> invalidUrl(url.strip())));
             }
         }
         return List.copyOf(urls);
@@ -34,7 +40,8 @@ record UrlsType(int defaultPort) implements ValueType<List<LinkUrl>> {
     private InvalidValueException invalidUrl(String url) {
         boolean isWebSocket = url.startsWith("ws://") || url.startsWith("wss://");
         return new InvalidValueException(
-                (isWebSocket ? "links over WebSockets are not supported; use " : "must be ") + expected());
+                (isWebSocket && !allowsWebSockets ? "only leaf nodes connect over WebSockets; use " : "must be ")
+                        + expected());
     }
 
     @Override

@@ -259,7 +259,7 @@ class LinkSettingsTest {
             leaf { remotes: [{ url: x }, { url: "nats://u:p@x:7422" }] }      | two remotes have the same account and addresses
             leaf { remotes: [{ url: x, account: NONE }] }                     | there is no account NONE
             leaf { remotes: [{ account: "$G" }] }                             | url: is missing
-            leaf { remotes: [{ url: "wss://x" }] }                            | links over WebSockets are not supported
+            leaf { remotes: [{ urls: ["wss://x", y] }] }                      | mixes WebSocket URLs with others
             leaf { remotes: ["nats://x"] }                                    | each entry must be a block in { }
             leaf { remotes: [{ url: x, token: t }] }                          | put the login into the URL
             leaf { port: 1, authorization { token: t } }                      | so that leaf nodes log in like clients

@@ -1,0 +1,104 @@
+package io.stanchion.gateway.link.leaf;
+
+import static io.stanchion.gateway.link.leaf.LeafNetwork.hubConfig;
+import static io.stanchion.gateway.link.leaf.LeafNetwork.remote;
+import static io.stanchion.gateway.link.leaf.LeafNetwork.user;
+import static io.stanchion.gateway.link.leaf.LeafNetwork.users;
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.security.Password;
+import io.stanchion.gateway.security.TestKeys;
+import io.stanchion.gateway.security.User;
+import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.tls.TlsSettings;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.WebSocket;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Who may link at the port for WebSockets. */
+@Execution(ExecutionMode.CONCURRENT)
+class WebSocketLeafTest {
+    @AutoClose
+    private final LeafNetwork network = new LeafNetwork();
+
+    private static LeafRemoteBuilder at(String start, TestLeafNode hub) {
+        return remote(start + "localhost:" + hub.server().webSocket().port() + "/behind/proxy/");
+    }
+
+    private static CompletableFuture<WebSocket> open(TestLeafNode hub, List<String> received) {
+        URI url = URI.create("ws://127.0.0.1:" + hub.server().webSocket().port() + "/leafnode");
+        return HttpClient.newHttpClient().newWebSocketBuilder().buildAsync(url, new WebSocket.Listener() {
+            @Override
+            public CompletionStage<?> onBinary(WebSocket socket, ByteBuffer data, boolean isLast) {
+                received.add(UTF_8.decode(data).toString());
+                socket.request(1);
+                return null;
+            }
+        });
+    }
+
+    private static void assertRefused(TestLeafNode hub) throws Exception {
+        List<String> received = new CopyOnWriteArrayList<>();
+        open(hub, received)
+                .get()
+                .sendText("CONNECT {\"name\":\"edge\",\"user\":\"tcp\",\"pass\":\"p\"}\r\n", true)
+                .get();
+        await().untilAsserted(() -> assertThat(String.join("", received)).contains("-ERR 'Authorization Violation'"));
+        assertThat(hub.links()).isEmpty();
+    }
+
+    @Test
+    void shouldRequireTheConnectionTypeForWebSockets() throws Exception {
+        User tcp = new User("tcp", Password.of("p"), null, Permissions.ALL, Set.of(ConnectionType.LEAFNODE));
+        User web = new User("web", Password.of("p"), null, Permissions.ALL, Set.of(ConnectionType.LEAFNODE_WS));
+        TestLeafNode hub = network.webSocketHub(hubConfig(TlsSettings.OFF, tcp, web), TlsSettings.OFF, null);
+        assertRefused(hub);
+
+        network.spoke(at("ws://web:p@", hub)).subscribe("a");
+        await().until(() -> hub.hasInterest("a"));
+    }
+
+    @Test
+    void shouldNotBypassTheLoginsOfThePortForWebSockets() throws Exception {
+        TestLeafNode hub =
+                network.webSocketHub(hubConfig(TlsSettings.OFF), TlsSettings.OFF, users(user("ann", Permissions.ALL)));
+        assertRefused(hub);
+    }
+
+    @Test
+    void shouldNotBypassTheCertificatesOfTheLeafPort(@TempDir Path directory) throws Exception {
+        TestKeys keys = TestKeys.generate(directory, "hub", "localhost");
+        TlsSettings mutual = LeafNetwork.serverTls(keys, TlsSettings.ClientCertificate.REQUIRED);
+        TestLeafNode plain = network.webSocketHub(hubConfig(mutual), TlsSettings.OFF, null);
+        assertRefused(plain);
+
+        TestLeafNode verifying = network.webSocketHub(hubConfig(mutual), mutual, null);
+        network.spoke(at("wss://", verifying).tls(LeafNetwork.remoteTls(keys))).subscribe("a");
+        await().until(() -> verifying.hasInterest("a"));
+    }
+
+    @Test
+    void shouldRefuseSpokesWithoutALeafPort() throws Exception {
+        TestLeafNode hub = network.webSocketHub(LeafConfig.OFF, TlsSettings.OFF, null);
+        assertThat(open(hub, new CopyOnWriteArrayList<>()))
+                .failsWithin(TIMEOUT)
+                .withThrowableThat()
+                .withStackTraceContaining("404");
+    }
+}
