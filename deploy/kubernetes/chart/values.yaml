@@ -122,6 +122,7 @@ store:
 nats:
   limits: {} # maxConnections, maxSubscriptions, maxControlLine, maxPayload, maxPending, maxPings, writeDeadline, lameDuckDuration
   pingInterval: ""
+  connectionRateLimit: 0 # new TLS connections of clients per second and node; 0 for no limit
   logging: {} # debug, trace, logtime
   jetstream: # streams share the volume of the channels. Not with stan.nats.url, the type sql or partitioning
     enabled: false
@@ -148,10 +149,18 @@ leafnodes:
   loadBalancer: false # also at the load balancers, whose name is then advertised
   advertise: "" # host:port for other servers, with $(POD_NAME) if you like; the name of the pod if empty
   tls: {}
-  # The hubs to dial: {url or urls, account, credentials: {secret: {name, key}}, tls, denyImports, denyExports}. This tls uses only the files
-  # that it names.
+  # The hubs to dial: {url or urls, account, credentials: {secret: {name, key}}, tls, denyImports, denyExports, wsCompression, wsNoMasking}.
+  # This tls uses only the files that it names.
   remotes: []
   config: "" # more lines for the block "leafnodes"
+websocket:
+  enabled: false # accept clients at port 8080, and with leafnodes.enabled also leaf nodes
+  loadBalancer: false
+  advertise: "" # host:port of your ingress or load balancer; the address of the pod if empty
+  tls: {}
+  noTLS: false # in place of tls, behind a proxy that has TLS
+  compression: false
+  config: ""
 gateway:
   enabled: false # be a cluster of a super-cluster, at port 7522
   name: ""
@@ -201,10 +210,11 @@ networkPolicy:
     - namespaceSelector: {}
   monitoring: # add the namespace of Prometheus
     - podSelector: {}
-  leafnodes: [] # the servers that may connect to these three ports
+  leafnodes: [] # the servers that may connect to these ports
+  websocket: []
   gateway: []
   routes: []
-  ingress: [] # more rules, for example for WebSockets
+  ingress: [] # more rules
   egress: [] # if there are rules, the nodes reach only what these allow, each other, and the DNS. Think of NATS, links, database and account server
 
 # Each node has the metrics itself. No other container is needed.

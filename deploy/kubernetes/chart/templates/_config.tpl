@@ -68,6 +68,9 @@ ping_interval: {{ . | quote }}
 tls {
   cert_file: "/etc/stanchion/tls/{{ .cert | default "tls.crt" }}"
   key_file: "/etc/stanchion/tls/{{ .key | default "tls.key" }}"
+  {{- with $.Values.nats.connectionRateLimit }}
+  connection_rate_limit: {{ int . }}
+  {{- end }}
   {{- with .ca }}
   ca_file: "/etc/stanchion/tls/{{ . }}"
   verify: true

@@ -1,6 +1,6 @@
 {{/* The ports for other NATS servers that are open, by the name of their values. 6222 and 6223 belong to the nodes. */}}
 {{- define "stan.linkPorts" -}}
-{{- range $name, $port := dict "leafnodes" 7422 "gateway" 7522 "routes" 6224 }}
+{{- range $name, $port := dict "leafnodes" 7422 "gateway" 7522 "routes" 6224 "websocket" 8080 }}
 {{- if (get $.Values $name).enabled }}
 {{ $name }}: {{ $port }}
 {{- end }}
@@ -22,7 +22,7 @@
 - -server_name
 - {{ list (include "stan.natsClusterName" .) .Release.Namespace "$(POD_NAME)" | compact | join "-" | quote }}
 {{- end }}
-{{- range $name, $port := include "stan.linkPorts" . | fromYaml }}
+{{- range $name, $port := omit (include "stan.linkPorts" . | fromYaml) "websocket" }}
 {{- $link := get $.Values $name }}
 {{- $host := printf "$(POD_NAME).%s.%s.svc" (include "stan.nodes" $) $.Release.Namespace }}
 {{- if $link.loadBalancer }}
@@ -83,7 +83,7 @@ remote-{{ $i }}-credentials: {{ .secret.name }}
 {{- end }}
 {{- end -}}
 
-{{/* Takes a list of two: the root, and the name of the values. Writes what the blocks of the three ports have in common. */}}
+{{/* Takes a list of two: the root, and the name of the values. Writes what the blocks of these ports have in common. */}}
 {{- define "stan.config.linkPort" }}
 {{- $name := index . 1 }}
 {{- $link := get (first .).Values $name }}
@@ -123,9 +123,9 @@ remotes: [
       {{- end }}
     }
     {{- end }}
-    {{- range $key, $subjects := dict "deny_imports" .denyImports "deny_exports" .denyExports }}
-    {{- if $subjects }}
-    {{ $key }}: {{ toRawJson $subjects }}
+    {{- range $key, $value := dict "deny_imports" .denyImports "deny_exports" .denyExports "ws_compression" .wsCompression "ws_no_masking" .wsNoMasking }}
+    {{- if $value }}
+    {{ $key }}: {{ toRawJson $value }}
     {{- end }}
     {{- end }}
   }
@@ -133,7 +133,7 @@ remotes: [
 ]
 {{- end -}}
 
-{{/* The blocks leafnodes, gateway and cluster. */}}
+{{/* The blocks leafnodes, websocket, gateway and cluster. */}}
 {{- define "stan.config.links" }}
 {{- with .Values.leafnodes }}
 {{- if or .enabled .remotes }}
@@ -143,6 +143,21 @@ leafnodes {
   {{- end }}
   {{- with .remotes }}
   {{- include "stan.config.leafRemotes" . | trim | nindent 2 }}
+  {{- end }}
+  {{- with .config }}
+  {{- . | trim | nindent 2 }}
+  {{- end }}
+}
+{{- end }}
+{{- end }}
+{{- with .Values.websocket }}
+{{- if .enabled }}
+websocket {
+  {{- include "stan.config.linkPort" (list $ "websocket") | trim | nindent 2 }}
+  no_tls: {{ .noTLS }}
+  compression: {{ .compression }}
+  {{- with .advertise }}
+  advertise: {{ . | quote }}
   {{- end }}
   {{- with .config }}
   {{- . | trim | nindent 2 }}
@@ -189,7 +204,9 @@ cluster {
 {{- $gateway := .Values.gateway -}}
 {{- $routes := .Values.routes -}}
 {{- if and (include "stan.hasLinks" .) .Values.stan.nats.url -}}
-{{- fail "with stan.nats.url the pods have no NATS server to link; remove it, or turn leafnodes, gateway and routes off" -}}
+{{- fail "with stan.nats.url the pods have no NATS server to link; remove it, or turn leafnodes, websocket, gateway and routes off" -}}
+{{- else if and .Values.websocket.enabled (not (or .Values.websocket.tls .Values.websocket.noTLS)) -}}
+{{- fail "websocket needs a certificate; set websocket.tls, or websocket.noTLS if a proxy in front has TLS" -}}
 {{- else if and $gateway.enabled .Values.leafnodes.remotes -}}
 {{- fail "leafnodes.remotes cannot be combined with gateway.enabled; let the other side dial, with leafnodes.enabled" -}}
 {{- else if and $routes.enabled (include "stan.standbys" .) -}}
@@ -199,7 +216,7 @@ cluster {
 {{- end -}}
 {{- range $name, $_ := include "stan.linkPorts" . | fromYaml -}}
 {{- $link := get $.Values $name -}}
-{{- $isTrusted := ne $name "leafnodes" -}}
+{{- $isTrusted := has $name (list "gateway" "routes") -}}
 {{- if and $link.loadBalancer (not $.Values.loadBalancer.enabled) -}}
 {{- fail (printf "%s.loadBalancer needs a load balancer; set loadBalancer.enabled" $name) -}}
 {{- else if and $isTrusted (not $link.name) -}}

@@ -248,6 +248,23 @@ class HelmChartIT {
     }
 
     @Test
+    void shouldLinkOverWebSockets() throws Exception {
+        RenderedChart chart = render("""
+                nats: {tls: {secret: {name: clients}}, connectionRateLimit: 50}
+                websocket: {enabled: true, noTLS: true, compression: true, advertise: "hub.example.com:443"}
+                leafnodes:
+                  enabled: true
+                  remotes: [{url: "wss://top.example.com:443/nats", wsCompression: true}]
+                """);
+
+        assertThat(chart.node().gateway().tls().connectionsPerSecondMax()).isEqualTo(50);
+        assertThat(chart.node().gateway().webSocket().advertise()).isEqualTo("hub.example.com:443");
+        assertThat(chart.node().links().leaf().remotes().get(0).webSocket().compression())
+                .isTrue();
+        assertThat(chart.all("Service")).allMatch(service -> service.contains("port: 8080"));
+    }
+
+    @Test
     void shouldDialAHubWithoutOpeningAPort() throws Exception {
         RenderedChart chart = render("""
                 leafnodes:
