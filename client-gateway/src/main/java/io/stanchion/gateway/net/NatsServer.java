@@ -498,9 +498,7 @@ mqtt.stopAccepting();
                 webSocket.handshake(),
                 tlsMillis,
                 state.clientErrors(),
-                upgradeRequest -> upgradeRequest.isLeafNode()
-                        ? tryAcceptLeafNode(socket, tls, slot)
-                        : new NatsSocketHandler(state, web.port(), upgradeRequest, slot));
+                upgradeRequest -> switch (upgradeRequest.protocol()) { case LEAF_NODE -> tryAcceptLeafNode(socket, tls, slot); case MQTT -> mqtt.tryAccept(upgradeRequest, web.port(), slot); case NATS -> new NatsSocketHandler(state, web.port(), upgradeRequest, slot); });
         state.decodeInTurns(socket);
     }
 

@@ -59,13 +59,12 @@ record HandshakeResult(String key, boolean isCompressed, boolean isUnmasked, Upg
         require(headers.containsValue(HttpHeaderNames.SEC_WEBSOCKET_VERSION, VERSION, true), "invalid version");
         checkOrigin(headers, host, rules, isSecure);
         String path = new QueryStringDecoder(request.uri()).rawPath();
-        checkPath(path);
         return new HandshakeResult(
                 accepted(key),
                 rules.compression() && offersCompression(headers),
                 "true".equals(headers.get(NO_MASKING)),
                 new UpgradeClientInfo(
-                        credentials(headers, rules.cookies()), forwardedFor(headers), path.endsWith(LEAF_NODE_PATH)));
+                        credentials(headers, rules.cookies()), forwardedFor(headers), protocolOf(path)));
     }
 
     private static void require(boolean isMet, String otherwise) throws HandshakeException {
@@ -109,11 +108,9 @@ record HandshakeResult(String key, boolean isCompressed, boolean isUnmasked, Upg
     }
 
     /** In nats-server, the path suffix selects other protocols. Any other path is accepted. */
-    private static void checkPath(String path) throws HandshakeException {
-        if (path.endsWith("/mqtt")) {
-            throw new HandshakeException(HttpResponseStatus.NOT_FOUND, "MQTT clients are not served over WebSockets");
-        }
-    }
+    private static UpgradeClientInfo.Protocol protocolOf(String path) {
+if (path.endsWith(LEAF_NODE_PATH)) { return UpgradeClientInfo.Protocol.LEAF_NODE; }
+return path.endsWith("/mqtt") ? UpgradeClientInfo.Protocol.MQTT : UpgradeClientInfo.Protocol.NATS; }
 
     private static boolean offersCompression(HttpHeaders headers) {
         return headers.getAll(HttpHeaderNames.SEC_WEBSOCKET_EXTENSIONS).stream()

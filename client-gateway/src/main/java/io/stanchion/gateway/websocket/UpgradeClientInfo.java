@@ -7,9 +7,12 @@ import io.stanchion.gateway.wire.Credentials;
  *
  * @param credentials from its cookies
  * @param forwardedFor the client address that a proxy reports; empty if there is none. Any client can forge it.
- * @param isLeafNode whether the path asks for the protocol of leaf nodes
+ * @param protocol what the path asks for
  */
-public record UpgradeClientInfo(Credentials credentials, String forwardedFor, boolean isLeafNode) {
+public record UpgradeClientInfo(Credentials credentials, String forwardedFor, Protocol protocol) {
     /** For a client that has sent no HTTP request. */
-    public static final UpgradeClientInfo UNKNOWN = new UpgradeClientInfo(Credentials.NONE, "", false);
+    public static final UpgradeClientInfo UNKNOWN = new UpgradeClientInfo(Credentials.NONE, "", Protocol.NATS);
+
+/** What the frames carry. */
+public enum Protocol { NATS, LEAF_NODE, MQTT }
 }

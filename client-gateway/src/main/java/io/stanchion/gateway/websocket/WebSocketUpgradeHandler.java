@@ -142,7 +142,7 @@ public final class WebSocketUpgradeHandler extends ChannelInboundHandlerAdapter 
         ChannelHandler client = newClient.apply(handshakeResult.upgradeRequest());
         if (client == null) {
             throw new HandshakeException(
-                    HttpResponseStatus.NOT_FOUND, "this node does not accept leaf nodes; set leafnodes.port");
+                    HttpResponseStatus.NOT_FOUND, isMqtt(handshakeResult) ? "this node does not accept MQTT clients; set mqtt.port" : "this node does not accept leaf nodes; set leafnodes.port");
         }
         end();
         var unused = context.writeAndFlush(response(handshakeResult));
@@ -159,6 +159,8 @@ public final class WebSocketUpgradeHandler extends ChannelInboundHandlerAdapter 
         }
     }
 
+private static boolean isMqtt(HandshakeResult handshakeResult) { return handshakeResult.upgradeRequest().protocol() == UpgradeClientInfo.Protocol.MQTT; }
+
     private FullHttpResponse response(HandshakeResult handshakeResult) {
         FullHttpResponse response = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1, HttpResponseStatus.SWITCHING_PROTOCOLS, Unpooled.EMPTY_BUFFER);
@@ -172,6 +174,7 @@ public final class WebSocketUpgradeHandler extends ChannelInboundHandlerAdapter 
         if (handshakeResult.isUnmasked()) {
             response.headers().set(HandshakeResult.NO_MASKING, "true");
         }
+if (isMqtt(handshakeResult)) { response.headers().set("Sec-WebSocket-Protocol", "mqtt"); }
         rules.headers().forEach(response.headers()::set);
         return response;
     }

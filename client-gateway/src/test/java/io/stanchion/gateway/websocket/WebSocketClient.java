@@ -49,7 +49,7 @@ final class WebSocketClient implements AutoCloseable {
         socket.freezeTime(); // before the handshake starts its timer
         WebSocketUpgradeHandler.addTo(socket.pipeline(), rules, 0, new ClientErrorLogger(mistake -> {}), known -> {
             upgradeRequest = known;
-            return known.isLeafNode() ? null : new Receiver();
+            return known.protocol() != UpgradeClientInfo.Protocol.NATS ? null : new Receiver();
         });
         socket.pipeline().fireChannelActive();
     }

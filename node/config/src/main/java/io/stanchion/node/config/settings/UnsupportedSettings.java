@@ -274,11 +274,6 @@ warn(Section.MQTT, "consumer_replicas consumer_memory_storage", ValueTypes.ANYTH
         return value -> FeaturePredicate.isOff(value, idle) ? "" : remark;
     }
 
-    /** @param keys the keys of a block that enable its feature */
-    private static Function<ConfigValue, String> askedFor(String remark, String... keys) {
-        return value -> FeaturePredicate.asksFor(value, keys) ? remark : "";
-    }
-
     private static <T> Function<T, String> always(String remark) {
         return value -> remark;
     }
