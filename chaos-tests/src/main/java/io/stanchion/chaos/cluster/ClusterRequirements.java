@@ -31,6 +31,8 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
     /** Nodes with JetStream expose the channels whose names begin with this token. */
     public static final String EXPOSED_PREFIX = "bridge";
 
+private static final Supplier<Path> THIS_BUILD = Installation::launcher;
+
     /** Three processes on loopback. */
     public static final ClusterRequirements PLAIN = of();
 
@@ -60,6 +62,9 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
         SHARED_STORE,
         /** The nodes serve JetStream. */
         JETSTREAM,
+
+/** The nodes serve MQTT, on a port that {@link NodeMonitor#mqttPort} tells. It needs JetStream. */
+MQTT,
         /** The clients connect to a real nats-server, which is a leaf node of the cluster. */
         HUB,
         /** The clients connect to a real nats-server, of which each node is a leaf node. */
@@ -74,7 +79,7 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
                 case NETWORKS -> NodeNetworks.skipReason();
                 case LOSSY_LINKS -> LossyLinks.skipReason();
                 case DISKS -> NodeDisks.skipReason();
-                case SHARED_STORE, JETSTREAM -> Optional.empty();
+                case SHARED_STORE, JETSTREAM, MQTT -> Optional.empty();
                 case LIBC -> LibcInterposer.skipReason();
                 case HUB, SPOKE, SUPER_CLUSTER, ROUTE -> LinkedServer.skipReason();
             };
@@ -90,7 +95,7 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
     public static ClusterRequirements of(Part... parts) {
         Set<Part> wanted = EnumSet.noneOf(Part.class);
         wanted.addAll(List.of(parts));
-        return new ClusterRequirements(3, wanted, List.of(), Installation::launcher);
+        return new ClusterRequirements(3, wanted, List.of(), THIS_BUILD);
     }
 
     public ClusterRequirements ofSize(int size) {
@@ -102,13 +107,15 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
         return new ClusterRequirements(nodes, parts, settings, other);
     }
 
-    /** With JetStream, unless the nodes have routes to a nats-server or an SQL store: they refuse these combinations. */
+    /** With JetStream and MQTT, unless the nodes have routes to a nats-server or an SQL store: they refuse these combinations. */
     public ClusterRequirements andJetStreamIfPossible() {
         if (has(Part.ROUTE) || settings.contains(SQL_STORE)) {
             return this;
         }
         Set<Part> wanted = EnumSet.of(Part.JETSTREAM);
         wanted.addAll(parts);
+if (launcher.equals(THIS_BUILD)) { // an earlier build may refuse it
+wanted.add(Part.MQTT); }
         return new ClusterRequirements(nodes, wanted, settings, launcher);
     }
 

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.profile;
 
+import io.stanchion.chaos.workload.MqttWorkload;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stanchion.chaos.checker.Checkers;
 import io.stanchion.chaos.checker.Finding;
@@ -92,10 +93,12 @@ final class Round {
                 ProcessCluster cluster = ProcessCluster.startFor(
                         requirements.andSettings(limits().toConfig(), SubscriberPlan.deadLetters(deliveriesMax())),
                         plan.variant(),
-                        settings.environment())) {
+                        settings.environment()); MqttWorkload mqtt = new MqttWorkload(cluster)) {
             endPhase("nodes");
             try {
-                if (injectUnderLoad(cluster, history)) {
+                if (requirements.has(ClusterRequirements.Part.MQTT)) { mqtt.start(plan.seed()); }
+if (injectUnderLoad(cluster, history)) {
+mqtt.finish(REST_LIMIT).forEach(what -> findings.add(new Finding("mqtt", what, List.of())));
                     comeToRest(cluster);
                     weighHeaps(cluster, history);
                     endPhase("rest");

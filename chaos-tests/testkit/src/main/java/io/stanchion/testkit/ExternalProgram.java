@@ -18,12 +18,15 @@ public enum ExternalProgram {
     DOCKER_COMPOSE("docker-compose"),
     HELM("helm"),
     MARIADB("mariadbd"),
+MOSQUITTO_PUB("mosquitto_pub"),
+MOSQUITTO_SUB("mosquitto_sub"),
     NATS("nats"),
     NATS_SERVER("nats-server"),
     NATS_STREAMING_SERVER("nats-streaming-server"),
     POSTGRES("postgres"),
     PROMTOOL("promtool"),
     /** The programs in {@code .ci/clients}, which only {@code .ci/install -Dsuite=reference} installs. */
+MQTT_CLIENT_PYTHON("mqtt-client-python"),
     STAN_CLIENT_GO("stan-client-go"),
     STAN_CLIENT_NODE("stan-client-node"),
     STAN_CLIENT_PYTHON("stan-client-python");
