@@ -75,6 +75,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jspecify.version>1.0.0</jspecify.version>
     <jnats.version>2.26.4</jnats.version>
+    <paho.version>1.2.5</paho.version>
     <bcprov.version>2.73.12.1</bcprov.version>
     <bcpkix.version>2.73.11</bcpkix.version>
     <corretto.cryptography.version>2.5.0</corretto.cryptography.version>
@@ -312,6 +313,11 @@
         <artifactId>AmazonCorrettoCryptoProvider</artifactId>
         <version>${corretto.cryptography.version}</version>
         <classifier>linux-x86_64</classifier>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.paho</groupId>
+        <artifactId>org.eclipse.paho.client.mqttv3</artifactId>
+        <version>${paho.version}</version>
       </dependency>
       <dependency>
         <groupId>io.nats</groupId>

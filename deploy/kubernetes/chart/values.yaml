@@ -153,6 +153,11 @@ leafnodes:
   # This tls uses only the files that it names.
   remotes: []
   config: "" # more lines for the block "leafnodes"
+mqtt:
+  enabled: false # accept MQTT clients at port 1883; needs nats.jetstream.enabled
+  loadBalancer: false
+  tls: {}
+  config: "" # more lines for the block "mqtt"
 websocket:
   enabled: false # accept clients at port 8080, and with leafnodes.enabled also leaf nodes
   loadBalancer: false
@@ -211,6 +216,7 @@ networkPolicy:
   monitoring: # add the namespace of Prometheus
     - podSelector: {}
   leafnodes: [] # the servers that may connect to these ports
+  mqtt: []
   websocket: []
   gateway: []
   routes: []

@@ -1,6 +1,6 @@
 {{/* The ports for other NATS servers that are open, by the name of their values. 6222 and 6223 belong to the nodes. */}}
 {{- define "stan.linkPorts" -}}
-{{- range $name, $port := dict "leafnodes" 7422 "gateway" 7522 "routes" 6224 "websocket" 8080 }}
+{{- range $name, $port := dict "leafnodes" 7422 "gateway" 7522 "routes" 6224 "websocket" 8080 "mqtt" 1883 }}
 {{- if (get $.Values $name).enabled }}
 {{ $name }}: {{ $port }}
 {{- end }}
@@ -22,7 +22,7 @@
 - -server_name
 - {{ list (include "stan.natsClusterName" .) .Release.Namespace "$(POD_NAME)" | compact | join "-" | quote }}
 {{- end }}
-{{- range $name, $port := omit (include "stan.linkPorts" . | fromYaml) "websocket" }}
+{{- range $name, $port := omit (include "stan.linkPorts" . | fromYaml) "websocket" "mqtt" }}
 {{- $link := get $.Values $name }}
 {{- $host := printf "$(POD_NAME).%s.%s.svc" (include "stan.nodes" $) $.Release.Namespace }}
 {{- if $link.loadBalancer }}
@@ -133,7 +133,7 @@ remotes: [
 ]
 {{- end -}}
 
-{{/* The blocks leafnodes, websocket, gateway and cluster. */}}
+{{/* The blocks leafnodes, mqtt, websocket, gateway and cluster. */}}
 {{- define "stan.config.links" }}
 {{- with .Values.leafnodes }}
 {{- if or .enabled .remotes }}
@@ -149,6 +149,14 @@ leafnodes {
   {{- end }}
 }
 {{- end }}
+{{- end }}
+{{- if .Values.mqtt.enabled }}
+mqtt {
+  {{- include "stan.config.linkPort" (list $ "mqtt") | trim | nindent 2 }}
+  {{- with .Values.mqtt.config }}
+  {{- . | trim | nindent 2 }}
+  {{- end }}
+}
 {{- end }}
 {{- with .Values.websocket }}
 {{- if .enabled }}
@@ -205,6 +213,8 @@ cluster {
 {{- $routes := .Values.routes -}}
 {{- if and (include "stan.hasLinks" .) .Values.stan.nats.url -}}
 {{- fail "with stan.nats.url the pods have no NATS server to link; remove it, or turn leafnodes, websocket, gateway and routes off" -}}
+{{- else if and .Values.mqtt.enabled (not .Values.nats.jetstream.enabled) -}}
+{{- fail "mqtt keeps its sessions in streams; set nats.jetstream.enabled" -}}
 {{- else if and .Values.websocket.enabled (not (or .Values.websocket.tls .Values.websocket.noTLS)) -}}
 {{- fail "websocket needs a certificate; set websocket.tls, or websocket.noTLS if a proxy in front has TLS" -}}
 {{- else if and $gateway.enabled .Values.leafnodes.remotes -}}

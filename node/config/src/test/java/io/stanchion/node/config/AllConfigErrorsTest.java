@@ -44,7 +44,7 @@ class AllConfigErrorsTest {
                         "1:7: port: must be a port",
                         "2:18: expected the end of",
                         "3:1: unknown field \"dri\";",
-                        "4:1: mqtt: MQTT clients",
+                        "4:14: mqtt: MQTT clients",
                         "5:32: max_pending: must",
                         "6:25: lame_duck_grace_period:",
                         "8:3: this key has no value;",

@@ -221,8 +221,7 @@ class UnsupportedSettingsTest {
             strings = {
                 "jetstream { tpm { keys_file: x } }",
                 "trusted_keys: [OABC]",
-                "leafnodes { remotes: [{ url: \"nats://x\", hub: true }] }",
-                "mqtt { port: 80 }"
+                "leafnodes { remotes: [{ url: \"nats://x\", hub: true }] }"
             })
     void shouldRefuseWhatItDoesNotHave(String line) throws Exception {
         assertRefused(ProgramName.STANCHION, "remove it", "-c", write(line).toString());

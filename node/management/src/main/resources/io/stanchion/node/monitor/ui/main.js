@@ -7,6 +7,7 @@ import {findOperator, operator} from './dialogs.js';
 import {h, reconcile, setClass, setText, Table} from './dom.js';
 import {channelRate, note, showFigures} from './figures.js';
 import {findLinks, isInTrouble, linkTable} from './links.js';
+import {findMqttClients, mqttTable} from './mqtt.js';
 import {findStreams, streamConsumerCard, streamConsumerTable, streamTable, StreamView} from './streams.js';
 import {consumerName, count, counted, duration, name, rate, size} from './text.js';
 
@@ -20,7 +21,7 @@ const FAR_BEHIND_MILLIS = 60_000;
 
 const byId = id => document.getElementById(id);
 const facts = {server: {}, nodes: [], leader: '', channels: [], consumers: [], clients: [], links: [], hasLinks: false, leftOut: 0,
-  streams: [], streamConsumers: [], hasStreams: false};
+  streams: [], streamConsumers: [], hasStreams: false, mqtt: [], hasMqtt: false};
 
 const LISTS = {
   channels: {
@@ -64,7 +65,8 @@ const LISTS = {
   },
   streams: {title: 'Streams', table: streamTable},
   streamConsumers: {title: 'Stream consumers', table: streamConsumerTable},
-  links: {title: 'Links', table: linkTable}
+  links: {title: 'Links', table: linkTable},
+  mqtt: {title: 'MQTT', table: mqttTable}
 };
 
 /** The greatest lag among the consumers of each channel, offline durables included. */
@@ -126,7 +128,7 @@ function showTabs() {
   }
   Object.keys(LISTS).forEach((id, i) => {
     setText(tabs.children[i].lastChild, count(facts[id].length));
-    tabs.children[i].hidden = id === 'links' ? !facts.hasLinks : id.startsWith('stream') && !facts.hasStreams;
+    tabs.children[i].hidden = id === 'links' ? !facts.hasLinks : id === 'mqtt' ? !facts.hasMqtt : id.startsWith('stream') && !facts.hasStreams;
     if (id === list) {
       tabs.children[i].setAttribute('aria-current', 'page');
     } else {
@@ -231,8 +233,11 @@ function showAttention() {
 // Questions to the node
 
 async function look() {
-  const [server, cluster, channels, consumers, clients, links, streams] = await Promise.allSettled(
-      [askServer(), ask('cluster'), ask('channels'), ask('durables', {explained: true}), ask('clients'), findLinks(), findStreams()]);
+  const [server, cluster, channels, consumers, clients, links, streams, mqtt] = await Promise.allSettled(
+      [askServer(), ask('cluster'), ask('channels'), ask('durables', {explained: true}), ask('clients'), findLinks(), findStreams(), findMqttClients()]);
+  if (mqtt.status === 'fulfilled') {
+    Object.assign(facts, {mqtt: mqtt.value ?? [], hasMqtt: mqtt.value !== null});
+  }
   if (links.status === 'fulfilled') {
     Object.assign(facts, {links: links.value ?? [], hasLinks: links.value !== null});
   }

@@ -1,0 +1,41 @@
+package io.stanchion.node.config.settings;
+
+import io.stanchion.node.config.ConfigFile;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.time.Duration;
+import io.stanchion.gateway.net.MqttConfig;
+import io.stanchion.gateway.mqtt.MqttOptions;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static java.util.Objects.requireNonNull;
+
+/** The block {@code mqtt}. */
+class MqttSettingsTest {
+    @TempDir
+    private Path directory;
+
+    @Test
+    void shouldReadTheSettingsOfNatsServer() throws Exception {
+        MqttConfig mqtt = ConfigFile.in(directory).load("""
+                jetstream { domain: hub }
+                mqtt {
+                  listen: "10.0.0.1:1883", js_domain: hub, ackwait: "1m", max_inflight: 0, consumer_auto_cleanup: "1h"
+                  stream_replicas: 3, reject_qos2_publish: true, authorization { token: secret }
+                }
+                """).gateway().mqtt();
+
+        assertThat(mqtt.host() + ":" + mqtt.port()).isEqualTo("10.0.0.1:1883");
+        assertThat(mqtt.options()).isEqualTo(new MqttOptions(Duration.ofMinutes(1), 1024, Duration.ofHours(1), Duration.ofSeconds(5), 3, true, false));
+        assertThat(requireNonNull(mqtt.authenticator()).isRequired()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"js_domain: other,another domain", "no_auth_user: nobody,no such user"})
+    void shouldRefuse(String setting, String reason) {
+        assertThatThrownBy(() -> ConfigFile.in(directory).load("jetstream {}\nmqtt { port: 1883, " + setting + " }")).hasMessageContaining(reason);
+    }
+}
