@@ -112,6 +112,23 @@ public final class ClientAuthorizer {
         return privacy;
     }
 
+    /**
+     * Applies the account's mappings to a subject that the client publishes. The caller checks the result with {@link #mayPublish}, and publishes
+     * under it. A subject on the user's deny list is not mapped, so that the check refuses it.
+     *
+     * @return the same object if no mapping changes the subject; null if a mapping drops the message
+     */
+    public @Nullable Subject map(Subject published) {
+        Subject mapped = router().map(published);
+        return isSame(mapped, published) || permissions.publish().denies(published, null) ? published : mapped;
+    }
+
+    /** Called for every message, so it compares no bytes. */
+    @SuppressWarnings("ReferenceEquality")
+    static boolean isSame(@Nullable Subject mapped, Subject published) {
+        return mapped == published;
+    }
+
     public boolean mayPublish(SubjectMatch match) {
         if (permissions.areAll()) {
             return true;

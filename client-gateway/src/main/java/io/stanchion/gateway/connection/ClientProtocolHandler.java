@@ -52,6 +52,9 @@ final class ClientProtocolHandler implements NatsSink {
     private boolean firstPongSent;
     private boolean subscribingEnded;
 
+    /** The mapped subject of a publish that waits for the log. Another draw would shift the weights away from streams. */
+    private @Nullable Subject postponedSubject;
+
     /**
      * @param connection closed when the client makes a fatal protocol error
      * @param parser configured to accept headers if the client has asked for them
@@ -159,7 +162,14 @@ final class ClientProtocolHandler implements NatsSink {
         SubjectMatch match = loopContext
                 .matchCache()
                 .find(authorizer.router(), frame.line(), frame.subjectStart(), frame.subjectLength());
-        if (mustWaitForService(match, frame)) {
+        Subject published = match.subject();
+        Subject mapped = postponedSubject == null ? authorizer.map(published) : postponedSubject;
+        postponedSubject = null;
+        if (mapped != null && !ClientAuthorizer.isSame(mapped, published)) {
+            match = loopContext.matchCache().find(authorizer.router(), mapped.array(), 0, mapped.length());
+        }
+        if (mapped != null && mustWaitForService(match, frame)) {
+            postponedSubject = mapped;
             parser.postponePublish();
             readThrottle.waitForService();
             return;
@@ -168,13 +178,12 @@ final class ClientProtocolHandler implements NatsSink {
         loopContext.traffic().inMessages.add(1);
         loopContext.traffic().inBytes.add(frame.contentLength());
         stats.onReceived(frame.contentLength());
-        Subject subject = match.subject();
-        if (options.pedantic() && !subject.isLiteral()) {
+        if (options.pedantic() && !published.isLiteral()) {
             writer.writeError("Invalid Publish Subject"); // as in nats-server, the message is still published
         }
         Subject reply =
                 frame.replyLength() == 0 ? null : Subject.copyOf(frame.line(), frame.replyStart(), frame.replyLength());
-        Message message = new Message(subject, reply, frame.headerBytes(), frame.content(), null, self);
+        Message message = new Message(match.subject(), reply, frame.headerBytes(), frame.content(), null, self);
         TraceHeaders traced =
                 frame.headerBytes() == 0 ? null : authorizer.account().tracer().read(message);
         String refusal = check(match, reply, traced == null ? null : traced.destination());
@@ -183,24 +192,30 @@ final class ClientProtocolHandler implements NatsSink {
         } else {
             writer.writeError(refusal);
         }
+        SubjectMatch subscribers = mapped == null ? null : match;
         if (traced != null) {
-            publishTraced(message, match, traced, refusal);
+            publishTraced(message.withSubjects(published, reply), subscribers, traced, refusal);
         } else if (refusal == null) {
-            publish(message, match, null);
+            publish(message, subscribers, null);
         }
         if (refusal == null && frame.isLarge() && !match.reachesService()) {
             connection.largeInput().pauseUntilDelivered();
         }
     }
 
-    private void publishTraced(Message message, SubjectMatch match, TraceHeaders headers, @Nullable String refusal) {
+    /** @param match for the mapped subject; null if a mapping drops the message */
+    private void publishTraced(
+            Message message, @Nullable SubjectMatch match, TraceHeaders headers, @Nullable String refusal) {
         Subject destination = headers.destination();
         if (destination != null) {
             authorizer.onPlainRequest(destination);
         }
         authorizer.account().tracer().run(message, headers, stats.traceEndpoint(), authorizer.permissions(), trace -> {
+            if (authorizer.router().isMapped(message.subject())) {
+                trace.onMapped(match == null ? null : match.subject());
+            }
             if (refusal == null) {
-                publish(message, match, trace);
+                publish(match == null ? message : message.withSubjects(match.subject(), message.reply()), match, trace);
             } else {
                 trace.onRefused(refusal);
             }
@@ -262,16 +277,18 @@ final class ClientProtocolHandler implements NatsSink {
         }
     }
 
-    private void publish(Message message, SubjectMatch match, @Nullable MessageTrace trace) {
-        if (message.reply() != null) {
+    /** @param match null if a mapping drops the message */
+    private void publish(Message message, @Nullable SubjectMatch match, @Nullable MessageTrace trace) {
+        if (match != null && message.reply() != null) {
             expectAnswer(match, message.reply());
         }
         boolean taken;
         subscriptions.beginPublish(message);
         try {
-            taken = trace == null
-                    ? authorizer.router().publish(message, match)
-                    : authorizer.router().publish(message, trace);
+            taken = match != null
+                    && (trace == null
+                            ? authorizer.router().publish(message, match)
+                            : authorizer.router().publish(message, trace));
         } finally {
             subscriptions.endPublish();
         }

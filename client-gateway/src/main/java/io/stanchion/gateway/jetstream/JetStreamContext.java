@@ -26,6 +26,7 @@ import java.util.function.Supplier;
  * @param payloadMaxBytes the lower {@code max_payload} of the node and of the account
  * @param cluster the Raft group as this node knows it, with all members
  * @param isUpgraded whether the cluster has the feature level for the features of nats-server 2.11 to 2.15
+ * @param hasMappingFunctions whether it has the feature level for all functions in subject transforms
  */
 public record JetStreamContext(
         String account,
@@ -40,7 +41,8 @@ public record JetStreamContext(
         Supplier<ClusterInfo> cluster,
         JetStreamChannelView exposed,
         JetStreamResources resources,
-        BooleanSupplier isUpgraded) {
+        BooleanSupplier isUpgraded,
+        BooleanSupplier hasMappingFunctions) {
     /** Refuses a feature that nodes of an earlier version would ignore, or could not apply. */
     void requireUpgraded(String feature) throws ApiException {
         ApiException.refuseIf(!isUpgraded.getAsBoolean(), JetStreamError.UPGRADE_UNFINISHED, feature);

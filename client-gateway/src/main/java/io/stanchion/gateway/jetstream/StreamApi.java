@@ -103,6 +103,10 @@ final class StreamApi {
     /** Channels may be exposed later, when the permissions of this user are no longer known. */
     static StreamCommand.Builder withOriginAccess(ApiCall call, StreamConfig config) throws ApiException {
         JetStreamContext service = call.context().service();
+        ApiException.refuseIf(
+                !service.hasMappingFunctions().getAsBoolean() && StreamSubjectTransform.usesFunctions(config),
+                JetStreamError.UPGRADE_UNFINISHED,
+                "a transform with a repeated wildcard or another function");
         boolean mayRead = StreamSourceValidator.mayReadOrigins(config, call.permissions());
         if (!mayRead) {
             service.requireUpgraded("a mirror or a source whose origin the user may not read");

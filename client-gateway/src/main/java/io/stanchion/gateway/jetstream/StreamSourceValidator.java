@@ -12,6 +12,7 @@ import io.stanchion.proto.jetstream.Republish;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamSource;
 import io.stanchion.proto.jetstream.SubjectTransform;
+import java.util.Arrays;
 import java.util.List;
 
 /** Validates the mirror, the sources, the subject transform and {@code republish} of a stream, with the texts of nats-server. */
@@ -141,9 +142,10 @@ final class StreamSourceValidator {
         }
         String target = transform.target().toString();
         refuseIf(
-                !dest.isEmpty() && target.contains("{{"),
-                JetStreamError.NOT_SUPPORTED,
-                "a mapping function other than wildcard");
+                Arrays.stream(dest.split("\\.", -1))
+                        .anyMatch(token -> token.contains("{{") && !(token.startsWith("{{") && token.endsWith("}}"))),
+                ofDestination,
+                invalid + "a function must be a whole token");
         refuseIf(!JetStreamFieldRules.isPattern(target), ofDestination, invalid + "invalid subject");
         return transform;
     }

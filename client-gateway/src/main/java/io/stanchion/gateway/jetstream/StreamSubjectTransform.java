@@ -2,7 +2,11 @@ package io.stanchion.gateway.jetstream;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
+import io.stanchion.proto.SourceNames;
+import io.stanchion.proto.StreamSources;
+import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.SubjectTransform;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The subject transform of a stream, of a mirror or a source, or of {@code republish}. Immutable. */
@@ -43,13 +47,35 @@ public final class StreamSubjectTransform {
 
     /** A subject that does not match stays as it is. */
     public Subject apply(Subject subject) {
-        return mapping != null && matches(subject) ? mapping.apply(subject) : subject;
+        return apply(subject, subject.length() + COPIED_SUBJECT_BYTES_MAX);
     }
 
-    /** As {@link #apply}, but a subject that would become too long stays as it is. */
+    /** A result that is too long gets a hash for each variable token. It still matches the target, on which the checks for cycles and permissions rely. */
+    private Subject apply(Subject subject, int bytesMax) {
+        if (mapping == null || !matches(subject)) {
+            return subject;
+        }
+        Subject result = mapping.tryApply(subject, bytesMax);
+        return result == null ? mapping.fillTarget(SourceNames.hash(subject.toString())) : result;
+    }
+
+    /** As {@link #apply(Subject)}, with a limit that does not grow with the subject. */
     public Subject applyToCopy(Subject subject) {
-        Subject result = apply(subject);
-        return result.length() > COPIED_SUBJECT_BYTES_MAX ? subject : result;
+        return apply(subject, COPIED_SUBJECT_BYTES_MAX);
+    }
+
+    /** Whether a valid configuration has a transform that needs the feature level for mapping functions. */
+    static boolean usesFunctions(StreamConfig config) {
+        return Stream.concat(
+                        Stream.of(
+                                of(config.getSubjectTransform()),
+                                of(
+                                        config.getRepublish().getSrc(),
+                                        config.getRepublish().getDest())),
+                        StreamSources.of(config).stream()
+                                .flatMap(source -> source.getSubjectTransformsList().stream())
+                                .map(StreamSubjectTransform::of))
+                .anyMatch(transform -> transform.mapping != null && !transform.mapping.onlyMovesTokens());
     }
 
     /** A pattern that covers the results for all subjects that match. */

@@ -276,15 +276,30 @@ public final class LinkAccountBinding {
         if (traced == null) {
             accountLink.deliver(message, match, frame.queues(), clusterName);
         } else {
-            // A server without tracing has not checked whether its client may publish to the destination.
-            Permissions publisher = link.doesPeerTrace() ? sender.permissions() : Permissions.NONE;
-            tracer.run(
-                    message,
-                    traced,
-                    traceEndpoint(),
-                    publisher,
-                    trace -> accountLink.deliver(message, frame.queues(), clusterName, trace));
+            runTraced(message, traced, trace -> accountLink.deliver(message, frame.queues(), clusterName, trace));
         }
+    }
+
+    /** Event loop: publishes a message of a leaf link to which a mapping applies. Without a destination, it is only traced. */
+    public void deliverMapped(MessageFrame frame, @Nullable Subject destination, @Nullable Subject reply) {
+        Message message = new Message(frame.subject(), reply, frame.headerBytes(), frame.content(), null, sender);
+        TraceHeaders traced = accountLink.account().tracer().read(message);
+        if (traced != null) {
+            runTraced(message, traced, trace -> {
+                trace.onMapped(destination);
+                if (destination != null) {
+                    accountLink.deliverMapped(message.withSubjects(destination, reply), trace);
+                }
+            });
+        } else if (destination != null) {
+            accountLink.deliverMapped(message.withSubjects(destination, reply), null);
+        }
+    }
+
+    private void runTraced(Message message, TraceHeaders headers, Consumer<MessageTrace> delivery) {
+        // A server without tracing has not checked whether its client may publish to the destination.
+        Permissions publisher = link.doesPeerTrace() ? sender.permissions() : Permissions.NONE;
+        accountLink.account().tracer().run(message, headers, traceEndpoint(), publisher, delivery);
     }
 
     private TraceEndpoint traceEndpoint() {

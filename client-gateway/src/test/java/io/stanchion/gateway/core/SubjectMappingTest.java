@@ -9,6 +9,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SubjectMappingTest {
     @ParameterizedTest
@@ -47,6 +48,47 @@ class SubjectMappingTest {
     })
     void shouldRefuseWhatHasNoWayBack(String source, String target) {
         assertThatThrownBy(() -> SubjectMapping.of(source, target)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {{partition(1000,1)}}    | a       | 220       | *
+            {{random(1)}}.$1.$1      | a       | 0.a.a     | *.*.*
+            x.{{split(1,-)}}.y       | --a--b- | x.a.b.y   | x.>
+            {{split(1,-)}}           | --      | --        | >
+            {{splitFromLeft(1,2)}}   | 12345   | 12.345    | >
+            {{splitFromRight(1,2)}}  | 12345   | 123.45    | >
+            {{splitFromRight(1,9)}}  | 12345   | 12345     | >
+            {{sliceFromLeft(1,2)}}   | 12345   | 12.34.5   | >
+            {{ SliceFromRight(1, 2) }} | 12345 | 1.23.45   | >
+            {{left(1,2)}}.x          | 12345   | 12.x      | *.x
+            {{right(1,2)}}           | 12345   | 45        | *
+            """)
+    void shouldApplyFunctions(String target, String token, String mapped, String pattern) {
+        SubjectMapping mapping = SubjectMapping.oneWay("in.*", target);
+
+        assertThat(mapping.apply(Subject.of("in." + token))).hasToString(mapped);
+        assertThat(mapping.target()).hasToString(pattern);
+        assertThatThrownBy(() -> SubjectMapping.of("in.*", target)).hasMessageContaining("other than wildcard");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "*",
+                "$2",
+                "a b",
+                "{{x}}",
+                "{{other(1)}}",
+                "{{left(1)}}",
+                "{{left(2,1)}}",
+                "{{partition()}}",
+                "{{random(2147483648)}}",
+                "{{partition(2,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1)}}"
+            })
+    void shouldRefuseAnInvalidTarget(String token) {
+        assertThatThrownBy(() -> SubjectMapping.oneWay("*.>", token + ".>"))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     @SeededTest

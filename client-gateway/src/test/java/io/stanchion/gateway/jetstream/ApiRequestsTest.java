@@ -71,6 +71,22 @@ class ApiRequestsTest {
     }
 
     @Test
+    void shouldRefuseMappingFunctionsDuringAnUpgrade() {
+        js.isUpgraded = false;
+        js.ask("$JS.API.STREAM.CREATE.S", "{'name':'S','republish':{'src':'*','dest':'a.{{left(1,1)}}'}}");
+
+        assertThat(js.answer()).contains("another function");
+        assertThat(js.commands).isEmpty();
+    }
+
+    @Test
+    void shouldKeepAnOverlongCopyWithinTheTargetOfItsTransform() {
+        Subject copied = StreamSubjectTransform.of("a.*", "b.$1.$1").applyToCopy(Subject.of("a." + "x".repeat(9_000)));
+
+        assertThat(copied.toString()).matches("b(\\.\\w{8}){2}");
+    }
+
+    @Test
     void shouldHaveApiLevelZeroDuringAnUpgrade() {
         js.isUpgraded = false;
         js.send(ROOT, "$JS.API.INFO", INBOX, "Nats-Required-Api-Level: 1", "");
@@ -362,9 +378,9 @@ class ApiRequestsTest {
         Subject subject = Subject.of("a");
         for (int i = 0; i < 10; i++) {
             subject = transform.applyToCopy(subject);
-        }
 
-        assertThat(subject.length()).isEqualTo(16_001);
+            assertThat(subject.length()).isLessThanOrEqualTo(16 << 10);
+        }
     }
 
     @Test

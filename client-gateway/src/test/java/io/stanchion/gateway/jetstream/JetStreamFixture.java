@@ -95,6 +95,7 @@ final class JetStreamFixture implements StreamLog, LeaderRpcClient {
                 () -> cluster,
                 JetStreamChannelView.NONE,
                 resources,
+                () -> isUpgraded,
                 () -> isUpgraded));
         service.start();
         router.subscribe(Subject.of(INBOX), null, SubscriptionScope.CLUSTER, message -> {

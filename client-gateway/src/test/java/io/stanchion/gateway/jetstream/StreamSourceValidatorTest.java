@@ -46,7 +46,7 @@ class StreamSourceValidatorTest {
             'republish':{'dest':'out.>'}                                                  | permissions violation for republish
             'republish':{'dest':'$JS.ACK.>'}                                              | is reserved
             'republish':{'src':'S','dest':'out.a b'}                                      | invalid subject
-            'subject_transform':{'src':'*','dest':'{{partition(2,1)}}'}                   | other than wildcard is not supported
+            'subject_transform':{'src':'*','dest':'{{partition(2,2)}}'}                   | names a wildcard
             'sources':[{'name':'O'},{'name':'O','opt_start_seq':2}]                       | 10140
             'mirror':{'name':'O','external':{'api':'$JS.hub.API'}}                        | permissions violation for origin
             'mirror':{'name':'O','external':{'api':'out','deliver':'elsewhere'}}          | permissions violation for origin

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,7 @@ final class CopyPaths {
 
     private static final int COMPARISON_STEPS = 64;
     private static final String ALL = ">";
+    private static final Pattern SPLITTING = Pattern.compile("split|slice", Pattern.CASE_INSENSITIVE);
 
     private final Map<String, List<Reader>> byOrigin = new LinkedHashMap<>();
     private final ArrayDeque<Path> open = new ArrayDeque<>();
@@ -105,17 +107,20 @@ final class CopyPaths {
         if (common == null) {
             return null;
         }
-        return transform.getDest().isEmpty() || transform.getDest().equals(transform.getSrc())
+        // In a source, a function is a literal token.
+        return transform.getDest().isEmpty()
+                        || (transform.getDest().equals(transform.getSrc())
+                                && !transform.getDest().contains("{{"))
                 ? new String(common, StandardCharsets.UTF_8)
                 : patternOf(transform.getDest());
     }
 
-    /** A function other than {@code wildcard} may give any number of tokens. */
+    /** A function that splits or slices may give any number of tokens. */
     private static String patternOf(String destination) {
         StringJoiner pattern = new StringJoiner(".");
         for (String token : destination.split("\\.", -1)) {
             boolean isFunction = token.contains("{{");
-            if (isFunction && !token.contains("ildcard")) {
+            if (isFunction && SPLITTING.matcher(token).find()) {
                 return pattern.add(ALL).toString();
             }
             boolean isNumbered =

@@ -181,6 +181,9 @@ class CopySourcesTest {
         "s.>, '', t.>, '', false",
         "s.>, '', >, '', true",
         "s.*, t.$1, t.>, '', false",
+        "s.*, '{{partition(3,1)}}.a', *.b, s.$1, false",
+        "s.*, 't.{{split(1,ildcard)}}', t.*.*, s.$1, true",
+        "{{random(1)}}.>, {{random(1)}}.>, 0.*.>, $1.$1.>, true",
         "s.*, t.$1, t.*, s.{{wildcard(1)}}, true",
         "*.a, '', t.*, '', true"
     })

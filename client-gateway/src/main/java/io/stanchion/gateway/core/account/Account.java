@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
+import io.stanchion.gateway.core.WeightedMapping;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.HopKind;
@@ -118,6 +119,10 @@ public final class Account {
         return rules.imports();
     }
 
+    public List<WeightedMapping> mappings() {
+        return rules.mappings();
+    }
+
     public ImporterResubscribeLimit importProbation() {
         return importProbation;
     }
@@ -226,6 +231,10 @@ public final class Account {
         AccountLimitsAndImports before = rules;
         rules = changed;
         tracer.setSampling(changed.traceSampling());
+        if (!changed.mappings().equals(before.mappings())) {
+            router.setMappings(changed.mappings(), accounts.clusterName());
+            links.forEach(AccountLink::announceMappings);
+        }
         if (changed.limits().connectionsMax() < Integer.MAX_VALUE) {
             limited = true;
         }

@@ -1,21 +1,26 @@
 package io.stanchion.gateway.core.account;
 
+import io.stanchion.gateway.core.WeightedMapping;
 import io.stanchion.gateway.core.trace.TraceSampling;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limits and imports that apply to all clients of one account.
+ * The limits, imports and subject mappings that apply to all clients of one account.
  *
  * @param limits enforced by each node for its own clients
  * @param traceSampling null if the account ignores {@code traceparent}
  */
 public record AccountLimitsAndImports(
-        Limits limits, List<Import> imports, @Nullable TraceSampling traceSampling) {
+        Limits limits, List<Import> imports, @Nullable TraceSampling traceSampling, List<WeightedMapping> mappings) {
     public static final AccountLimitsAndImports NONE = new AccountLimitsAndImports(Limits.NONE, List.of());
 
     public AccountLimitsAndImports(Limits limits, List<Import> imports) {
-        this(limits, imports, null);
+        this(limits, imports, null, List.of());
+    }
+
+    public AccountLimitsAndImports withMappings(List<WeightedMapping> changed) {
+        return new AccountLimitsAndImports(limits, imports, traceSampling, changed);
     }
 
     /**

@@ -88,6 +88,15 @@ public final class AccountLink implements AutoCloseable {
         link.deliver(message, queueGroups, spokeCluster, trace);
     }
 
+    /** See {@link RouterLink#deliverMapped}. */
+    public void deliverMapped(Message message, @Nullable MessageTrace trace) {
+        link.deliverMapped(message, trace);
+    }
+
+    void announceMappings() {
+        link.announceMappings();
+    }
+
     /** Calls the listener for all present interest before this method returns, and then for every change. May be called once. */
     public void announce(InterestFilter filter, LinkInterestListener listener) {
         link.announce(filter, listener, false);

@@ -38,6 +38,7 @@ public final class Accounts {
     private final TracingServer tracing = new TracingServer();
     private final Account global;
     private final Account system;
+    private volatile String clusterName = "";
 
     /** For a server that has the JVM to itself. */
     public Accounts() {
@@ -55,6 +56,15 @@ public final class Accounts {
     /** The memory of the node, which all accounts share. */
     public MemoryPlan memoryPlan() {
         return memoryPlan;
+    }
+
+    /** Selects the destinations of mappings. To be called before any account has mappings. */
+    public void setClusterName(String name) {
+        clusterName = name;
+    }
+
+    String clusterName() {
+        return clusterName;
     }
 
     public TracingServer tracing() {

@@ -20,7 +20,12 @@ public record Import(Kind kind, String exporter, SubjectMapping mapping, Respons
         /** Messages that are published in the exporting account. */
         STREAM,
         /** Replies to requests that are published in the importing account. */
-        SERVICE
+        SERVICE;
+
+        /** @throws IllegalArgumentException if the importer's subject does not fit the exporter's subject */
+        public SubjectMapping mapping(String exported, String local) {
+            return this == SERVICE ? SubjectMapping.ofService(exported, local) : SubjectMapping.of(exported, local);
+        }
     }
 
     /**

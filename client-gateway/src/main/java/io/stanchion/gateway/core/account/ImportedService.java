@@ -146,10 +146,14 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
         if (request.headerBytes() > ChunkedBuffer.SMALL_BYTES_MAX) {
             return false; // rewriting them would take several times their size
         }
+        Subject subject = exporter.map(there.apply(request.subject()));
+        if (subject == null) {
+            return false;
+        }
         Requester requester = Requester.of(sender, path, importerName);
         Subject reply = request.reply();
         Subject crossing = reply == null ? null : replies.open(reply, sender);
-        Message passedOn = passedOn(request, crossing, requester);
+        Message passedOn = passedOn(request, subject, crossing, requester);
         boolean isTaken;
         try {
             isTaken = trace == null ? exporter.publish(passedOn) : publishTraced(request, passedOn, trace);
@@ -173,10 +177,9 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
         return inside.continueAt(passedOn, copy -> exporter.publish(copy, inside));
     }
 
-    private Message passedOn(Message request, @Nullable Subject crossing, Requester requester) {
+    private Message passedOn(Message request, Subject subject, @Nullable Subject crossing, Requester requester) {
         Message withInfo = RequestInfoHeader.add(request, requester.describe(rules.sharesClientInfo()));
-        return new Message(
-                there.apply(request.subject()), crossing, withInfo.headerBytes(), withInfo.content(), null, requester);
+        return new Message(subject, crossing, withInfo.headerBytes(), withInfo.content(), null, requester);
     }
 
     void removeExpiredReplyPaths() {

@@ -6,8 +6,10 @@ import io.stanchion.gateway.core.router.SubscriberSet.Members;
 import io.stanchion.proto.Login;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -141,6 +143,13 @@ final class InterestTable {
                         .membersOfGroups()
                         .forEach((name, members) -> after.onReplaced(before, pattern, name, members));
             });
+            Set<Subject> sources = new HashSet<>(after.mappingSources());
+            if (before != null) {
+                sources.addAll(before.mappingSources());
+            }
+            sources.stream()
+                    .filter(source -> trie.at(source).isEmpty())
+                    .forEach(source -> after.onReplaced(before, source, null, Members.NONE));
         });
     }
 

@@ -22,6 +22,9 @@ final class LinkInterestView {
     private final boolean hasServices;
     private final boolean hasStreaming;
 
+    /** Announced without a subscription, because the other server cannot know where their messages go. */
+    private final Set<Subject> mappingSources;
+
     /** @param isBySpoke whether each spoke cluster has a sum of its own */
     LinkInterestView(
             IngressOrigin link,
@@ -29,21 +32,28 @@ final class LinkInterestView {
             LinkInterestListener listener,
             InterestFilter filter,
             LinkServingMode mode,
-            boolean hasStreaming) {
+            boolean hasStreaming,
+            Set<Subject> mappingSources) {
         this.link = link;
         this.isBySpoke = isBySpoke;
         this.listener = listener;
         this.filter = filter;
         this.hasServices = mode != LinkServingMode.OFF;
         this.hasStreaming = hasStreaming;
+        this.mappingSources =
+                link.kind() == HopKind.LEAF || (link.kind() == HopKind.HUB && hasServices) ? mappingSources : Set.of();
     }
 
     InterestFilter filter() {
         return filter;
     }
 
-    LinkInterestView with(InterestFilter changedFilter, LinkServingMode mode) {
-        return new LinkInterestView(link, isBySpoke, listener, changedFilter, mode, hasStreaming);
+    Set<Subject> mappingSources() {
+        return mappingSources;
+    }
+
+    LinkInterestView with(InterestFilter changedFilter, LinkServingMode mode, Set<Subject> changedSources) {
+        return new LinkInterestView(link, isBySpoke, listener, changedFilter, mode, hasStreaming, changedSources);
     }
 
     void onChanged(Subject pattern, @Nullable Subject group, Members before, Members after) {
@@ -96,6 +106,8 @@ final class LinkInterestView {
         long sum = isBySpoke ? linked.reachableFrom(link, spoke) : linked.reachableFrom(link);
         if (LoopMarker.isMarker(pattern)) { // never that of a client, and to a spoke only as its own echo
             sum = link.kind() == HopKind.LEAF && !linked.contains(link) ? 0 : sum;
+        } else if (group == null && mappingSources.contains(pattern)) {
+            sum = 1;
         } else if (spoke.isEmpty()) {
             sum += reachable(members.local())
                     + (ForwardingTable.allows(link, IngressOrigin.MESH) ? members.inMesh() : 0);

@@ -27,6 +27,7 @@ final class MessageFanOut {
     private final SubscriberSet interests;
 
     private boolean reachesMesh;
+    private boolean reachesLeavesOfPeers;
     private Message forSubscribers;
     private boolean reachesServices;
     private boolean reachesStreaming = true;
@@ -84,6 +85,12 @@ final class MessageFanOut {
     /** Lets the services of this node see the message, too. */
     void includeServices() {
         reachesServices = true;
+    }
+
+    /** Lets a message of a hub reach the other nodes and their leaf nodes. */
+    void includeMesh() {
+        reachesMesh = true;
+        reachesLeavesOfPeers = true;
     }
 
     /** Keeps the message from the streaming service, even if the other services see it. */
@@ -237,7 +244,8 @@ final class MessageFanOut {
 
     private boolean isReachable(LinkInterest interest) {
         return reachesLinks
-                && ForwardingTable.allows(origin, interest.origin())
+                && (ForwardingTable.allows(origin, interest.origin())
+                        || (reachesLeavesOfPeers && interest.origin().isRelayed()))
                 && interest.next().accepts(message);
     }
 

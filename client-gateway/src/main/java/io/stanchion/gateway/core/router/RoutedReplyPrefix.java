@@ -1,8 +1,7 @@
 package io.stanchion.gateway.core.router;
 
+import io.stanchion.gateway.core.Base62Hash;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.platform.Platform;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
@@ -14,7 +13,6 @@ public final class RoutedReplyPrefix {
     static final Subject ANY = Subject.of("_GR_.>");
 
     private static final Subject START = Subject.of("_GR_.");
-    private static final String DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
     private static final int HASH_BYTES = 6;
     private static final int CLUSTER_END = START.length() + HASH_BYTES + 1;
     private static final int SERVER_END = CLUSTER_END + HASH_BYTES + 1;
@@ -82,11 +80,6 @@ public final class RoutedReplyPrefix {
     }
 
     private static String hash(String name) {
-        byte[] digest = Platform.sha256().digest(name.getBytes(StandardCharsets.UTF_8));
-        StringBuilder hash = new StringBuilder(HASH_BYTES);
-        for (int i = 0; i < HASH_BYTES; i++) {
-            hash.append(DIGITS.charAt(Byte.toUnsignedInt(digest[i]) % DIGITS.length()));
-        }
-        return hash.toString();
+        return Base62Hash.of(name, HASH_BYTES);
     }
 }

@@ -11,6 +11,7 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Term;
+import io.stanchion.gateway.core.WeightedMapping;
 import io.stanchion.gateway.core.flow.FanOutQueue;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
@@ -20,6 +21,7 @@ import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -68,6 +70,9 @@ public final class Router implements MessageBus {
     private volatile boolean offersStreamingToLinks = true;
     private volatile @Nullable Subscriber streamFallback;
 
+    /** Null if the account has no mappings. */
+    private volatile @Nullable MappingTable mappings;
+
     public Router() {
         this(
                 bytes -> {},
@@ -113,6 +118,47 @@ public final class Router implements MessageBus {
     @Override
     public boolean publish(Message message) {
         return message.sender() == null ? publishOrQueue(message) : publishNow(message);
+    }
+
+    /** Replaces the subject mappings. Each link must then {@link RouterLink#announceMappings announce} them. */
+    public void setMappings(List<WeightedMapping> changed, String cluster) {
+        mappings = changed.isEmpty() ? null : new MappingTable(changed, cluster);
+    }
+
+    /** Whether a mapping applies to this subject. It may still leave some messages as they are. */
+    public boolean isMapped(Subject subject) {
+        return mappingOf(subject) != null;
+    }
+
+    /**
+     * Returns the subject under which to publish a message that enters the account, or null if a mapping drops the message. Publishing itself
+     * never maps, so mappings cannot loop.
+     */
+    public @Nullable Subject map(Subject subject) {
+        MappingTable.Entry mapping = mappingOf(subject);
+        return mapping == null ? subject : mapping.draw(subject);
+    }
+
+    /** A streaming request is private only under its own subject. */
+    private MappingTable.@Nullable Entry mappingOf(Subject subject) {
+        MappingTable present = mappings;
+        MappingTable.Entry found = present == null ? null : present.find(subject);
+        return found == null
+                        || subject.hasEmptyToken()
+                        || RoutedReplyPrefix.isReserved(subject)
+                        || streaming.isRequest(subject)
+                ? null
+                : found;
+    }
+
+    Set<Subject> mappingSources() {
+        MappingTable present = mappings;
+        return present == null ? Set.of() : present.sources();
+    }
+
+    /** Delivers a message of a leaf link after its mapping. The other server could not name the queue groups of the new subject, so all are served. */
+    void receiveMapped(Message message, IngressOrigin origin, LinkServingMode services, @Nullable MessageTrace trace) {
+        deliver(message, match(message.subject()), null, origin, services, trace);
     }
 
     /** Publishes for a caller whose time does not belong to this account. */
@@ -338,6 +384,9 @@ public final class Router implements MessageBus {
             @Nullable MessageTrace trace) {
         MessageFanOut delivery = new MessageFanOut(message, origin, interests);
         delivery.traceWith(trace);
+        if (queueGroups == null && origin.hop() == HopKind.HUB) {
+            delivery.includeMesh(); // only this node has mapped the message
+        }
         if (services == LinkServingMode.SERVED) {
             delivery.includeServices();
         }

@@ -3,6 +3,7 @@ package io.stanchion.gateway.core.router;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.memory.ShrinkingMap;
 import io.stanchion.gateway.core.trace.MessageTrace;
 import io.stanchion.proto.AuthorizedRecipient;
@@ -163,13 +164,34 @@ public final class RouterLink implements AutoCloseable {
         if (view != null) {
             throw new IllegalStateException("the link is announcing already");
         }
-        show(new LinkInterestView(origin, isBySpoke, listener, filter, serviceMode, router.offersStreamingToLinks()));
+        show(new LinkInterestView(
+                origin,
+                isBySpoke,
+                listener,
+                filter,
+                serviceMode,
+                router.offersStreamingToLinks(),
+                router.mappingSources()));
     }
 
     /** Announces the difference before it returns. Has no effect before {@link #announce}. */
     public synchronized void changeFilter(InterestFilter filter) {
         if (view != null) {
-            show(view.with(filter, serviceMode));
+            show(view.with(filter, serviceMode, router.mappingSources()));
+        }
+    }
+
+    /** Announces how the sources of the router's mappings have changed. */
+    public synchronized void announceMappings() {
+        if (view != null && ForwardingTable.allows(kind(), SubscriptionScope.IMPORT)) {
+            changeFilter(view.filter());
+        }
+    }
+
+    /** Delivers a message of a leaf link under the subject that {@link Router#map} has returned. */
+    public void deliverMapped(Message message, @Nullable MessageTrace trace) {
+        if (!isClosed) {
+            router.receiveMapped(message, origin, serviceMode, trace);
         }
     }
 
@@ -182,7 +204,7 @@ public final class RouterLink implements AutoCloseable {
         boolean changesAnnouncements = (mode == LinkServingMode.OFF) != (serviceMode == LinkServingMode.OFF);
         serviceMode = mode;
         if (view != null && changesAnnouncements) {
-            show(view.with(view.filter(), mode));
+            show(view.with(view.filter(), mode, router.mappingSources()));
         }
     }
 

@@ -124,6 +124,11 @@ public final class MessageTrace {
         });
     }
 
+    /** @param to null if the mapping drops the message */
+    public void onMapped(@Nullable Subject to) {
+        add("sm", json -> json.writeStringField("to", Objects.toString(to, "")));
+    }
+
     public void onStreamExport(String importer, Subject to) {
         add("se", json -> {
             json.writeStringField("acc", importer);

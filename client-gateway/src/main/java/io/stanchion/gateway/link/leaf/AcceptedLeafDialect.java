@@ -1,6 +1,7 @@
 package io.stanchion.gateway.link.leaf;
 
 import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.core.AccountHashes;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports;
@@ -136,7 +137,11 @@ final class AcceptedLeafDialect implements LinkDialect {
         }
         Account account = context.accounts().named(user.account());
         AcceptedLeafRules rules = new AcceptedLeafRules(
-                account, login.identity(), user.permissions(), hello.deniedImports(), link::execute);
+                account,
+                login.identity(),
+                user.permissions(),
+                AccountHashes.expandLeaf(hello.deniedImports(), hello.remoteAccount(), account.name()),
+                link::execute);
         rules.chargeTo(owner);
         link.sendInfo(newInfo(account)
                 .put("connect_info", true)

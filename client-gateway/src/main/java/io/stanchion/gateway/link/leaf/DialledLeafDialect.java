@@ -144,7 +144,8 @@ final class DialledLeafDialect implements LinkDialect {
         hubExports = info.rules("export");
         discover(info);
         Account account = context.accounts().named(remote.account());
-        DialledLeafRules rules = new DialledLeafRules(account, remote, hubImports, hubExports);
+        DialledLeafRules rules =
+                new DialledLeafRules(account, remote, info.text("remote_account"), hubImports, hubExports);
         LeafForwarder traffic = new LeafForwarder(context, link, account, "", rules, loops);
         // Not named by its URLs, which may differ between our nodes.
         // Under two names, two nodes would store each publish.

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.link.leaf;
 
 import io.stanchion.gateway.connection.StreamingTrafficFilter;
+import io.stanchion.gateway.core.AccountHashes;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
@@ -26,14 +27,21 @@ final class DialledLeafRules implements LeafRules {
      * @param hubImports what the hub lets this node subscribe to
      * @param hubExports what the hub lets this node publish
      */
-    DialledLeafRules(Account account, LeafRemoteConfig remote, SubjectRules hubImports, SubjectRules hubExports) {
+    DialledLeafRules(
+            Account account,
+            LeafRemoteConfig remote,
+            String hubAccount,
+            SubjectRules hubImports,
+            SubjectRules hubExports) {
+        List<Subject> denyImports = AccountHashes.expandLeaf(remote.denyImports(), account.name(), hubAccount);
+        List<Subject> denyExports = AccountHashes.expandLeaf(remote.denyExports(), account.name(), hubAccount);
         this.permissions = new Permissions(
-                LeafSubjectPermissions.narrowed(SubjectRules.ALL, remote.denyImports()),
-                LeafSubjectPermissions.narrowed(SubjectRules.ALL, remote.denyExports()),
+                LeafSubjectPermissions.narrowed(SubjectRules.ALL, denyImports),
+                LeafSubjectPermissions.narrowed(SubjectRules.ALL, denyExports),
                 0,
                 0);
-        this.imports = LeafSubjectPermissions.narrowed(withoutGroupAllowances(hubImports), remote.denyImports());
-        this.exports = LeafSubjectPermissions.narrowed(hubExports, remote.denyExports());
+        this.imports = LeafSubjectPermissions.narrowed(withoutGroupAllowances(hubImports), denyImports);
+        this.exports = LeafSubjectPermissions.narrowed(hubExports, denyExports);
         this.privacy = new StreamingTrafficFilter(Login.ANONYMOUS, Permissions.ALL, account.router());
     }
 

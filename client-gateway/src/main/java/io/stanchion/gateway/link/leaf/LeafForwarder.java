@@ -6,7 +6,9 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.router.HopKind;
+import io.stanchion.gateway.core.router.LinkServingMode;
 import io.stanchion.gateway.core.router.RoutedReplyPrefix;
+import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.core.router.SubjectMatch;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkAccountBinding;
@@ -28,6 +30,7 @@ final class LeafForwarder {
 
     private final LinkContext context;
     private final Link link;
+    private final Router router;
     private final LeafRules rules;
     private final LoopDetector loops;
     private final LinkAccountBinding binding;
@@ -43,6 +46,7 @@ final class LeafForwarder {
             LinkContext context, Link link, Account account, String spokeCluster, LeafRules rules, LoopDetector loops) {
         this.context = context;
         this.link = link;
+        this.router = account.router();
         this.rules = rules;
         this.loops = loops;
         this.ownDomain = context.jetStreamDomainApi();
@@ -123,10 +127,30 @@ final class LeafForwarder {
         if (checkLength(frame.subject(), reply) && (reply == null || checkReply(RoutedReplyPrefix.strip(reply)))) {
             // Other servers would remember the prefix of a spoke, and divert what their clients publish to the reply
             // subject.
-            binding.deliver(
-                    frame, frame.subject(), reply == null || link.isDialled() ? reply : RoutedReplyPrefix.strip(reply));
+            Subject plainReply = reply == null || link.isDialled() ? reply : RoutedReplyPrefix.strip(reply);
+            if (!router.isMapped(frame.subject())) {
+                binding.deliver(frame, frame.subject(), plainReply);
+            } else if (!link.isDialled() || binding.accountLink().serviceMode() == LinkServingMode.SERVED) {
+                // A hub may send the message to each node, and each would draw another destination.
+                binding.deliverMapped(frame, map(frame.subject()), plainReply);
+            }
         }
         return true;
+    }
+
+    /** As in nats-server, the allow list of a link names the subjects on the wire. Returns null if the message is dropped. */
+    private @Nullable Subject map(Subject subject) {
+        Subject mapped = router.map(subject);
+        if (mapped == null || mapped.equals(subject)) {
+            return mapped;
+        }
+        boolean isPermitted = router.streaming().isRequest(mapped)
+                ? rules.takesMessage(binding.match(mapped))
+                : !rules.permissions().publish().denies(mapped, null);
+        if (!isPermitted) {
+            logDropped("Publish Violation by the destination of a mapping; permit it on this link", mapped);
+        }
+        return isPermitted ? mapped : null;
     }
 
     /** The reply of a JetStream delivery tells clients another subject, which must be permitted too. */

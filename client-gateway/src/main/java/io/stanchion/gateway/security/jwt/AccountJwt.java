@@ -63,7 +63,7 @@ public record AccountJwt(
                         .permissions(),
                 Limits.read(content.object("limits")),
                 content.object("authorization").texts("auth_users"),
-                ImportsExports.read(content),
+                ImportsExports.read(head.subject(), content),
                 readJetStream(head.subject(), content.object("limits")));
     }
 
@@ -137,11 +137,6 @@ public record AccountJwt(
             throw new JwtException("has a signing key that is not the public key of an account");
         }
         keys.put(key, scope);
-    }
-
-    /** Whether the account defines subject mappings, which this server does not support. */
-    public boolean wantsMappings() {
-        return head.content().has("mappings");
     }
 
     public boolean importsFrom(String other) {

@@ -58,6 +58,10 @@ final class ClaimFields {
         return new ClaimFields(get(name, JsonNode::isObject));
     }
 
+    List<String> names() {
+        return object.propertyStream().map(Map.Entry::getKey).toList();
+    }
+
     boolean has(String name) {
         return object.has(name);
     }

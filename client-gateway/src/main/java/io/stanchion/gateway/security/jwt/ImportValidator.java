@@ -41,7 +41,8 @@ final class ImportValidator {
                 List.copyOf(check.found),
                 List.copyOf(check.refusals),
                 check.until,
-                importer.importsExports().tracing());
+                importer.importsExports().tracing(),
+                MappingClaims.of(importer));
     }
 
     private void add(ImportClaim importClaim) {

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.security.jwt;
 
+import io.stanchion.gateway.core.AccountHashes;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.account.Import.Kind;
@@ -37,12 +38,12 @@ record ImportsExports(
             boolean isSingle,
             long responseMillis,
             boolean allowsTrace) {
-        private static Export read(ClaimFields fields) throws JwtException {
+        private static Export read(String account, ClaimFields fields) throws JwtException {
             long nanos = fields.number("response_threshold", 0);
             String answers = fields.text("response_type");
             return new Export(
                     kindOf(fields.text("type")),
-                    Subject.of(fields.text("subject")),
+                    Subject.of(AccountHashes.expand(fields.text("subject"), account)),
                     fields.flag("token_req"),
                     fields.object("revocations").numbers(),
                     (int) Math.max(0, Math.min(fields.number("account_token_position", 0), Integer.MAX_VALUE)),
@@ -70,34 +71,30 @@ record ImportsExports(
          * The legacy field {@code to} depends on the import type: a local subject prefix for a stream, and the exporter's subject for a
          * service.
          */
-        private static ImportClaim read(ClaimFields fields) throws JwtException {
+        private static ImportClaim read(String importer, ClaimFields fields) throws JwtException {
             Kind kind = kindOf(fields.text("type"));
-            String subject = fields.text("subject");
-            String local = fields.text("local_subject");
-            String to = fields.text("to");
+            String exporter = fields.text("account");
+            String subject = AccountHashes.expandImport(fields.text("subject"), importer, exporter);
+            String local = AccountHashes.expandImport(fields.text("local_subject"), importer, exporter);
+            String to = AccountHashes.expandImport(fields.text("to"), importer, exporter);
             SubjectMapping mapping;
             if (!local.isEmpty()) {
-                mapping = map(subject, local);
+                mapping = map(kind, subject, local);
             } else if (to.isEmpty()) {
-                mapping = map(subject, subject);
+                mapping = map(kind, subject, subject);
             } else if (kind == Kind.STREAM) {
-                mapping = map(subject, to.replaceFirst("\\.$", "") + "." + subject);
+                mapping = map(kind, subject, to.replaceFirst("\\.$", "") + "." + subject);
             } else {
-                SubjectMapping back = map(subject, to);
-                mapping = back == null ? null : back.reversed();
+                SubjectMapping back = map(Kind.STREAM, subject, to);
+                mapping = back == null ? map(kind, to, subject) : back.reversed();
             }
             return new ImportClaim(
-                    kind,
-                    fields.text("account"),
-                    mapping,
-                    fields.flag("share"),
-                    fields.text("token"),
-                    fields.flag("allow_trace"));
+                    kind, exporter, mapping, fields.flag("share"), fields.text("token"), fields.flag("allow_trace"));
         }
 
-        private static @Nullable SubjectMapping map(String from, String to) {
+        private static @Nullable SubjectMapping map(Kind kind, String from, String to) {
             try {
-                return SubjectMapping.of(from, to);
+                return kind.mapping(from, to);
             } catch (IllegalArgumentException e) {
                 return null;
             }
@@ -112,14 +109,14 @@ record ImportsExports(
         };
     }
 
-    static ImportsExports read(ClaimFields account) throws JwtException {
+    static ImportsExports read(String key, ClaimFields account) throws JwtException {
         List<Export> exports = new ArrayList<>();
         for (ClaimFields each : account.objects("exports")) {
-            exports.add(Export.read(each));
+            exports.add(Export.read(key, each));
         }
         List<ImportClaim> imports = new ArrayList<>();
         for (ClaimFields each : account.objects("imports")) {
-            imports.add(ImportClaim.read(each));
+            imports.add(ImportClaim.read(key, each));
         }
         return new ImportsExports(List.copyOf(exports), List.copyOf(imports), readTracing(account.object("trace")));
     }

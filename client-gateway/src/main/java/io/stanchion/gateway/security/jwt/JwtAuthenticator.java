@@ -53,12 +53,13 @@ public final class JwtAuthenticator implements JwtVerifier {
             List<Import> allowed,
             List<String> refusals,
             Instant until,
-            @Nullable TraceSampling tracing) {
-        private static final Imports NONE = new Imports(List.of(), List.of(), Instant.MAX, null);
+            @Nullable TraceSampling tracing,
+            MappingClaims mappings) {
+        private static final Imports NONE = new Imports(List.of(), List.of(), Instant.MAX, null, MappingClaims.NONE);
 
         /** Whether the router of the account needs any of this. */
         public boolean hasRules() {
-            return !allowed.isEmpty() || tracing != null;
+            return !allowed.isEmpty() || tracing != null || !mappings.valid().isEmpty();
         }
     }
 

@@ -14,6 +14,7 @@ import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Term;
+import io.stanchion.gateway.core.WeightedMapping;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.AccountLink;
@@ -79,6 +80,29 @@ class LinkForwardingTest {
         assertThat(sentTo).containsExactly(reached.split(" "));
         assertThat(sender.announced).containsOnlyKeys(sentTo);
         assertThat(sender.sent).isEmpty();
+    }
+
+    @Test
+    void shouldAnnounceTheSourcesOfMappingsOnlyWhereTheyApply() {
+        RecordingLink leaf = leaf("a").announcing();
+        RecordingLink hub = link(HopKind.HUB).announcing();
+        SubscriptionHandle ended = subscribe("a", null, SubscriptionScope.CLUSTER);
+        accounts.change(
+                Account.GLOBAL,
+                AccountLimitsAndImports.NONE.withMappings(
+                        List.of(WeightedMapping.of("", "a", List.of()), WeightedMapping.of("", "b.*", List.of()))));
+        ended.close();
+
+        assertThat(leaf.announced).containsOnlyKeys("a", "b.*");
+        assertThat(link(HopKind.SUPER_CLUSTER).announcing().announced).isEmpty();
+        assertThat(router.hasInterest(Subject.of("a"))).isFalse();
+        assertThat(hub.announced).isEmpty();
+        hub.link.setServiceMode(LinkServingMode.SERVED);
+        assertThat(hub.announced).containsOnlyKeys("a", "b.*");
+
+        subscribe("a", null, SubscriptionScope.CLUSTER);
+        accounts.change(Account.GLOBAL, AccountLimitsAndImports.NONE);
+        assertThat(leaf.announced).containsOnlyKeys("a");
     }
 
     @Test

@@ -14,12 +14,14 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.gateway.core.WeightedMapping;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.proto.Login;
+import io.stanchion.proto.SourceNames;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +64,33 @@ class AcceptedLeafDialectTest {
 
     private ScriptedPeer link() throws IOException {
         return link("edge", "");
+    }
+
+    @Test
+    void shouldNotMapIntoADeniedSubject() throws Exception {
+        startHub(new Permissions(rules("in.*, !out.secret"), SubjectRules.ALL, 0, 0));
+        hub.router()
+                .setMappings(
+                        List.of(WeightedMapping.of(
+                                "", "in.*", List.of(new WeightedMapping.Destination("out.$1", 100, "")))),
+                        "");
+        List<String> received = hub.subscribe("out.*");
+        ScriptedPeer spoke = link();
+        spoke.publish("in.secret", "in.open");
+        spoke.sync();
+
+        assertThat(received).containsExactly("out.open");
+    }
+
+    @Test
+    void shouldExpandAccountHashesInTheDenyListOfASpoke() throws Exception {
+        startHub(Permissions.ALL);
+        ScriptedPeer spoke =
+                link("edge", ",'remote_account':'E','deny_pub':['{{account-hash()}}.{{account-hash-leaf-remote()}}']");
+        spoke.say("LS+ " + SourceNames.hash("E") + "." + SourceNames.hash("$G"), "LS+ open");
+        spoke.sync();
+
+        assertThat(hub.interestOfLinks()).containsExactly("open");
     }
 
     @ParameterizedTest

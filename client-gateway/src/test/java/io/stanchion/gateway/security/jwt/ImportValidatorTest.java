@@ -2,6 +2,7 @@ package io.stanchion.gateway.security.jwt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.gateway.core.WeightedMapping;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.core.account.Import.Kind;
 import io.stanchion.gateway.security.JwtException;
@@ -71,6 +72,39 @@ class ImportValidatorTest {
                 "ask.*.*",
                 "q.$2.$1");
         assertMapped(shopImports("{" + service + ",'subject':'q.*','to':'ask.a.*'}"), Kind.SERVICE, "ask.a.*", "q.*");
+    }
+
+    @Test
+    void shouldImportALiteralServiceUnderAPattern() throws Exception {
+        newsExports("{'subject':'ask','type':'service'}");
+        String service = "{'type':'service','account':'NEWS',";
+
+        assertMapped(shopImports(service + "'subject':'ask','local_subject':'q.*'}"), Kind.SERVICE, "ask", "q.*");
+        assertMapped(shopImports(service + "'subject':'q.>','to':'ask'}"), Kind.SERVICE, "ask", "q.>");
+    }
+
+    @Test
+    void shouldReadTheValidMappings() throws Exception {
+        book.put(AccountJwt.decode(operator.issueAccount(
+                shop, "'mappings':{'a':[{'subject':'b','cluster':'east'}],'c':[{'subject':'$1'}]}")));
+        JwtAuthenticator.Imports found = jwtAuthenticator.importsOf(shop.id());
+
+        assertThat(found.hasRules()).isTrue();
+        assertThat(found.mappings().valid())
+                .containsExactly(
+                        WeightedMapping.of("", "a", List.of(new WeightedMapping.Destination("b", 100, "east"))));
+        assertThat(found.mappings().refusals()).singleElement().asString().startsWith("\"c\": the destination");
+    }
+
+    @Test
+    void shouldLimitTheSizeOfMappings() throws Exception {
+        book.put(AccountJwt.decode(
+                operator.issueAccount(shop, "'mappings':{'a':[{'subject':'" + "b".repeat(70_000) + "'}]}")));
+
+        assertThat(jwtAuthenticator.importsOf(shop.id()).mappings().refusals())
+                .singleElement()
+                .asString()
+                .contains("use wildcards");
     }
 
     @Test

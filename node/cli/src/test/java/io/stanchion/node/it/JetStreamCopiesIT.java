@@ -81,6 +81,24 @@ class JetStreamCopiesIT {
     }
 
     @JetStreamCheck
+    void shouldUseFunctionsInAllTransforms(JetStreamClient js) throws IOException {
+        js.tryCreateStream("'subject_transform':{'src':'s.*','dest':'{{other(1)}}'}")
+                .fails(400, 10156);
+        js.createStream(
+                "'subject_transform':{'src':'s.*.*','dest':'y.{{partition(1000,1)}}.$2'}",
+                "'republish':{'src':'y.*.*','dest':'out.{{split(2,-)}}'}");
+        JetStreamInbox republished = js.subscribe("out.>");
+        js.api(
+                        "STREAM.CREATE.T",
+                        "'name':'T','sources':[{'name':'S','subject_transforms':[{'src':'y.*.*','dest':'{{sliceFromRight(1,2)}}'}]}]")
+                .succeeds();
+        js.store("s.a.b-c");
+        js.getMessage(1).has("'message':{'subject':'y.220.b-c'}");
+        assertThat(republished.next().subject()).isEqualTo("out.b.c");
+        JetStreamClient.eventually(() -> js.api("STREAM.MSG.GET.T", "'seq':1").has("'message':{'subject':'2.20'}"));
+    }
+
+    @JetStreamCheck
     void shouldGiveConsumersTheLimitsOfTheirStream(JetStreamClient js) throws IOException {
         js.createStream("'consumer_limits':{'max_ack_pending':10,'inactive_threshold':600000000000}");
         js.createConsumer().has("'config':{'max_ack_pending':10,'inactive_threshold':600000000000}");

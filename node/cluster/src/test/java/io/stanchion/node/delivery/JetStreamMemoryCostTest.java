@@ -72,6 +72,7 @@ final class JetStreamMemoryCostTest {
             ClusterInfo::getDefaultInstance,
             JetStreamChannelView.NONE,
             resources,
+            () -> true,
             () -> true));
     private Store store;
     private MachineState state;

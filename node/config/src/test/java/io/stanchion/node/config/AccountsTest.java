@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
+import io.stanchion.gateway.core.WeightedMapping;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.core.account.Import.Kind;
@@ -11,7 +12,9 @@ import io.stanchion.gateway.core.account.Import.Responses;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.wire.Credentials;
+import io.stanchion.node.config.security.MappingsType;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -132,6 +135,37 @@ class AccountsTest {
         String text = "accounts { A { imports: [{ " + imported + " }] }, B { exports: [{ " + exported + " }] } }";
         assertThat(file.problems(text))
                 .anySatisfy(problem -> assertThat(problem).contains(message));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            "a..b": c                                              | the source is not a subject
+            "a.*": "b.*"                                           | write {{wildcard(1)}}
+            "a.>": b                                               | a final >
+            a: "{{shuffle(1)}}"                                    | unknown function
+            a: { destination: b }                                  | a destination and a weight
+            a: [b]                                                 | must be a block
+            a: [{ dest: b, weight: 60% }, { dest: c, weight: 41 }] | must add up
+            """)
+    void shouldSayWhatIsWrongWithAMapping(String mapping, String message) {
+        assertThat(file.problems("mappings { " + mapping + " }"))
+                .singleElement()
+                .asString()
+                .contains(message);
+        assertThat(file.problems("accounts { A { maps { " + mapping + " } } }"))
+                .singleElement()
+                .asString()
+                .contains(message);
+    }
+
+    @Test
+    void shouldReadMappingsAsTheChartWritesThem() throws Exception {
+        String json = "mappings: {'a.*.>':'b.{{partition(3,1)}}.$1.>','q':[{'destination':'q.v2','weight':10}]}";
+        List<WeightedMapping> read =
+                file.load(json.replace('\'', '"')).accounts().rules().get("$G").mappings();
+        NodeConfig again = file.load("maps " + new MappingsType().show(read));
+
+        assertThat(again.accounts().rules().get("$G").mappings()).hasSize(2).isEqualTo(read);
     }
 
     @Test

@@ -160,7 +160,7 @@ public final class AdminCommands {
 
     private String beginImport(ImportRequest request) throws AdminException {
         String account = request.getAccount();
-        String objection = request.getJetstream() ? level.rejectionReason(FeatureLevel.NATS_2_15) : "";
+        String objection = request.getJetstream() ? level.rejectionReason(FeatureLevel.MAPPING_FUNCTIONS) : "";
         if (!objection.isEmpty()) {
             throw new AdminException(Refused.INVALID, objection);
         } else if (!request.getJetstream()

@@ -5,6 +5,7 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
+import io.stanchion.gateway.core.WeightedMapping;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.account.Import;
@@ -13,6 +14,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code /accountz} page of nats-server, which describes the accounts. */
@@ -62,8 +65,26 @@ final class AccountPages {
                 node.network().leafNodes(account.name()),
                 clients.size(),
                 clients.stream().mapToLong(ConnectionStatus::subscriptions).sum(),
+                mappingsOf(account),
                 account.imports().stream().map(ImportDetail::of).iterator());
     }
+
+    private static Map<String, List<DestinationDetail>> mappingsOf(Account account) {
+        Map<String, List<DestinationDetail>> bySource = new TreeMap<>();
+        for (WeightedMapping mapping : account.mappings()) {
+            bySource.put(
+                    mapping.source().toString(),
+                    mapping.destinations().stream()
+                            .map(each -> new DestinationDetail(each.subject(), each.weight(), each.cluster()))
+                            .toList());
+        }
+        return bySource;
+    }
+
+    private record DestinationDetail(
+            String subject,
+            long weight,
+            @JsonInclude(NON_EMPTY) String cluster) {}
 
     private record Accountz(
             String serverId,
@@ -82,6 +103,7 @@ final class AccountPages {
             int leafnodeConnections,
             int clientConnections,
             long subscriptions,
+            @JsonInclude(NON_EMPTY) Map<String, List<DestinationDetail>> mappings,
             @JsonInclude(NON_EMPTY) Iterator<ImportDetail> imports) {}
 
     private record ImportDetail(

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the imports between accounts that their JWTs declare. A changed JWT also concerns the accounts that import from its account.
+ * Applies the imports and mappings that the JWTs of accounts declare. A changed JWT also concerns the accounts that import from its account.
  * Thread-safe.
  */
 public final class AccountImports {
@@ -102,7 +102,9 @@ public final class AccountImports {
     private void apply(JwtAuthenticator source, String key) {
         JwtAuthenticator.Imports changed = source.importsOf(key);
         JwtAuthenticator.Imports before = present.get(key);
-        if (!changed.hasRules() && changed.refusals().isEmpty()) {
+        if (!changed.hasRules()
+                && changed.refusals().isEmpty()
+                && changed.mappings().refusals().isEmpty()) {
             present.remove(key);
         } else {
             present.put(key, changed);
@@ -110,12 +112,19 @@ public final class AccountImports {
         if (before == null || !before.refusals().equals(changed.refusals())) {
             changed.refusals().forEach(reason -> log.warn("the account {} cannot import {}", key, reason));
         }
+        if (before == null
+                || !before.mappings().refusals().equals(changed.mappings().refusals())) {
+            changed.mappings().refusals().forEach(reason -> log.warn("the account {} cannot map {}", key, reason));
+        }
         boolean hadSome = before != null && before.hasRules();
         if (hadSome || changed.hasRules()) {
             gateway.accept(
                     key,
                     new AccountLimitsAndImports(
-                            AccountLimitsAndImports.Limits.NONE, changed.allowed(), changed.tracing()));
+                            AccountLimitsAndImports.Limits.NONE,
+                            changed.allowed(),
+                            changed.tracing(),
+                            changed.mappings().valid()));
         }
     }
 }

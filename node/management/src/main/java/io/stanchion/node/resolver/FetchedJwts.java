@@ -170,7 +170,7 @@ final class FetchedJwts implements AutoCloseable {
         }
         tokenBytes += account.token().length() - sizeOf(fetched.put(key, account));
         if (!isSame(account, present)) { // each change rechecks the clients of the account
-            JwtDirectory.adopt(account, jwtAuthenticator);
+            jwtAuthenticator.accounts().put(account);
         }
     }
 

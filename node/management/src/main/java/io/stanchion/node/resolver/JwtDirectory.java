@@ -110,17 +110,9 @@ final class JwtDirectory {
                     .readEvenIfExpired(JwtFile.read(file), Clock.systemUTC().instant());
             JwtFile.checkName(file, account);
             deletions.check(account);
-            adopt(account, jwtAuthenticator);
+            jwtAuthenticator.accounts().put(account);
         } catch (JwtException e) {
             log.warn("no client can connect to the account in {}: its JWT {}", file, e.getMessage());
-        }
-    }
-
-    static void adopt(AccountJwt account, JwtAuthenticator jwtAuthenticator) {
-        if (jwtAuthenticator.accounts().put(account) && account.wantsMappings()) {
-            log.warn(
-                    "mappings of the account {} have no effect here",
-                    account.head().subject());
         }
     }
 
@@ -154,7 +146,7 @@ final class JwtDirectory {
             throw new JwtException("is for one account more than resolver.limit allows");
         }
         write(account);
-        adopt(account, jwtAuthenticator);
+        jwtAuthenticator.accounts().put(account);
         return account;
     }
 

@@ -43,6 +43,7 @@ final class ClientTransport {
         NodeConfig config = node.config();
         Accounts accounts = node.accounts();
         CloseStack closeStack = node.closeStack();
+        accounts.setClusterName(config.gateway().clusterName());
         config.accounts().rules().forEach(accounts::change);
         PartitionMemberIdentity partition =
                 new PartitionMemberIdentity(config, node.peers(), node.replica(), node.member(), counters);

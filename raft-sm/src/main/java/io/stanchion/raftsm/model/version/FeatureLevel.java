@@ -41,6 +41,9 @@ public final class FeatureLevel {
     /** The JetStream features of nats-server 2.11 to 2.15, and streams whose messages come from other servers. */
     public static final int NATS_2_15 = 7;
 
+    /** The subject transforms of a stream may repeat a wildcard, and have functions such as {@code partition}. */
+    public static final int MAPPING_FUNCTIONS = 8;
+
     private FeatureLevel() {}
 
     /** The first version of the program that knows each level, from the first level on. */
@@ -52,7 +55,8 @@ public final class FeatureLevel {
                 "0.1.0 with work shares",
                 "0.1.0 with stream IDs",
                 "0.1.0 with many consumers",
-                "0.1.0 with the features of NATS 2.15");
+                "0.1.0 with the features of NATS 2.15",
+                "0.1.0 with mapping functions");
     }
 
     /** The level that a command needs, if it is not the first one. */

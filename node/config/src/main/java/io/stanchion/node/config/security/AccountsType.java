@@ -1,6 +1,7 @@
 package io.stanchion.node.config.security;
 
 import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.WeightedMapping;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports.Limits;
@@ -40,8 +41,9 @@ public final class AccountsType extends NestedType<ConfiguredAccounts> {
             List<Export> exports,
             @Nullable ConfigValue imports,
             @Nullable JetStreamAccountLimits jetStream,
-            @Nullable TraceSampling tracing) {
-        static final Draft EMPTY = new Draft(List.of(), Limits.NONE, List.of(), null, null, null);
+            @Nullable TraceSampling tracing,
+            List<WeightedMapping> mappings) {
+        static final Draft EMPTY = new Draft(List.of(), Limits.NONE, List.of(), null, null, null, List.of());
     }
 
     public AccountsType() {
@@ -91,29 +93,17 @@ public final class AccountsType extends NestedType<ConfiguredAccounts> {
         Permissions permissions = defaults == null ? Permissions.ALL : new PermissionsReader(faults).read(defaults);
         List<User> users = new UsersReader(entry.key(), permissions, faults).read(block.take("users"));
         Limits limits = limits(block.take("limits"), faults);
-        List<Export> exports = new ExportsReader(faults).read(block.take("exports"));
+        List<Export> exports = new ExportsReader(entry.key(), faults).read(block.take("exports"));
         ConfigValue imports = block.take("imports");
         String key = block.takeText("nkey");
         if (key != null && !ACCOUNT_KEY.matcher(key).matches()) {
             block.fault("nkey: is not the public key of an account, which begins with A and has 56 characters");
         }
-        refuseEach(
-                block,
-                "mappings maps",
-                "subjects are not mapped here; remove it, and let clients use the mapped subject");
+        List<WeightedMapping> mappings = MappingsType.readFor(entry.key(), block.take("mappings maps"), faults);
         JetStreamAccountLimits jetStream = JetStreamLimitsReader.read(entry.key(), block.take("jetstream"), faults);
         TraceSampling tracing = TraceSamplingReader.read(block.take("msg_trace trace_dest"), faults);
         block.finish();
-        return new Draft(List.copyOf(users), limits, exports, imports, jetStream, tracing);
-    }
-
-    private static void refuseEach(BlockReader block, String names, String reason) {
-        for (String name : names.split(" ", -1)) {
-            ConfigValue value = block.take(name);
-            if (value != null && !FeaturePredicate.isOff(value)) {
-                block.fault(value, name + ": " + reason);
-            }
-        }
+        return new Draft(List.copyOf(users), limits, exports, imports, jetStream, tracing, mappings);
     }
 
     private static Limits limits(@Nullable ConfigValue value, List<Fault> faults) {
@@ -163,7 +153,7 @@ public final class AccountsType extends NestedType<ConfiguredAccounts> {
                 name,
                 draft.users,
                 draft.exports,
-                new AccountLimitsAndImports(draft.limits, imports.of(name), draft.tracing),
+                new AccountLimitsAndImports(draft.limits, imports.of(name), draft.tracing, draft.mappings),
                 draft.jetStream)));
         return new ConfiguredAccounts(List.copyOf(accounts));
     }

@@ -36,6 +36,9 @@ public record ConfiguredAccounts(List<ConfiguredAccount> accounts) {
                 parts.add("imports: "
                         + rules.imports().stream().map(ImportsReader::show).toList());
             }
+            if (!rules.mappings().isEmpty()) {
+                parts.add("mappings: " + new MappingsType().show(rules.mappings()));
+            }
             TraceSampling tracing = rules.traceSampling();
             if (tracing != null) {
                 parts.add("msg_trace: " + TraceSamplingReader.show(tracing));

@@ -1,5 +1,6 @@
 package io.stanchion.node.config.security;
 
+import io.stanchion.gateway.core.AccountHashes;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.core.account.Import.Kind;
@@ -18,10 +19,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the list {@code exports} of an account. */
 final class ExportsReader {
+    private final String account;
     private final List<Fault> faults;
 
     /** @param faults collects the errors */
-    ExportsReader(List<Fault> faults) {
+    ExportsReader(String account, List<Fault> faults) {
+        this.account = account;
         this.faults = faults;
     }
 
@@ -65,7 +68,7 @@ final class ExportsReader {
             block.fault("an export is a stream or a service: {stream: \"news.>\"}");
             return null;
         }
-        Subject subject = Subject.of(stream == null ? service : stream);
+        Subject subject = Subject.of(AccountHashes.expand(stream == null ? service : stream, account));
         if (!subject.isPattern()) {
             block.fault("is not a subject");
             return null;

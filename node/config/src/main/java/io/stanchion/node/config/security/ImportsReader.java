@@ -1,7 +1,7 @@
 package io.stanchion.node.config.security;
 
+import io.stanchion.gateway.core.AccountHashes;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.core.account.Import.Kind;
 import io.stanchion.gateway.core.account.Import.Responses;
@@ -71,7 +71,7 @@ final class ImportsReader {
             block.fault("an import is a stream or a service: {stream: {account: NEWS, subject: \"news.>\"}}");
             return null;
         }
-        if (prefix != null && (to != null || service != null)) {
+        if (prefix != null && to != null && stream != null) {
             block.fault("prefix: is for a stream, and without to; write to, with the whole subject");
         }
         BlockReader from = new BlockReader(stream == null ? service : stream, faults);
@@ -84,9 +84,18 @@ final class ImportsReader {
         if (faults.size() > before || account == null || subject == null) {
             return null;
         }
-        String local = to != null ? to : prefix == null ? subject : prefix.replaceFirst("\\.$", "") + "." + subject;
+        // As in nats-server, a prefix has no effect on a service.
+        String local = to != null
+                ? to
+                : prefix == null || stream == null ? subject : prefix.replaceFirst("\\.$", "") + "." + subject;
         Import resolved = resolve(
-                importer, stream == null ? Kind.SERVICE : Kind.STREAM, account, subject, local, isShared, block);
+                importer,
+                stream == null ? Kind.SERVICE : Kind.STREAM,
+                account,
+                AccountHashes.expandImport(subject, importer, account),
+                AccountHashes.expandImport(local, importer, account),
+                isShared,
+                block);
         return resolved != null && allowsTrace
                 ? new Import(resolved.kind(), account, resolved.mapping(), resolved.responses(), true)
                 : resolved;
@@ -116,7 +125,7 @@ final class ImportsReader {
         try {
             Responses responses = new Responses(
                     export.responses().isSingle(), export.responses().millisMax(), isShared);
-            return new Import(kind, account, SubjectMapping.of(subject, local), responses, export.allowsTrace());
+            return new Import(kind, account, kind.mapping(subject, local), responses, export.allowsTrace());
         } catch (IllegalArgumentException e) {
             block.fault("to: " + e.getMessage());
             return null;

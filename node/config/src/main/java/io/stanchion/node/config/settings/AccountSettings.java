@@ -1,5 +1,6 @@
 package io.stanchion.node.config.settings;
 
+import io.stanchion.gateway.core.WeightedMapping;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.security.User;
@@ -8,6 +9,7 @@ import io.stanchion.node.config.ReloadScope;
 import io.stanchion.node.config.security.AccountsType;
 import io.stanchion.node.config.security.Authorization;
 import io.stanchion.node.config.security.ConfiguredAccounts;
+import io.stanchion.node.config.security.MappingsType;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.SourceLocation;
@@ -29,6 +31,13 @@ final class AccountSettings {
             new AccountsType(),
             new ConfiguredAccounts(List.of()),
             "isolated groups of clients");
+    static final Setting<List<WeightedMapping>> MAPPINGS = Setting.of(
+            Section.TOP,
+            ReloadScope.CLIENTS,
+            "mappings maps",
+            new MappingsType(),
+            List.of(),
+            "new subjects for messages in the default account");
     static final Setting<String> SYSTEM = Setting.of(
             Section.TOP,
             "system_account system",
@@ -46,7 +55,7 @@ final class AccountSettings {
             List.of(),
             "other accounts with streaming, each with its own channels");
 
-    static final List<Setting<?>> ALL = List.of(ACCOUNTS, SYSTEM, STREAMING, MORE_STREAMING);
+    static final List<Setting<?>> ALL = List.of(ACCOUNTS, MAPPINGS, SYSTEM, STREAMING, MORE_STREAMING);
 
     /** The name of an account with streaming becomes part of subjects, and of the names of its channels. */
     private static final Pattern TOKEN = Pattern.compile("[^\\s\\p{Cntrl}.*>/]+");
@@ -158,6 +167,9 @@ final class AccountSettings {
     static AccountsConfig build(SettingValues values) {
         Map<String, AccountLimitsAndImports> rules = new TreeMap<>();
         values.get(ACCOUNTS).accounts().forEach(account -> rules.put(account.name(), account.rules()));
+        if (!values.get(MAPPINGS).isEmpty()) {
+            rules.put(Account.GLOBAL, AccountLimitsAndImports.NONE.withMappings(values.get(MAPPINGS)));
+        }
         return new AccountsConfig(
                 Map.copyOf(rules),
                 values.get(SYSTEM),

@@ -10,6 +10,7 @@ import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.AccountJwtCache;
 import io.stanchion.gateway.security.jwt.Jwt;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
+import io.stanchion.gateway.security.jwt.MappingClaims;
 import io.stanchion.gateway.security.jwt.OperatorJwt;
 import io.stanchion.gateway.security.jwt.TrustedOperators;
 import io.stanchion.gateway.security.jwt.UserJwt;
@@ -236,10 +237,10 @@ final class OperatorSettings {
         for (AccountJwt account : values.get(PRELOAD)) {
             try {
                 trustedOperators.read(account.token(), Instant.now());
-                if (account.wantsMappings()) {
+                for (String refusal : MappingClaims.of(account).refusals()) {
                     errors.warn(
                             values.locationOf(PRELOAD),
-                            "mappings of the account " + account.head().subject() + " have no effect here");
+                            "the account " + account.head().subject() + " cannot map " + refusal);
                 }
             } catch (JwtException e) {
                 errors.warn(

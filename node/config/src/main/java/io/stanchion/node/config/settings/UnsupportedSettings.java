@@ -114,11 +114,6 @@ public final class UnsupportedSettings {
                 "no_system_account no_system no_sys_acc",
                 ValueTypes.ANYTHING,
                 "no effect here: the system account always exists");
-        refuse(
-                Section.TOP,
-                "mappings maps",
-                ValueTypes.ANYTHING,
-                asked("subjects are not mapped here; remove it, and let clients use the mapped subject"));
     }
 
     private static void jetStream() {

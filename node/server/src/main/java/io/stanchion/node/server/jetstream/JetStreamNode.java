@@ -102,7 +102,8 @@ public final class JetStreamNode implements AutoCloseable {
                 group::describe,
                 exposedIn(account.name()),
                 resources,
-                () -> parts.machine().featureLevel() >= FeatureLevel.NATS_2_15));
+                () -> parts.machine().featureLevel() >= FeatureLevel.NATS_2_15,
+                () -> parts.machine().featureLevel() >= FeatureLevel.MAPPING_FUNCTIONS));
     }
 
     /** @param account its name in JetStream, also for the home account of NATS Streaming */
