@@ -128,6 +128,7 @@ nats:
     domain: ""
     maxMemoryStore: "" # like 1GB; no limit if empty
     maxFileStore: ""
+  mappings: {} # of the default account: {"old.>": "new.>", quotes: [{destination: quotes.v2, weight: 10}]}
   config: "" # more lines for the top level of the configuration
   tls: {} # secret: {name: nats-client-tls}, cert: tls.crt, key: tls.key; and ca: ca.crt if clients must present certificates
 

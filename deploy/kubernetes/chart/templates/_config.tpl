@@ -60,6 +60,9 @@ streaming {
 {{/* The NATS server in each node. */}}
 {{- define "stan.config.clients" }}
 port: 4222
+{{- with .Values.nats.mappings }}
+mappings: {{ toRawJson . }}
+{{- end }}
 {{- with .Values.nats.pingInterval }}
 ping_interval: {{ . | quote }}
 {{- end }}
