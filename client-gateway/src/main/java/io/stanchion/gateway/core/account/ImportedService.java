@@ -154,6 +154,10 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
         if (request.headerBytes() > ChunkedBuffer.SMALL_BYTES_MAX) {
             return false; // rewriting them would take several times their size
         }
+        Subject subject = exporter.map(there.apply(request.subject()));
+        if (subject == null) {
+            return false;
+        }
         Requester requester = Requester.of(sender, path, importerName);
         Subject reply = request.reply();
         String client = requester.describe(rules.sharesClientInfo());
@@ -163,7 +167,7 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
         } else {
             crossing = reply == null ? null : replies.open(reply, sender);
         }
-        Message passedOn = passedOn(request, crossing, requester, client);
+        Message passedOn = passedOn(request, subject, crossing, requester, client);
         boolean isTaken;
         try {
             isTaken = trace == null ? exporter.publish(passedOn) : publishTraced(request, passedOn, trace);
@@ -190,10 +194,10 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
         return inside.continueAt(passedOn, copy -> exporter.publish(copy, inside));
     }
 
-    private Message passedOn(Message request, @Nullable Subject crossing, Requester requester, String client) {
+    private Message passedOn(Message request, Subject subject, @Nullable Subject crossing, Requester requester, String client) {
         Message withInfo = RequestInfoHeader.add(request, client);
         return new Message(
-                there.apply(request.subject()), crossing, withInfo.headerBytes(), withInfo.content(), null, requester);
+                subject, crossing, withInfo.headerBytes(), withInfo.content(), null, requester);
     }
 
     void removeExpiredReplyPaths() {

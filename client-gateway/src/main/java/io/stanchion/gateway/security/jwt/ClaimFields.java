@@ -62,6 +62,10 @@ final class ClaimFields {
         return object.path(name).isTextual();
     }
 
+    List<String> names() {
+        return object.propertyStream().map(Map.Entry::getKey).toList();
+    }
+
     boolean has(String name) {
         return object.has(name);
     }

@@ -111,7 +111,8 @@ parts.gateway().state().serveMqtt(mqtt);
                 group::describe,
                 exposedIn(account.name()),
                 resources,
-                () -> parts.machine().featureLevel() >= FeatureLevel.NATS_2_15));
+                () -> parts.machine().featureLevel() >= FeatureLevel.NATS_2_15,
+                () -> parts.machine().featureLevel() >= FeatureLevel.MAPPING_FUNCTIONS));
     }
 
     /** @param account its name in JetStream, also for the home account of NATS Streaming */
