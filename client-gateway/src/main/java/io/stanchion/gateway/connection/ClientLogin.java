@@ -10,6 +10,7 @@ import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.security.AddressLimitKey;
 import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.DelegatedLogin;
 import io.stanchion.gateway.security.JwtPrincipal;
 import io.stanchion.gateway.security.JwtVerifier;
 import io.stanchion.gateway.security.Nkey;
@@ -22,6 +23,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -59,6 +61,8 @@ final class ClientLogin {
     /** Null if the client has presented no certificate. */
     private @Nullable X509Certificate certificate;
 
+    private @Nullable SSLSession tlsSession;
+
     /** Whether the client was accepted without credentials or a certificate. A reload may revoke that access. */
     private boolean anonymous = true;
 
@@ -79,7 +83,10 @@ final class ClientLogin {
     /** A slow credential check that is queued or running. */
     private @Nullable PasswordCheck passwordCheck;
 
-    /** Why the JWT of the client was refused; empty without one. */
+    /** The question to an auth callout service that is in progress. */
+    private @Nullable CalloutExchange callout;
+
+    /** Why the JWT of the client or its auth callout was refused; otherwise empty. */
     private String refusal = "";
 
     private int violations;
@@ -190,6 +197,15 @@ final class ClientLogin {
             logRefusal(passwordCheck.credentials(), " - the connection ended before the credentials were checked");
         }
         passwordCheck = null;
+        if (callout != null) {
+            callout.cancel();
+            callout = null;
+            gateway.failedLogins()
+                    .write(
+                            name.ip(),
+                            name
+                                    + " - authentication error - the connection ended before the auth callout service answered");
+        }
         token.stop();
     }
 
@@ -210,6 +226,7 @@ final class ClientLogin {
             chain = new X509Certificate[0]; // the client was not asked for one
         }
         certificate = chain.length == 0 ? null : chain[0];
+        tlsSession = session;
         ServerTls tls = port.tls();
         if (tls != null) {
             tls.checkClient(chain);
@@ -238,11 +255,20 @@ final class ClientLogin {
             checkToken(tokens, all, startNanos, onAccepted);
             return;
         }
-        token.begin(null);
+        if (token.isUsed()) { // a repeated CONNECT after an auth callout
+            if (all.isEmpty()) {
+                conclude(all, user, startNanos, onAccepted);
+                return;
+            }
+            token.begin(null);
+            become(null); // otherwise the client would count as the configured user with the same name
+        }
+        Consumer<@Nullable User> onChecked =
+                found -> concludeOrDelegate(authenticator, all, found, startNanos, onAccepted);
         Credentials shown = all.withJwt(""); // as in nats-server, a JWT is ignored if no operator is trusted
         if (shown.nkey().isEmpty() && isCertificateLogin()) {
             anonymous = false;
-            conclude(shown, certificate == null ? null : authenticator.find(certificate), startNanos, onAccepted);
+            onChecked.accept(certificate == null ? null : authenticator.find(certificate));
             return;
         }
         if (shown.isEmpty() && user != null) {
@@ -251,13 +277,64 @@ final class ClientLogin {
         }
         anonymous = shown.isEmpty();
         if (!authenticator.isSlow(shown)) {
-            conclude(shown, authenticator.find(shown, nonce), startNanos, onAccepted);
+            onChecked.accept(authenticator.find(shown, nonce));
             return;
         }
         compareLater(shown, () -> {
             User found = findSlowly(authenticator, shown);
-            loopContext.tryExecute(() -> conclude(shown, found, startNanos, onAccepted));
+            loopContext.tryExecute(() -> onChecked.accept(found));
         });
+    }
+
+    private void concludeOrDelegate(
+            Authenticator authenticator,
+            Credentials shown,
+            @Nullable User found,
+            long startNanos,
+            Runnable onAccepted) {
+        DelegatedLogin delegated =
+                found == null ? authenticator.delegate(shown, isCertificateLogin() ? certificate : null) : null;
+        if (delegated == null || connection.isClosed()) {
+            conclude(shown.withJwt(""), found, startNanos, onAccepted);
+        } else {
+            callOut(authenticator, delegated, startNanos, onAccepted);
+        }
+    }
+
+    private void callOut(Authenticator authenticator, DelegatedLogin delegated, long startNanos, Runnable onAccepted) {
+        passwordCheck = null;
+        connection.pause();
+        CalloutClient client =
+                new CalloutClient(name.id(), name.ip(), nonce, connection.calloutOptions(), tlsSession, port.tls());
+        callout = new CalloutExchange(
+                gateway,
+                loopContext,
+                authenticator,
+                delegated,
+                client,
+                result -> concludeCallout(delegated, result, startNanos, onAccepted));
+        callout.start();
+    }
+
+    private void concludeCallout(
+            DelegatedLogin delegated, CalloutExchange.Result result, long startNanos, Runnable onAccepted) {
+        callout = null; // it holds the password
+        JwtPrincipal principal = result.principal();
+        token.begin(principal);
+        jwtLength = result.jwtLength();
+        String claimed = delegated.credentials().user();
+        refusal = principal != null || claimed.isEmpty()
+                ? result.refusal()
+                : "User " + NatsLineEncoder.quoted(claimed) + " - " + result.refusal();
+        conclude(delegated.credentials(), principal == null ? null : principal.user(), startNanos, onAccepted);
+        if (principal == null) {
+            gateway.connectionListener()
+                    .onCalloutRefused(
+                            connection.status(),
+                            claimedUser,
+                            delegated.service().account(),
+                            result.refusal());
+        }
     }
 
     private void compareLater(Credentials shown, Runnable slow) {
@@ -283,6 +360,12 @@ final class ClientLogin {
     }
 
     private void concludeToken(JwtLogin.Result result, Credentials shown, long startNanos, Runnable onAccepted) {
+        DelegatedLogin delegated = result.delegated();
+        Authenticator authenticator = port.authenticator();
+        if (delegated != null && authenticator.jwtVerifier() != null && !connection.isClosed()) {
+            callOut(authenticator, delegated, startNanos, onAccepted);
+            return;
+        }
         JwtPrincipal principal = result.principal();
         if (!connection.isClosed()) {
             token.begin(principal);

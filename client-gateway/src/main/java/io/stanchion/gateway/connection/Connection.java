@@ -169,6 +169,12 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
         return stats.status(pings, pendingBytes(), login.user(), null, "");
     }
 
+    CalloutClient.Options calloutOptions() {
+        ConnectionStatus client = status();
+        long protocol = writer.options().protocol();
+        return new CalloutClient.Options(client.name(), client.lang(), client.version(), protocol);
+    }
+
     /** See {@link PublishingClient#describe}. */
     String describe(boolean detailed) {
         return ClientInfoJson.of(status(), detailed ? port.info() : null);

@@ -44,6 +44,7 @@ public final class GatewayContext {
     private final BooleanSupplier interestComplete;
     private final LongSupplier nanoTime;
     private volatile Bounds bounds;
+    private volatile @Nullable CalloutRequestEncoder calloutEncoder;
     private volatile ConnectionListener connectionListener = ConnectionListener.NONE;
     private volatile ReconnectCoordinator reconnectCoordinator = ReconnectCoordinator.NONE;
     private final DrainingPublishers drainingPublishers = new DrainingPublishers();
@@ -195,6 +196,16 @@ public final class GatewayContext {
 
     public FailedLoginLogger failedLogins() {
         return failedLogins;
+    }
+
+    /** To be called before a port opens. */
+    public void enableCallouts(CalloutRequestEncoder encoder) {
+        calloutEncoder = encoder;
+    }
+
+    /** Null if the server ID has no private key, with which auth callout requests are signed. */
+    public @Nullable CalloutRequestEncoder calloutEncoder() {
+        return calloutEncoder;
     }
 
     public FairExecutor authExecutor() {

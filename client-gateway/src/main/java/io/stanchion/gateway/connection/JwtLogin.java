@@ -2,10 +2,13 @@ package io.stanchion.gateway.connection;
 
 import io.netty.util.concurrent.Future;
 import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.DelegatedLogin;
 import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.JwtPrincipal;
 import io.stanchion.gateway.security.JwtVerifier;
 import io.stanchion.gateway.security.User;
+import io.stanchion.gateway.security.jwt.ConfiguredCalloutVerifier;
 import io.stanchion.gateway.wire.Credentials;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -38,8 +41,13 @@ final class JwtLogin {
      * The result of a check: a principal, or the reason for the rejection.
      *
      * @param missingAccount see {@link JwtException#missingAccount}
+     * @param delegated see {@link JwtException#delegated}
      */
-    record Result(@Nullable JwtPrincipal principal, String refusal, String missingAccount) {}
+    record Result(
+            @Nullable JwtPrincipal principal,
+            String refusal,
+            String missingAccount,
+            @Nullable DelegatedLogin delegated) {}
 
     JwtLogin(
             Connection connection,
@@ -57,12 +65,12 @@ final class JwtLogin {
     /** Any thread. Never throws, because the client waits for the reply. */
     Result check(JwtVerifier tokens, Credentials shown, String nonce) {
         try {
-            return new Result(tokens.check(shown, nonce, name.ip(), port.type()), "", "");
+            return new Result(tokens.check(shown, nonce, name.ip(), port.type()), "", "", null);
         } catch (JwtException e) {
-            return new Result(null, String.valueOf(e.getMessage()), e.missingAccount());
+            return new Result(null, String.valueOf(e.getMessage()), e.missingAccount(), e.delegated());
         } catch (RuntimeException e) {
             log.error("{} - the JWT cannot be checked: {}", name, e.toString());
-            return new Result(null, "the JWT cannot be checked", "");
+            return new Result(null, "the JWT cannot be checked", "", null);
         }
     }
 
@@ -88,7 +96,8 @@ final class JwtLogin {
             if (failure.isEmpty() && present != null && !connection.isClosed()) {
                 checkAgain.accept(present);
             } else {
-                conclude.accept(new Result(null, result.refusal() + (failure.isEmpty() ? "" : ": " + failure), ""));
+                conclude.accept(
+                        new Result(null, result.refusal() + (failure.isEmpty() ? "" : ": " + failure), "", null));
             }
         }));
     }
@@ -112,19 +121,25 @@ final class JwtLogin {
         schedule();
     }
 
-    /** The client's current user; null if the client may no longer be connected, in which case it has been sent the reason. */
+    /** The client's current user; null if the client may no longer be connected, in which case it has been sent the reason, if that is in a JWT. */
     @Nullable
     User renew() {
-        JwtVerifier tokens = port.authenticator().jwtVerifier();
+        Authenticator authenticator = port.authenticator();
+        JwtVerifier tokens = authenticator.jwtVerifier();
         JwtPrincipal before = principal;
-        if (before == null || tokens == null) {
+        if (before == null) {
             return null;
         }
         JwtPrincipal present;
         try {
-            present = tokens.renew(before);
+            present = tokens == null
+                    ? ConfiguredCalloutVerifier.renew(authenticator, before, Instant.now())
+                    : tokens.renew(before);
         } catch (JwtException e) {
             dismiss(before.user(), e);
+            return null;
+        }
+        if (present == null) {
             return null;
         }
         principal = present;

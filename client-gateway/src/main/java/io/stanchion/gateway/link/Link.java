@@ -42,6 +42,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -189,6 +190,11 @@ public final class Link {
 
     public @Nullable X509Certificate peerCertificate() {
         return tls.peerCertificate();
+    }
+
+    /** Null without TLS. */
+    public @Nullable SSLSession tlsSession() {
+        return tls.session();
     }
 
     /** The dialect gets no input until {@link #resumeReading}. */
@@ -472,7 +478,7 @@ public final class Link {
         return closeReason.get();
     }
 
-    EventLoopContext loopContext() {
+    public EventLoopContext loopContext() {
         return loopContext;
     }
 

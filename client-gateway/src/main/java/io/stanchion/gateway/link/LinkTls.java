@@ -136,6 +136,11 @@ final class LinkTls {
         return agreed == null ? null : Stream.of(chainOf(agreed)).findFirst().orElse(null);
     }
 
+    @Nullable
+    SSLSession session() {
+        return session;
+    }
+
     /** Any thread: such as 1.3; empty without TLS. */
     String version() {
         SSLSession agreed = session;

@@ -2,6 +2,7 @@ package io.stanchion.gateway.net;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
+import io.stanchion.gateway.connection.CalloutRequestEncoder;
 import io.stanchion.gateway.connection.ClientPortSettings;
 import io.stanchion.gateway.connection.Connection;
 import io.stanchion.gateway.connection.ConnectionDirectory;
@@ -19,6 +20,8 @@ import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.ReservedPort.Purpose;
 import io.stanchion.gateway.security.AddressLimitKey;
 import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.EphemeralKey;
+import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.NkeyCodec;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.tls.ServerTls;
@@ -149,11 +152,16 @@ public final class NatsServer implements AutoCloseable {
 
     private static ClientEndpoint endpoint(GatewayContext state, GatewayConfig config, Acceptor acceptor)
             throws IOException {
-        ServerInfo info = ServerInfoFactory.of(config, acceptor.port(), randomServerId());
+        // A real key delays the start, and only auth callout needs one.
+        EphemeralKey key = config.authenticator().hasExternalUsers() ? new EphemeralKey(Nkey.Role.SERVER) : null;
+        ServerInfo info =
+                ServerInfoFactory.of(config, acceptor.port(), key == null ? randomServerId() : key.publicKey());
+        ClientPortSettings port = state.newPort(ConnectionType.STANDARD, info);
+        if (key != null) {
+            state.enableCallouts(new CalloutRequestEncoder(key, port::info));
+        }
         return new ClientEndpoint(
-                acceptor,
-                state.newPort(ConnectionType.STANDARD, info),
-                acceptor.port() == 0 ? List.of() : ClientUrls.of(config, acceptor.port()));
+                acceptor, port, acceptor.port() == 0 ? List.of() : ClientUrls.of(config, acceptor.port()));
     }
 
     private static ClientEndpoint webSocketEndpoint(
@@ -238,6 +246,9 @@ public final class NatsServer implements AutoCloseable {
      * and for the write deadline apply to new connections only.
      */
     public void reconfigure(GatewayConfig changed) throws IOException {
+        if (changed.authenticator().callout() != null && state.calloutEncoder() == null) {
+            throw new IOException("authorization.auth_callout cannot be added by a reload; restart the node");
+        }
         // First, because it fails for an unusable certificate, and then nothing must change.
         ServerTls tls = ServerTls.loadIfOn(changed.tls(), "tls");
         WebSocketConfig changedWeb = changed.webSocket();

@@ -27,6 +27,8 @@ public final class Authenticator {
     /** Null unless clients log in with JWTs. Then there are no users. */
     private final @Nullable JwtVerifier jwtVerifier;
 
+    private final @Nullable ConfiguredCallout callout;
+
     /** Logins of plain NATS connections. */
     public Authenticator(List<User> users, String noAuthUser, long timeoutMillis) {
         this(users, noAuthUser, timeoutMillis, ConnectionType.STANDARD);
@@ -38,7 +40,7 @@ public final class Authenticator {
      * @param type the connection type of the port; a user may be restricted to some types
      */
     public Authenticator(List<User> users, String noAuthUser, long timeoutMillis, ConnectionType type) {
-        this(users, noAuthUser, timeoutMillis, type, null);
+        this(users, noAuthUser, timeoutMillis, type, null, null);
     }
 
     private Authenticator(
@@ -46,7 +48,9 @@ public final class Authenticator {
             String noAuthUser,
             long timeoutMillis,
             ConnectionType type,
-            @Nullable JwtVerifier tokens) {
+            @Nullable JwtVerifier tokens,
+            @Nullable ConfiguredCallout callout) {
+        this.callout = callout;
         this.jwtVerifier = tokens;
         this.users = List.copyOf(users);
         this.noAuthUser = noAuthUser;
@@ -57,6 +61,7 @@ public final class Authenticator {
 
     private Authenticator(Authenticator original, ConnectionType type) {
         this.jwtVerifier = original.jwtVerifier;
+        this.callout = original.callout;
         this.users = original.users;
         this.noAuthUser = original.noAuthUser;
         this.timeoutMillis = original.timeoutMillis;
@@ -66,7 +71,27 @@ public final class Authenticator {
 
     /** Logins with JWTs. */
     public static Authenticator withJwtVerifier(JwtVerifier tokens, long timeoutMillis) {
-        return new Authenticator(List.of(), "", timeoutMillis, ConnectionType.STANDARD, tokens);
+        return new Authenticator(List.of(), "", timeoutMillis, ConnectionType.STANDARD, tokens, null);
+    }
+
+    /** A copy that finds only the users that are exempt from auth callout. For the other clients, see {@link #delegate}. */
+    public Authenticator withCallout(ConfiguredCallout added) {
+        return new Authenticator(
+                users.stream().map(added::restrict).toList(), noAuthUser, timeoutMillis, type, null, added);
+    }
+
+    /** Null unless the configuration has {@code auth_callout}. */
+    public @Nullable ConfiguredCallout callout() {
+        return callout;
+    }
+
+    /** Whether users come from JWTs, of accounts or of an auth callout service. Then any account may have users with any permissions. */
+    public boolean hasExternalUsers() {
+        return jwtVerifier != null || callout != null;
+    }
+
+    public ConnectionType type() {
+        return type;
     }
 
     /** A copy for another connection type, which shares the users. */
@@ -80,7 +105,12 @@ public final class Authenticator {
     }
 
     private boolean areOpen() {
-        return users.isEmpty() && jwtVerifier == null;
+        return users.isEmpty() && !hasExternalUsers();
+    }
+
+    /** Whether the user may log in to this port without the decision of an auth callout service. */
+    private boolean admits(User user) {
+        return user.mayConnectBy(type) && (callout == null || callout.exempts(user, type));
     }
 
     /** Whether INFO sets {@code auth_required}. As in nats-server, it does so even if anonymous clients are accepted alongside users. */
@@ -91,7 +121,9 @@ public final class Authenticator {
 
     /** Whether any client can log in to the default account. */
     public boolean admitsToDefaultAccount() {
-        return areOpen() || users.stream().anyMatch(user -> user.account().equals(User.ANONYMOUS.account()));
+        return areOpen()
+                || callout != null
+                || users.stream().anyMatch(user -> user.account().equals(User.ANONYMOUS.account()));
     }
 
     /** Whether the configuration has users. Without them, everyone may connect, or clients log in with JWTs. */
@@ -101,13 +133,13 @@ public final class Authenticator {
 
     /** Whether any user belongs to this account. With JWTs, the account itself decides that. */
     public boolean hasUsersOf(String account) {
-        return jwtVerifier != null
+        return hasExternalUsers()
                 || users.stream().anyMatch(user -> user.account().equals(account));
     }
 
     /** Whether any user has restricted permissions. */
     public boolean hasRestrictedUser() {
-        return jwtVerifier != null
+        return hasExternalUsers()
                 || users.stream().anyMatch(user -> !user.permissions().areAll());
     }
 
@@ -123,13 +155,13 @@ public final class Authenticator {
     /** The user of a client that has not sent CONNECT yet; null if the client must log in first. */
     public @Nullable User beforeConnect() {
         User assumed = areOpen() ? User.ANONYMOUS : byName.get(noAuthUser);
-        return assumed != null && assumed.mayConnectBy(type) ? assumed : null;
+        return assumed != null && admits(assumed) ? assumed : null;
     }
 
     /** Whether {@link #find} may take a tenth of a second, too long for an event loop. */
     public boolean isSlow(Credentials shown) {
         User claimed = shown.isEmpty() ? null : claimed(shown);
-        Password password = claimed == null ? null : claimed.password();
+        Password password = claimed == null || !admits(claimed) ? null : claimed.password();
         return password != null && password.isSlow(secretOf(claimed, shown));
     }
 
@@ -147,7 +179,7 @@ public final class Authenticator {
             return beforeConnect();
         }
         User claimed = claimed(shown);
-        return claimed != null && claimed.mayConnectBy(type) && isProven(claimed, shown, nonce) ? claimed : null;
+        return claimed != null && admits(claimed) && isProven(claimed, shown, nonce) ? claimed : null;
     }
 
     /** Whether the client sends only the name of the {@code no_auth_user}, and that user has no password. */
@@ -166,6 +198,11 @@ public final class Authenticator {
         if (areOpen()) {
             return User.ANONYMOUS;
         }
+        User named = namedBy(certificate);
+        return named != null && admits(named) ? named : null;
+    }
+
+    private @Nullable User namedBy(X509Certificate certificate) {
         List<String> names = users.stream()
                 .filter(user -> user.hasName() && user.mayConnectBy(type))
                 .map(User::name)
@@ -176,6 +213,57 @@ public final class Authenticator {
                 .or(() -> new CertificateSubject(certificate.getSubjectX500Principal()).findIn(names))
                 .map(byName::get)
                 .orElse(null);
+    }
+
+    /**
+     * The auth callout for a client that {@code find} does not accept.
+     *
+     * @param certificate null unless the port maps certificates to users
+     * @return null if there is no service, or if the client claims to be an auth user
+     */
+    public @Nullable DelegatedLogin delegate(Credentials shown, @Nullable X509Certificate certificate) {
+        if (callout == null) {
+            return null;
+        }
+        Credentials completed = complete(shown.withJwt(""), certificate);
+        User claimed = byName.get(completed.nkey().isEmpty() ? completed.user() : completed.nkey());
+        return claimed != null && callout.isAuthUser(claimed)
+                ? null
+                : new DelegatedLogin(callout.service(), completed, DelegatedLogin.Sentinel.NONE, callout.serverTags());
+    }
+
+    /** As in nats-server, a service sees the user of the certificate, or the {@code no_auth_user}, as if the client had sent it. */
+    private Credentials complete(Credentials shown, @Nullable X509Certificate certificate) {
+        if (certificate != null && shown.nkey().isEmpty()) {
+            User named = namedBy(certificate);
+            return named == null ? shown : new Credentials(named.name(), "", "", "", "").or(shown);
+        }
+        User guest = shown.isEmpty() ? byName.get(noAuthUser) : null;
+        if (guest == null) {
+            return shown;
+        }
+        Password password = guest.password();
+        return shown.or(
+                guest.nkey() == null
+                        ? new Credentials(guest.name(), password == null ? "" : password.text(), "", "", "")
+                        : new Credentials("", "", "", guest.name(), ""));
+    }
+
+    /** Whether the same clients cause the same requests to the same auth callout service, so that its decisions survive a reload. */
+    public boolean delegatesLike(Authenticator before) {
+        return callout != null
+                && before.callout != null
+                && callout.service().equals(before.callout.service())
+                && callout.serverTags().equals(before.callout.serverTags())
+                && noAuthUser.equals(before.noAuthUser)
+                && (users.equals(before.users)
+                        || (users.size() == before.users.size()
+                                && before.users.stream().allMatch(this::hasLoginOf)));
+    }
+
+    private boolean hasLoginOf(User before) {
+        User now = byName.get(before.name());
+        return now != null && now.equals(before.withPermissions(now.permissions()));
     }
 
     /** The user that the client claims to be. An NKey takes precedence over all other credentials. */
@@ -212,7 +300,7 @@ public final class Authenticator {
             return beforeConnect();
         }
         User now = byName.get(before.name());
-        return now != null && before.hasSameLogin(now) && now.mayConnectBy(type) ? now : null;
+        return now != null && before.hasSameLogin(now) && admits(now) ? now : null;
     }
 
     @Override
@@ -222,6 +310,7 @@ public final class Authenticator {
                 && noAuthUser.equals(that.noAuthUser)
                 && timeoutMillis == that.timeoutMillis
                 && type == that.type
+                && Objects.equals(callout, that.callout)
                 && Objects.equals(jwtVerifier, that.jwtVerifier);
     }
 

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.security;
 
 import java.io.Serial;
+import org.jspecify.annotations.Nullable;
 
 /** A JWT, or a login with it, is rejected. The message is for the server log and never contains a JWT, a key or a signature. */
 public final class JwtException extends Exception {
@@ -9,6 +10,7 @@ public final class JwtException extends Exception {
 
     private final Failure failure;
     private final String missingAccount;
+    private final transient @Nullable DelegatedLogin delegated;
 
     /** Selects the error for a client that is already connected. During the login, all failures produce the same error. */
     public enum Failure {
@@ -41,6 +43,20 @@ public final class JwtException extends Exception {
         super(message);
         this.failure = failure;
         this.missingAccount = missingAccount;
+        this.delegated = null;
+    }
+
+    /** The JWT is valid, but it only selects the auth callout service that decides. */
+    public JwtException(DelegatedLogin delegated) {
+        super("the account delegates logins to a service (auth_callout)");
+        this.failure = Failure.REFUSED;
+        this.missingAccount = "";
+        this.delegated = delegated;
+    }
+
+    /** Null unless an auth callout service may still accept the client. */
+    public @Nullable DelegatedLogin delegated() {
+        return delegated;
     }
 
     /** The public key of the account, if the login has failed for lack of a valid JWT of that account; otherwise empty. */

@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The identity and limits of a client that logged in with a JWT.
+ * The identity and limits of a client that logged in with a JWT, or got one from an auth callout service.
  *
  * @param identity the name under which the client owns streaming sessions
  * @param until when the login must be rechecked; {@link Instant#MAX} if never
  * @param limits the limits of this client
- * @param proof opaque state of the {@link JwtVerifier} that created this principal
+ * @param proof opaque state of the verifier that created this principal
  */
 public record JwtPrincipal(User user, String identity, Instant until, Limits limits, Object proof) {
     private static final Duration RENEWAL_MAX = Duration.ofDays(1);

@@ -16,6 +16,9 @@ public interface JwtVerifier {
      */
     JwtPrincipal check(Credentials shown, String nonce, String ip, ConnectionType type) throws JwtException;
 
+    /** Authenticates a client by the response to a {@link JwtException#delegated} login. Takes about 2 ms of CPU time. */
+    JwtPrincipal accept(CalloutResponse response, String ip, ConnectionType type) throws JwtException;
+
     /**
      * Starts to fetch the JWT that a {@link JwtException#missingAccount} names. Does not block.
      *

@@ -55,6 +55,11 @@ public final class Nkey {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
+    /** Whether this is a public key for encryption. */
+    public static boolean isXkey(String text) {
+        return NkeyCodec.decode(Role.CURVE.prefix, text) != null;
+    }
+
     /** Null if this is not the public key of a user. */
     public static @Nullable Nkey parse(String text) {
         return parse(Role.USER, text);

@@ -38,6 +38,10 @@ public final class NkeyPair {
         return NkeyCodec.encodeSeed(role.prefix, seed);
     }
 
+    byte[] seedBytes() {
+        return seed.clone();
+    }
+
     public String publicKey() {
         byte[] key = role == Role.CURVE
                 ? new X25519PrivateKeyParameters(seed).generatePublicKey().getEncoded()

@@ -59,6 +59,11 @@ public final class Password {
         return OpenBSDBCrypt.generate("2a", password, salt, cost);
     }
 
+    /** The value from the configuration. */
+    String text() {
+        return text;
+    }
+
     /** Whether only a hash of the password is known, so that it cannot be sent to another server. */
     public boolean isHash() {
         return hashed;

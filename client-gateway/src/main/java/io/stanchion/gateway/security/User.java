@@ -54,6 +54,10 @@ public record User(
         return new User(name, password, nkey, permissions, connectionTypes, otherAccount);
     }
 
+    User withPermissions(Permissions other) {
+        return new User(name, password, nkey, other, connectionTypes, account);
+    }
+
     public static User withPassword(String name, Password password) {
         return new User(name, password, null, Permissions.ALL, Set.of());
     }

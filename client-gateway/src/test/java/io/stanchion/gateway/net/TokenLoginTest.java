@@ -10,6 +10,7 @@ import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.CalloutResponse;
 import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.JwtPrincipal;
 import io.stanchion.gateway.security.JwtVerifier;
@@ -64,6 +65,11 @@ class TokenLoginTest {
         @Override
         public JwtPrincipal check(Credentials shown, String nonce, String ip, ConnectionType type) throws JwtException {
             return jwtAuthenticator.check(shown, nonce, ip, type);
+        }
+
+        @Override
+        public JwtPrincipal accept(CalloutResponse response, String ip, ConnectionType type) throws JwtException {
+            return jwtAuthenticator.accept(response, ip, type);
         }
 
         @Override

@@ -12,6 +12,9 @@ public interface ConnectionListener {
 
         @Override
         public void onRefused(ConnectionStatus client, String user) {}
+
+        @Override
+        public void onCalloutRefused(ConnectionStatus client, String user, String account, String reason) {}
     };
 
     /** The client has sent CONNECT, and has logged in if that is required. */
@@ -26,4 +29,7 @@ public interface ConnectionListener {
      * @param user the user name that the client sent; empty if it sent none
      */
     void onRefused(ConnectionStatus client, String user);
+
+    /** The auth callout service in this account has not accepted a client. The client is still connected. */
+    void onCalloutRefused(ConnectionStatus client, String user, String account, String reason);
 }

@@ -89,7 +89,7 @@ final class AcceptedLeafDialect implements LinkDialect {
         SpokeConnectOptions hello = SpokeConnectOptions.of(connect);
         SpokeConnectOptions.Refusal refusal = SpokeConnectOptions.findRefusal(
                 connect, context.clusterName(), port.config().minVersion());
-        login.check(connect.credentials(), () -> {
+        login.check(connect, () -> {
             if (refusal != null) {
                 link.fail(refusal.error(), refusal.error(), refusal.reason());
             } else if (login.renew() && tryAdmit(hello)) {

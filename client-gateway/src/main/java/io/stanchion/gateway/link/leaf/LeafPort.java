@@ -108,6 +108,11 @@ final class LeafPort {
         return own == null ? context.server().authenticator().forConnectionType(ConnectionType.LEAFNODE) : own;
     }
 
+    @Nullable
+    ServerTls tls() {
+        return settings.tls;
+    }
+
     SpokeRegistry spokes() {
         return spokes;
     }

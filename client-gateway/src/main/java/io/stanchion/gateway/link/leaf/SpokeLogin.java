@@ -1,17 +1,22 @@
 package io.stanchion.gateway.link.leaf;
 
+import io.stanchion.gateway.connection.CalloutClient;
+import io.stanchion.gateway.connection.CalloutExchange;
 import io.stanchion.gateway.connection.ConnectionHeapCost;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkContext;
+import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.DelegatedLogin;
 import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.JwtPrincipal;
 import io.stanchion.gateway.security.JwtVerifier;
 import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.jwt.ConfiguredCalloutVerifier;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.wire.Credentials;
 import java.security.cert.X509Certificate;
@@ -19,6 +24,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Finds out who a spoke is, with the methods for clients, and whether that user may still be linked. Owned by the link's event loop. */
@@ -31,7 +37,7 @@ final class SpokeLogin {
     /** Null until the login has succeeded. */
     private @Nullable User user;
 
-    /** Null unless the spoke has logged in with a JWT. */
+    /** Null unless the spoke has logged in with a JWT, or through an auth callout. */
     private @Nullable JwtPrincipal principal;
 
     /** Whether the spoke was accepted without credentials or a certificate. A reload may revoke that access. */
@@ -41,6 +47,7 @@ final class SpokeLogin {
     private @Nullable Runnable queuedCheck;
     private @Nullable CompletableFuture<String> accountFetch;
     private @Nullable Future<?> renewal;
+    private @Nullable CalloutExchange callout;
 
     SpokeLogin(LinkContext context, Link link, LeafPort port) {
         this.context = context;
@@ -53,15 +60,20 @@ final class SpokeLogin {
     }
 
     /** @param onAccepted called at once or later on the event loop; for wrong credentials, the link is closed instead */
-    void check(Credentials shown, Runnable onAccepted) {
+    void check(LinkJson connect, Runnable onAccepted) {
+        Credentials shown = connect.credentials();
         Authenticator authenticator = port.authenticator();
         JwtVerifier verifier = authenticator.jwtVerifier();
+        boolean mapsCertificates = port.config().tls().clientCertificate() == TlsSettings.ClientCertificate.IS_LOGIN;
+        DelegatedLogin delegated = authenticator.delegate(shown, mapsCertificates ? link.peerCertificate() : null);
         if (verifier != null) {
             link.pauseReading();
             jwtLength = shown.jwt().length();
-            checkJwt(verifier, shown, onAccepted);
-        } else if (shown.nkey().isEmpty()
-                && port.config().tls().clientCertificate() == TlsSettings.ClientCertificate.IS_LOGIN) {
+            checkJwt(verifier, shown, onAccepted, ofAccount -> callOut(authenticator, ofAccount, connect, onAccepted));
+        } else if (delegated != null) {
+            link.pauseReading();
+            callOut(authenticator, delegated, connect, onAccepted);
+        } else if (shown.nkey().isEmpty() && mapsCertificates) {
             checkCertificate(authenticator, onAccepted);
         } else {
             Credentials withoutJwt = shown.withJwt(""); // as in nats-server, it is ignored if no operator is trusted
@@ -86,19 +98,53 @@ final class SpokeLogin {
         }
     }
 
-    private void checkJwt(JwtVerifier verifier, Credentials shown, Runnable onAccepted) {
+    private void callOut(Authenticator authenticator, DelegatedLogin delegated, LinkJson connect, Runnable onAccepted) {
+        queuedCheck = null;
+        CalloutClient.Options options = new CalloutClient.Options(
+                connect.text("name"), connect.text("lang"), connect.text("version"), connect.number("protocol"));
+        CalloutClient client = new CalloutClient(link.id(), link.ip(), nonce, options, link.tlsSession(), port.tls());
+        callout = new CalloutExchange(
+                context.gateway(),
+                link.loopContext(),
+                authenticator,
+                delegated,
+                client,
+                result -> link.execute(() -> concludeCallout(result, onAccepted)));
+        callout.start();
+    }
+
+    private void concludeCallout(CalloutExchange.Result result, Runnable onAccepted) {
+        callout = null; // it holds the password
+        jwtLength = result.jwtLength();
+        JwtPrincipal found = result.principal();
+        if (found == null) {
+            link.failLoginFor(result.refusal());
+        } else {
+            accept(found, onAccepted);
+        }
+    }
+
+    private void accept(JwtPrincipal found, Runnable onAccepted) {
+        queuedCheck = null;
+        principal = found;
+        user = found.user();
+        onAccepted.run();
+        link.resumeReading();
+    }
+
+    private void checkJwt(
+            JwtVerifier verifier, Credentials shown, Runnable onAccepted, Consumer<DelegatedLogin> onDelegated) {
         Runnable check = () -> {
             try {
                 JwtPrincipal found = verifier.check(shown, nonce, link.ip(), ConnectionType.LEAFNODE);
-                link.execute(() -> {
-                    queuedCheck = null;
-                    principal = found;
-                    user = found.user();
-                    onAccepted.run();
-                    link.resumeReading();
-                });
+                link.execute(() -> accept(found, onAccepted));
             } catch (JwtException e) {
-                link.execute(() -> fetchAccountOrRefuse(verifier, e, () -> checkJwt(verifier, shown, onAccepted)));
+                DelegatedLogin delegated = e.delegated();
+                Runnable checkAgain = () -> checkJwt(verifier, shown, onAccepted, onDelegated);
+                link.execute(
+                        delegated == null
+                                ? () -> fetchAccountOrRefuse(verifier, e, checkAgain)
+                                : () -> onDelegated.accept(delegated));
             } catch (RuntimeException e) { // the link waits for a result
                 link.execute(() -> link.failLoginFor("the JWT cannot be checked: " + e));
             }
@@ -122,9 +168,8 @@ final class SpokeLogin {
     /** Looks the user up again, after a change of the configuration or of a JWT. Closes the link, and returns false, if it may not stay. */
     boolean renew() {
         Authenticator authenticator = port.authenticator();
-        JwtVerifier verifier = authenticator.jwtVerifier();
-        if (principal != null && verifier != null) {
-            return renewJwt(verifier, principal);
+        if (principal != null) {
+            return renewJwt(authenticator, principal);
         }
         User before = Objects.requireNonNull(user);
         User present = isAnonymous ? authenticator.beforeConnect() : authenticator.renewed(before);
@@ -139,9 +184,17 @@ final class SpokeLogin {
         return true;
     }
 
-    private boolean renewJwt(JwtVerifier verifier, JwtPrincipal before) {
+    private boolean renewJwt(Authenticator authenticator, JwtPrincipal before) {
+        JwtVerifier verifier = authenticator.jwtVerifier();
         try {
-            principal = verifier.renew(before);
+            JwtPrincipal present = verifier == null
+                    ? ConfiguredCalloutVerifier.renew(authenticator, before, Instant.now())
+                    : verifier.renew(before);
+            if (present == null) {
+                link.fail("the logins have changed, so the leaf node must reconnect", "", CloseReason.CLIENT_CLOSED);
+                return false;
+            }
+            principal = present;
             user = principal.user();
             return true;
         } catch (JwtException e) {
@@ -205,6 +258,9 @@ final class SpokeLogin {
     }
 
     void onClosed() {
+        if (callout != null) {
+            callout.cancel();
+        }
         cancelRenewal();
         if (queuedCheck != null) {
             context.gateway().authExecutor().cancel(queuedCheck);

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.security.jwt;
 
 import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.security.CalloutService;
 import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.Nkey.Role;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param revocations by user public key, or {@code *} for all: JWTs issued up to that time, in Unix seconds, are revoked
  * @param defaults the permissions of users whose JWTs have none; null allows everything
  * @param limits the account-wide limits
- * @param externalUsers the users that bypass the auth callout service; empty without such a service
+ * @param callout null unless an auth callout service decides the logins of its users
  * @param importsExports what the account exports and imports
  * @param jetStream null if the account has no JetStream
  */
@@ -33,7 +34,7 @@ public record AccountJwt(
         Map<String, Long> revocations,
         @Nullable Permissions defaults,
         Limits limits,
-        List<String> externalUsers,
+        @Nullable CalloutService callout,
         ImportsExports importsExports,
         @Nullable JetStreamAccountLimits jetStream) {
     private static final String ALL = "*";
@@ -62,9 +63,16 @@ public record AccountJwt(
                 UserPermissionsAndLimits.read(content.object("default_permissions"), 0)
                         .permissions(),
                 Limits.read(content.object("limits")),
-                content.object("authorization").texts("auth_users"),
+                readCallout(head.subject(), content.object("authorization")),
                 ImportsExports.read(content),
                 readJetStream(head.subject(), content.object("limits")));
+    }
+
+    private static @Nullable CalloutService readCallout(String account, ClaimFields fields) throws JwtException {
+        List<String> users = fields.texts("auth_users");
+        return users.isEmpty()
+                ? null
+                : new CalloutService(account, account, users, fields.text("xkey"), fields.texts("allowed_accounts"));
     }
 
     /** An account has JetStream if it may store anything. */

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public record Jwt(
         String issuer,
         String subject,
+        String audience,
         String name,
         long issuedAt,
         long expires,
@@ -42,6 +43,8 @@ public record Jwt(
         USER("user", "a user", Role.ACCOUNT, Role.USER),
         /** Permits another account to import a private export. */
         ACTIVATION("activation", "an account", Role.ACCOUNT, Role.ACCOUNT),
+        /** The decision of an auth callout service. */
+        RESPONSE("authorization_response", "a login", Role.ACCOUNT, Role.USER),
         /** What {@code nsc} sends to delete accounts. */
         REQUEST("generic", "an operator", Role.OPERATOR, Role.OPERATOR);
 
@@ -87,6 +90,7 @@ public record Jwt(
         return new Jwt(
                 issuer,
                 subject,
+                all.text("aud"),
                 all.text("name"),
                 all.number("iat", 0),
                 all.number("exp", 0),
@@ -137,7 +141,17 @@ public record Jwt(
     /** A copy without the parsed claims, for each connection to keep. The claims can take twenty times as much heap as their text. */
     Jwt withoutContent() {
         return new Jwt(
-                issuer, subject, name, issuedAt, expires, notBefore, version, tags, issuerAccount, ClaimFields.NONE);
+                issuer,
+                subject,
+                audience,
+                name,
+                issuedAt,
+                expires,
+                notBefore,
+                version,
+                tags,
+                issuerAccount,
+                ClaimFields.NONE);
     }
 
     /** When this JWT expires; {@link Instant#MAX} if it never does, or later than that. */

@@ -3,6 +3,9 @@ package io.stanchion.gateway.security.jwt;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.core.trace.TraceSampling;
+import io.stanchion.gateway.security.CalloutResponse;
+import io.stanchion.gateway.security.CalloutService;
+import io.stanchion.gateway.security.DelegatedLogin;
 import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.JwtException.Failure;
 import io.stanchion.gateway.security.JwtPrincipal;
@@ -33,14 +36,21 @@ public final class JwtAuthenticator implements JwtVerifier {
     private final TrustedOperators trustedOperators;
     private final AccountJwtCache accounts;
     private final InstantSource clock;
+    private final String defaultSentinel;
+    private final List<String> serverTags;
     private volatile AccountJwtFetcher source = AccountJwtFetcher.NONE;
 
     /**
      * The credentials and the address with which a client logged in.
      *
      * @param isSigned whether the client has signed the nonce with the key of the user
+     * @param calloutAccount the account whose auth callout service has issued the JWT; empty if the client has sent it
      */
-    private record Proof(UserJwt user, boolean isSigned, String ip, ConnectionType type) {}
+    private record Proof(UserJwt user, boolean isSigned, String ip, ConnectionType type, String calloutAccount) {
+        boolean isFromCallout() {
+            return !calloutAccount.isEmpty();
+        }
+    }
 
     /**
      * The valid imports of an account.
@@ -63,6 +73,21 @@ public final class JwtAuthenticator implements JwtVerifier {
     }
 
     public JwtAuthenticator(TrustedOperators trustedOperators, AccountJwtCache accounts, InstantSource clock) {
+        this(trustedOperators, accounts, clock, "", List.of());
+    }
+
+    /**
+     * @param defaultSentinel the user JWT of clients that send none; empty to refuse them
+     * @param serverTags for the requests to auth callout services
+     */
+    public JwtAuthenticator(
+            TrustedOperators trustedOperators,
+            AccountJwtCache accounts,
+            InstantSource clock,
+            String defaultSentinel,
+            List<String> serverTags) {
+        this.defaultSentinel = defaultSentinel;
+        this.serverTags = serverTags;
         this.trustedOperators = trustedOperators;
         this.accounts = accounts;
         this.clock = clock;
@@ -88,21 +113,48 @@ public final class JwtAuthenticator implements JwtVerifier {
 
     @Override
     public JwtPrincipal check(Credentials shown, String nonce, String ip, ConnectionType type) throws JwtException {
-        if (shown.jwt().isEmpty()) {
-            throw new JwtException("a user JWT is required");
-        }
         UserJwt user;
         try {
             user = UserJwt.decode(shown.jwt());
         } catch (JwtException e) {
-            throw new JwtException("the user JWT " + e.getMessage());
+            if (!defaultSentinel.isEmpty() && !defaultSentinel.equals(shown.jwt())) {
+                return check(shown.withJwt(defaultSentinel), nonce, ip, type);
+            }
+            throw new JwtException(shown.jwt().isEmpty() ? "a user JWT is required" : "the user JWT " + e.getMessage());
         }
         try {
-            return authenticate(new Proof(user, hasSigned(user, nonce, shown.signature()), ip, type));
+            return authenticate(new Proof(user, hasSigned(user, nonce, shown.signature()), ip, type, ""), shown);
         } catch (JwtException e) {
-            throw new JwtException(
-                    e.failure(), "JWT User " + user.head().subject() + " - " + e.getMessage(), e.missingAccount());
+            throw e.delegated() != null
+                    ? e
+                    : new JwtException(
+                            e.failure(),
+                            "JWT User " + user.head().subject() + " - " + e.getMessage(),
+                            e.missingAccount());
         }
+    }
+
+    @Override
+    public JwtPrincipal accept(CalloutResponse response, String ip, ConnectionType type) throws JwtException {
+        Instant now = clock.instant();
+        String key = response.service().account();
+        AccountJwt account = validJwtOf(key, now);
+        if (!response.service().equals(account.callout())) {
+            throw new JwtException("the auth callout settings of the account have changed during the login");
+        }
+        UserJwt user = CalloutResponseReader.readUser(response, now, signed -> isSignedBy(account, signed));
+        List<String> allowed = response.service().allowedAccounts();
+        if (!user.account().equals(key) && !allowed.contains(user.account()) && !allowed.equals(List.of("*"))) {
+            throw new JwtException(
+                    "the account " + user.account() + " is not in allowed_accounts of the auth callout account " + key);
+        }
+        return authenticate(new Proof(user, false, ip, type, key), Credentials.NONE);
+    }
+
+    private static boolean isSignedBy(AccountJwt account, Jwt response) {
+        String key = account.head().subject();
+        return (response.issuerAccount().isEmpty() || response.issuerAccount().equals(key))
+                && (response.issuer().equals(key) || account.signingKeys().containsKey(response.issuer()));
     }
 
     /** @param account public key */
@@ -125,76 +177,70 @@ public final class JwtAuthenticator implements JwtVerifier {
 
     @Override
     public JwtPrincipal renew(JwtPrincipal before) throws JwtException {
-        return authenticate((Proof) before.proof());
+        if (!(before.proof() instanceof Proof proof)) {
+            throw new JwtException("the server has changed to operator mode");
+        }
+        return authenticate(proof, Credentials.NONE);
     }
 
-    private JwtPrincipal authenticate(Proof proof) throws JwtException {
+    /** @param shown for the auth callout service, if the account has one */
+    private JwtPrincipal authenticate(Proof proof, Credentials shown) throws JwtException {
         Instant now = clock.instant();
         Jwt user = proof.user().head();
         checkTime(user, now, "the user JWT ", Failure.USER_EXPIRED);
         AccountJwt account = accountOf(proof.user(), now);
         UserPermissionsAndLimits userPermissions = permissionsOf(proof.user(), account);
         checkProof(proof, userPermissions, account);
-        Set<ConnectionType> types = checkOrigin(proof, userPermissions);
-        Instant end = userPermissions.times().end(now);
-        if (end == null) {
-            throw new JwtException(Failure.USER_EXPIRED, "the user may not connect at this time of day");
+        Set<ConnectionType> types = userPermissions.checkOrigin(proof.ip(), proof.type());
+        Instant end = userPermissions.checkTimeOfDay(now);
+        CalloutService callout = account.callout();
+        if (callout != null && !proof.isFromCallout() && !callout.authUsers().contains(user.subject())) {
+            throw new JwtException(new DelegatedLogin(
+                    callout, shown, new DelegatedLogin.Sentinel(user.subject(), user.name(), user.tags()), serverTags));
         }
         Permissions own = userPermissions.permissions();
-        Permissions permissions = own == null ? account.defaults() : own;
+        Permissions permissions = Objects.requireNonNullElse(own == null ? account.defaults() : own, Permissions.ALL);
+        if (callout != null) {
+            permissions = proof.isFromCallout()
+                    ? CalloutService.restrictClient(permissions)
+                    : CalloutService.restrictAuthUser(permissions);
+        }
+        String name = proof.isFromCallout() ? CalloutResponseReader.nameOf(user) : user.subject();
         return new JwtPrincipal(
-                new User(
-                        user.subject(),
-                        null,
-                        null,
-                        permissions == null ? Permissions.ALL : permissions,
-                        types,
-                        account.head().subject()),
-                identityOf(user, userPermissions),
+                new User(name, null, null, permissions, types, account.head().subject()),
+                identityOf(name, proof, userPermissions),
                 Collections.min(List.of(end, user.expiry(), account.head().expiry())),
                 limits(userPermissions, account.limits(), proof.type()),
                 proof);
     }
 
-    /** A bearer does not prove that it has the key in its JWT, so any signing key of the account could name the key of another user. */
-    private static String identityOf(Jwt user, UserPermissionsAndLimits userPermissions) {
-        return userPermissions.isBearer() ? user.subject() + "@" + user.issuer() : user.subject();
+    /**
+     * A bearer does not prove that it has the key in its JWT, so any signing key of the account could name the key of another user. An auth
+     * callout service could do the same, or name a user of another service.
+     */
+    private static String identityOf(String name, Proof proof, UserPermissionsAndLimits userPermissions) {
+        if (proof.isFromCallout()) {
+            return name + "@callout:" + proof.calloutAccount();
+        }
+        return userPermissions.isBearer() ? name + "@" + proof.user().head().issuer() : name;
     }
 
     private static void checkProof(Proof proof, UserPermissionsAndLimits userPermissions, AccountJwt account)
             throws JwtException {
-        Jwt user = proof.user().head();
-        if (!account.externalUsers().isEmpty() && !account.externalUsers().contains(user.subject())) {
-            throw new JwtException("the account delegates logins to a service (auth_callout), which is not supported");
-        }
-        if (userPermissions.isBearer() && account.limits().refuseBearers()) {
+        if (!proof.isFromCallout()
+                && userPermissions.isBearer()
+                && account.limits().refuseBearers()) {
             throw new JwtException("the account does not allow bearer tokens");
         }
-        if (!userPermissions.isBearer() && !proof.isSigned()) {
+        if (!proof.isFromCallout() && !userPermissions.isBearer() && !proof.isSigned()) {
             throw new JwtException("the nonce is not signed with the key of the user");
         }
-        if (account.hasRevoked(user)) {
+        if (account.hasRevoked(proof.user().head())) {
             throw new JwtException(Failure.REVOKED, "the account has revoked the user JWT");
         }
     }
 
-    /** Returns the connection types that the user may use; empty for all. */
-    private static Set<ConnectionType> checkOrigin(Proof proof, UserPermissionsAndLimits userPermissions)
-            throws JwtException {
-        if (userPermissions.wantsProxy()) {
-            throw new JwtException("the user may only connect through a trusted proxy, and there is none");
-        }
-        Set<ConnectionType> types = userPermissions.connectionTypes();
-        if (!types.isEmpty() && !types.contains(proof.type())) {
-            throw new JwtException("the user may not connect this way, only by " + types);
-        }
-        if (!userPermissions.sources().contain(proof.ip())) {
-            throw new JwtException("the user may not connect from this address");
-        }
-        return types;
-    }
-
-    private static void checkTime(Jwt jwt, Instant now, String what, Failure expired) throws JwtException {
+    static void checkTime(Jwt jwt, Instant now, String what, Failure expired) throws JwtException {
         try {
             jwt.checkTime(now, expired);
         } catch (JwtException e) {

@@ -27,4 +27,9 @@ public record UserJwt(Jwt head, UserPermissionsAndLimits permissions) {
     public String account() {
         return head.issuerAccount().isEmpty() ? head.issuer() : head.issuerAccount();
     }
+
+    /** Whether the JWT may suffice without a signed nonce. For the user of a scoped signing key, only the account can tell. */
+    public boolean mayBeBearer() {
+        return permissions.isBearer() || (!head.issuerAccount().isEmpty() && permissions.isEmpty());
+    }
 }

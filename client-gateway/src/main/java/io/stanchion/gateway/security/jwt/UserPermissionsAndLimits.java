@@ -5,6 +5,7 @@ import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.SubjectRules.Entry;
 import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.User.ConnectionType;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -145,5 +146,29 @@ record UserPermissionsAndLimits(
             throw new JwtException("allows only connection types that this server does not know");
         }
         return types;
+    }
+
+    /** Returns the connection types that the user may use; empty for all. */
+    Set<ConnectionType> checkOrigin(String ip, ConnectionType type) throws JwtException {
+        if (wantsProxy) {
+            throw new JwtException("the user may only connect through a trusted proxy, and there is none");
+        }
+        Set<ConnectionType> types = connectionTypes();
+        if (!types.isEmpty() && !types.contains(type)) {
+            throw new JwtException("the user may not connect this way, only by " + types);
+        }
+        if (!sources.contain(ip)) {
+            throw new JwtException("the user may not connect from this address");
+        }
+        return types;
+    }
+
+    /** Returns the end of the time range in which the user may be connected now. */
+    Instant checkTimeOfDay(Instant now) throws JwtException {
+        Instant end = times.end(now);
+        if (end == null) {
+            throw new JwtException(JwtException.Failure.USER_EXPIRED, "the user may not connect at this time of day");
+        }
+        return end;
     }
 }

@@ -217,6 +217,11 @@ public final class ServerTls {
         }
     }
 
+    /** The certificate of an accepted client, its intermediate certificates, and its authority. Verifies their signatures again. */
+    public List<X509Certificate> verifiedChain(List<X509Certificate> presented) throws GeneralSecurityException {
+        return VerifiedChain.of(presented, authorities);
+    }
+
     private static String fingerprint(X509Certificate client) {
         return HexFormat.of()
                 .formatHex(Platform.sha256().digest(client.getPublicKey().getEncoded()));

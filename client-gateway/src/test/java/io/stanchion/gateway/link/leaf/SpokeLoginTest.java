@@ -20,7 +20,14 @@ import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.jwt.AccountJwt;
+import io.stanchion.gateway.security.jwt.AccountJwtCache;
+import io.stanchion.gateway.security.jwt.Issuer;
+import io.stanchion.gateway.security.jwt.JwtAuthenticator;
+import io.stanchion.gateway.security.jwt.ScriptedCallout;
+import io.stanchion.gateway.security.jwt.TrustedOperators;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import java.time.Clock;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -48,6 +55,44 @@ class SpokeLoginTest extends SpokeFixture {
         for (ScriptedPeer spoke : refused) {
             assertThat(spoke.readAll()).containsExactly(REFUSED);
         }
+    }
+
+    @Test
+    void shouldAskTheAuthCalloutServiceAlsoAboutAUserOfAnExemptAccount() throws Exception {
+        ScriptedCallout service = new ScriptedCallout();
+        hub = network.hub(service.authenticator(
+                TIMEOUT_MILLIS, user("ann", Permissions.ALL).in("OPS")));
+        service.listen(hub.router("AUTH"));
+        ScriptedPeer refused = connect(ANN);
+        service.next().reply("");
+        ScriptedPeer spoke = connect(ANN);
+
+        assertThat(service.acceptNext("'aud':'APP'").field("kind")).isEqualTo("Leafnode");
+        assertThat(spoke.readLine()).contains("'remote_account':'APP'");
+        assertThat(refused.readAll()).containsExactly(REFUSED);
+        spoke.sync();
+
+        hub.changeClients(users(user("ann", Permissions.ALL)));
+        assertThat(spoke.readAll()).noneMatch(line -> line.startsWith("-ERR"));
+    }
+
+    @Test
+    void shouldAskTheAuthCalloutServiceOfTheAccountOfASentinel() throws Exception {
+        ScriptedCallout service = new ScriptedCallout();
+        Issuer operator = Issuer.operator();
+        Issuer account = service.issuer();
+        AccountJwtCache known = new AccountJwtCache();
+        known.put(AccountJwt.decode(
+                operator.issueAccount(account, "'limits':{'leaf':-1},'authorization':{'auth_users':['U']}")));
+        TrustedOperators trusted = new TrustedOperators(Set.of(operator.id()), Set.of(), "", Set.of());
+        hub = network.hub(
+                Authenticator.withJwtVerifier(new JwtAuthenticator(trusted, known, Clock.systemUTC()), TIMEOUT_MILLIS));
+        service.listen(hub.router(account.id()));
+
+        ScriptedPeer spoke = connect(ANN + ",'jwt':'" + account.issueUser(Issuer.user(), "'bearer_token':true") + "'");
+
+        assertThat(service.acceptNext("").field("pass")).isEqualTo("secret");
+        assertThat(spoke.readLine()).contains("'remote_account':'" + account.id(), "'deny':['$SYS.REQ.USER.AUTH'");
     }
 
     @Test

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes events in the system account. An event without subscribers is never written. Thread-safe. */
+/** Publishes events in one account, usually the system account. An event without subscribers is never written. Thread-safe. */
 final class EventPublisher {
     private final Router system;
 

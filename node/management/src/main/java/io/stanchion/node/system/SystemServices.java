@@ -122,7 +122,7 @@ public final class SystemServices implements AutoCloseable {
 
     /** The listener to notify about this node's clients. */
     public ConnectionListener clientEvents() {
-        return new ClientEvents(envelope, events, nodeInfo.names().serverId(), accountEvents);
+        return new ClientEvents(envelope, events, nodeInfo.names().serverId(), accountEvents, node.accounts());
     }
 
     /** The node is about to stop, and sends its clients to other nodes. */
