@@ -138,7 +138,9 @@ auth:
   secret:
     name: ""
     key: authorization.conf
-  basic: {} # instead of the secret: users, or accounts with their users, as in the configuration; and noAuthUser
+  # Instead of the secret: users, or accounts with their users, as in the configuration; noAuthUser; timeout, in seconds; and
+  # authCallout: {issuer, account, auth_users, xkey, allowed_accounts}, for a service that decides the logins.
+  basic: {}
   systemAccount: ""
 
 # Links to other NATS servers. Helm puts URLs and passwords into a secret. In place of url, urls or password, "secret: {name, key}" names an

@@ -157,8 +157,14 @@ STREAMING_TOKEN: {{ . | quote }}
 {{- with .Values.auth.basic.accounts }}
 accounts: {{ toRawJson . }}
 {{- end }}
-{{- with .Values.auth.basic.users }}
-authorization: { users: {{ toRawJson . }} }
+{{- $authorization := dict }}
+{{- range $key, $value := pick .Values.auth.basic "users" "timeout" "authCallout" }}
+{{- if $value }}
+{{- $_ := set $authorization (snakecase $key) $value }}
+{{- end }}
+{{- end }}
+{{- with $authorization }}
+authorization: {{ toRawJson . }}
 {{- end }}
 {{- with .Values.auth.basic.noAuthUser }}
 no_auth_user: {{ . | quote }}

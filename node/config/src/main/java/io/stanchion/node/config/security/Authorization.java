@@ -3,6 +3,7 @@ package io.stanchion.node.config.security;
 import io.stanchion.gateway.core.ChannelPermissions;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.security.CalloutService;
 import io.stanchion.gateway.security.User;
 import io.stanchion.node.config.type.ValueTypes;
 import io.stanchion.proto.GoDuration;
@@ -10,18 +11,26 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The block {@code authorization}: who may connect.
  *
  * @param isSingle whether the only user, or the token, is set directly in the block
  */
-public record Authorization(List<User> users, boolean isSingle, Duration timeout) {
+public record Authorization(
+        List<User> users,
+        boolean isSingle,
+        Duration timeout,
+        @Nullable CalloutService callout) {
     /** Formats the block as configuration lines, without secrets. */
     String show() {
         List<String> parts = new ArrayList<>();
         parts.add("timeout: \"" + GoDuration.print(timeout) + '"');
         parts.add("users: " + showUsers(users));
+        if (callout != null) {
+            parts.add("auth_callout: " + AuthCalloutReader.show(callout));
+        }
         return "{ " + String.join(", ", parts) + " }";
     }
 

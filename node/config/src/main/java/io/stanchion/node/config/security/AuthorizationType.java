@@ -41,11 +41,10 @@ public final class AuthorizationType extends NestedType<Authorization> {
                                 + " user into the list users, or remove the permissions");
             }
         }
-        if (block.take("auth_callout") != null) {
-            block.fault("auth_callout is not supported; remove it, and list the users here");
-        }
+        ConfigValue callout = block.take("auth_callout auth_hook");
         block.finish();
-        return new Authorization(users, single != null, timeout);
+        return new Authorization(
+                users, single != null, timeout, callout == null ? null : AuthCalloutReader.read(callout, faults));
     }
 
     /** For a block with a token. */

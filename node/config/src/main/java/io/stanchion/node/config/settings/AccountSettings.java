@@ -138,6 +138,7 @@ final class AccountSettings {
                 name -> name.equals(account) || values.get(MORE_STREAMING).contains(name);
         if (isHere
                 && haveUsers(values)
+                && AuthCalloutSettings.service(values) == null
                 && LoginSettings.users(values).stream().map(User::account).noneMatch(hasStreaming)
                 && !LinkSettings.carryAccount(hasStreaming, values)) {
             errors.warn(

@@ -37,6 +37,7 @@ final class AdminAuthSettings {
     static boolean haveLogins(SettingValues values) {
         return values.isSet(HTTP_ADMINS)
                 || OperatorSettings.areOn(values)
+                || AuthCalloutSettings.service(values) != null
                 || AccountSettings.users(values).findAny().isPresent()
                 || needsCertificate(ServerTlsSettings.build(values))
                 || hasWebSocketLogins(values)

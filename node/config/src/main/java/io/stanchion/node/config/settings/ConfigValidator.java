@@ -33,6 +33,7 @@ final class ConfigValidator {
         values.check(() -> OperatorSettings.check(values, errors));
         values.check(() -> SyslogSettings.check(values, errors));
         values.check(() -> LoginSettings.check(values, errors));
+        values.check(() -> AuthCalloutSettings.check(values, errors));
         values.check(() -> ServerTlsSettings.check(values, errors));
         values.check(() -> WebSocketSettings.check(values, errors));
         LinkSettings.check(values, errors);

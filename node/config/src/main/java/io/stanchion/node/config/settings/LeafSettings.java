@@ -125,6 +125,7 @@ final class LeafSettings {
         }
         values.check(() -> checkUsers(values, errors));
         boolean haveClientsUsers = OperatorSettings.areOn(values)
+                || AuthCalloutSettings.service(values) != null
                 || AccountSettings.users(values).findAny().isPresent();
         boolean needClientsCertificates = ServerTlsSettings.build(values).clientCertificate() != ClientCertificate.NONE;
         if (needClientsCertificates && !haveClientsUsers && !haveLogins(values)) {

@@ -55,7 +55,10 @@ final class LoginSettings {
         try {
             Password password = Password.of(secret);
             User single = user.isEmpty() ? User.withToken(password) : User.withPassword(user, password);
-            values.put(SettingDefinitions.AUTHORIZATION, new Authorization(List.of(single), true, timeout), location);
+            values.put(
+                    SettingDefinitions.AUTHORIZATION,
+                    new Authorization(List.of(single), true, timeout, AuthCalloutSettings.service(values)),
+                    location);
         } catch (IllegalArgumentException e) {
             errors.add(location, "the password " + e.getMessage());
         }
@@ -147,7 +150,9 @@ final class LoginSettings {
                 : authorization.timeout().toMillis();
         return OperatorSettings.areOn(values)
                 ? OperatorSettings.authenticator(values, timeoutMillis)
-                : new Authenticator(users(values), values.get(SettingDefinitions.NO_AUTH_USER), timeoutMillis);
+                : AuthCalloutSettings.applyTo(
+                        new Authenticator(users(values), values.get(SettingDefinitions.NO_AUTH_USER), timeoutMillis),
+                        values);
     }
 
     /**

@@ -272,7 +272,13 @@ final class OperatorSettings {
             accounts.put(account);
         }
         return Authenticator.withJwtVerifier(
-                new JwtAuthenticator(trustedOperators, accounts, Clock.systemUTC()), timeoutMillis);
+                new JwtAuthenticator(
+                        trustedOperators,
+                        accounts,
+                        Clock.systemUTC(),
+                        values.get(AuthCalloutSettings.DEFAULT_SENTINEL).value(),
+                        AuthCalloutSettings.serverTags(values)),
+                timeoutMillis);
     }
 
     /**

@@ -186,6 +186,7 @@ public final class SettingDefinitions {
         TABLE.add(AdminAuthSettings.HTTP_ADMINS);
         TABLE.addAll(AccountSettings.ALL);
         TABLE.addAll(OperatorSettings.ALL);
+        TABLE.addAll(AuthCalloutSettings.ALL);
         TABLE.addAll(WebSocketSettings.ALL);
         TABLE.addAll(JetStreamBlock.ALL);
         TABLE.add(DefaultDomainSettings.DOMAINS);

@@ -67,11 +67,6 @@ public final class UnsupportedSettings {
 
     private static void server() {
         warn(Section.TOP, "server_metadata", ValueTypes.ANYTHING, "no effect here: nothing shows it");
-        warn(
-                Section.TOP,
-                "server_tags",
-                ValueTypes.ANYTHING,
-                "no effect here: every node stores every stream, whatever tags its placement has");
         warn(Section.TOP, "trace_headers", ValueTypes.BOOL, "no effect here: traces show headers with the message");
         warn(
                 Section.TOP,
@@ -104,11 +99,7 @@ public final class UnsupportedSettings {
                 "trusted_keys trusted",
                 ValueTypes.ANYTHING,
                 asked("this server needs the JWT of an operator, not only its key; remove it, and write operator"));
-        refuse(
-                Section.TOP,
-                "default_sentinel proxies",
-                ValueTypes.ANYTHING,
-                asked("logins through an external auth service are not supported; remove it"));
+        refuse(Section.TOP, "proxies", ValueTypes.ANYTHING, asked("trusted proxies are not supported; remove it"));
         warn(
                 Section.TOP,
                 "no_system_account no_system no_sys_acc",

@@ -120,11 +120,12 @@ final class WebSocketSettings {
         List<User> ownUsers = own == null ? List.of() : own.users();
         boolean hasUsers = !ownUsers.isEmpty();
         Authorization timed = own == null ? common : own;
-        return new Authenticator(
+        Authenticator port = new Authenticator(
                 hasUsers ? ownUsers : LoginSettings.users(values),
                 hasUsers || !noAuthUser.isEmpty() ? noAuthUser : values.get(SettingDefinitions.NO_AUTH_USER),
                 timed == null ? Authenticator.TIMEOUT_MILLIS : timed.timeout().toMillis(),
                 ConnectionType.WEBSOCKET);
+        return AuthCalloutSettings.applyTo(port, values);
     }
 
     static void check(SettingValues values, ConfigErrors errors) {

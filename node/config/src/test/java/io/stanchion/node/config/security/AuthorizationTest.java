@@ -210,7 +210,7 @@ class AuthorizationTest {
             authorization { user: a, password: "$2a$11$x" }          | bcrypt
             authorization { user: a, password: "" }                  | password: is empty
             authorization { token: "" }                              | token: is empty
-            authorization { auth_callout { issuer: x } }             | auth_callout is not supported
+            authorization { auth_callout { issuer: x, users: a } }   | auth_callout.issuer: must be
             authorization { user: a, password: b, timeout: -1 }      | at least 1ms
             no_auth_user: ann                                        | no such user
             """)

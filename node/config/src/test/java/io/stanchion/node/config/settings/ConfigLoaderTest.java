@@ -99,9 +99,9 @@ class ConfigLoaderTest {
     @ParameterizedTest
     @ValueSource(strings = {"[", "{a:", "[{a:"})
     void shouldRefuseValuesNestedWithoutEnd(String opening) {
-        String text = "server_tags: " + opening.repeat(20_000 / opening.length());
+        String text = "server_metadata: " + opening.repeat(20_000 / opening.length());
         assertRefused(text, "more than 100 blocks and lists inside each other");
-        assertRefused(text, "node.conf:1:" + (opening.equals("[") ? "114" : ""));
+        assertRefused(text, "node.conf:1:" + (opening.equals("[") ? "118" : ""));
     }
 
     @Test
