@@ -25,6 +25,7 @@ public enum ExternalProgram {
     PROMTOOL("promtool"),
     /** The programs in {@code .ci/clients}, which only {@code .ci/install -Dsuite=reference} installs. */
     STAN_CLIENT_GO("stan-client-go"),
+    AUTH_CALLOUT_GO("auth-callout-go"),
     STAN_CLIENT_NODE("stan-client-node"),
     STAN_CLIENT_PYTHON("stan-client-python");
 

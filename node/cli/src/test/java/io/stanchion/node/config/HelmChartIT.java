@@ -16,6 +16,7 @@ import io.stanchion.testkit.Documents;
 import io.stanchion.testkit.ExternalProgram;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.TestOperator;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -145,6 +146,21 @@ class HelmChartIT {
 
         assertThat(chart.node().accounts().streaming()).isEqualTo("STAN");
         assertThat(chart.only("ConfigMap") + chart.only("StatefulSet")).doesNotContain("hunter2");
+    }
+
+    @Test
+    void shouldConfigureAnAuthCallout() throws Exception {
+        RenderedChart chart = render("""
+                auth:
+                  enabled: true
+                  basic:
+                    users: [{user: auth, pass: hunter2}]
+                    timeout: 5
+                    authCallout: {issuer: %s, auth_users: [auth]}
+                """.formatted(new TestOperator().accountId()));
+
+        assertThat(chart.node().gateway().authenticator().callout().timeoutMillis())
+                .isEqualTo(5_000);
     }
 
     @Test
