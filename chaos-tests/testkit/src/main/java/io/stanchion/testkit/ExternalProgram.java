@@ -28,6 +28,7 @@ MOSQUITTO_SUB("mosquitto_sub"),
     /** The programs in {@code .ci/clients}, which only {@code .ci/install -Dsuite=reference} installs. */
 MQTT_CLIENT_PYTHON("mqtt-client-python"),
     STAN_CLIENT_GO("stan-client-go"),
+    AUTH_CALLOUT_GO("auth-callout-go"),
     STAN_CLIENT_NODE("stan-client-node"),
     STAN_CLIENT_PYTHON("stan-client-python");
 

@@ -178,6 +178,12 @@ this.input = mqtt == null ? parser : mqtt.parser();
         return stats.status(pings, pendingBytes(), login.user(), null, "");
     }
 
+    CalloutClient.Options calloutOptions() {
+        ConnectionStatus client = status();
+        long protocol = writer.options().protocol();
+        return new CalloutClient.Options(client.name(), client.lang(), client.version(), protocol);
+    }
+
     /** See {@link PublishingClient#describe}. */
     String describe(boolean detailed) {
         return ClientInfoJson.of(status(), detailed ? port.info() : null);

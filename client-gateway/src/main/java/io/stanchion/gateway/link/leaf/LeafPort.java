@@ -132,6 +132,11 @@ final class LeafPort {
         return !link.isWebSocket() || (acceptsCertificateOf(link) && (ofWeb == null || ofWeb.beforeConnect() != null));
     }
 
+    @Nullable
+    ServerTls tls() {
+        return settings.tls;
+    }
+
     SpokeRegistry spokes() {
         return spokes;
     }

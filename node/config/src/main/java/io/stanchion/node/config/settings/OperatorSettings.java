@@ -276,7 +276,13 @@ refuse(MqttSettings.NO_AUTH_USER, !values.get(MqttSettings.NO_AUTH_USER).isEmpty
             accounts.put(account);
         }
         return Authenticator.withJwtVerifier(
-                new JwtAuthenticator(trustedOperators, accounts, Clock.systemUTC()), timeoutMillis);
+                new JwtAuthenticator(
+                        trustedOperators,
+                        accounts,
+                        Clock.systemUTC(),
+                        values.get(AuthCalloutSettings.DEFAULT_SENTINEL).value(),
+                        AuthCalloutSettings.serverTags(values)),
+                timeoutMillis);
     }
 
     /**
