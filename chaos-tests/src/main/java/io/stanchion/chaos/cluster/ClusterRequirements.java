@@ -31,7 +31,7 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
     /** Nodes with JetStream expose the channels whose names begin with this token. */
     public static final String EXPOSED_PREFIX = "bridge";
 
-private static final Supplier<Path> THIS_BUILD = Installation::launcher;
+    private static final Supplier<Path> THIS_BUILD = Installation::launcher;
 
     /** Three processes on loopback. */
     public static final ClusterRequirements PLAIN = of();
@@ -63,8 +63,8 @@ private static final Supplier<Path> THIS_BUILD = Installation::launcher;
         /** The nodes serve JetStream. */
         JETSTREAM,
 
-/** The nodes serve MQTT, on a port that {@link NodeMonitor#mqttPort} tells. It needs JetStream. */
-MQTT,
+        /** The nodes serve MQTT, on a port that {@link NodeMonitor#mqttPort} tells. It needs JetStream. */
+        MQTT,
         /** The clients connect to a real nats-server, which is a leaf node of the cluster. */
         HUB,
         /** The clients connect to a real nats-server, of which each node is a leaf node. */
@@ -114,8 +114,9 @@ MQTT,
         }
         Set<Part> wanted = EnumSet.of(Part.JETSTREAM);
         wanted.addAll(parts);
-if (launcher.equals(THIS_BUILD)) { // an earlier build may refuse it
-wanted.add(Part.MQTT); }
+        if (launcher.equals(THIS_BUILD)) { // an earlier build may refuse it
+            wanted.add(Part.MQTT);
+        }
         return new ClusterRequirements(nodes, wanted, settings, launcher);
     }
 

@@ -13,7 +13,7 @@ final class HostResources implements AutoCloseable {
     private @Nullable LibcInterposer libc;
     private @Nullable LinkedServer linked;
     private boolean hasJetStream;
-private boolean hasMqtt;
+    private boolean hasMqtt;
 
     private HostResources(ClusterPlan plan) {
         this.plan = plan;
@@ -51,7 +51,7 @@ private boolean hasMqtt;
             libc = LibcInterposer.create(plan);
         }
         hasJetStream = needs.has(ClusterRequirements.Part.JETSTREAM);
-hasMqtt = needs.has(ClusterRequirements.Part.MQTT);
+        hasMqtt = needs.has(ClusterRequirements.Part.MQTT);
         linked = needs.linkKind().map(LinkedServer::start).orElse(null);
     }
 
@@ -64,7 +64,8 @@ hasMqtt = needs.has(ClusterRequirements.Part.MQTT);
                         ? "jetstream { domain: %s, expose: \"%s.>\" }\n"
                                 .formatted(ClusterRequirements.JETSTREAM_DOMAIN, ClusterRequirements.EXPOSED_PREFIX)
                         : "")
-                + (hasMqtt ? "mqtt { listen: \"" + node.host() + ":-1\" }\n" : "") + (linked == null ? "" : linked.links().ofNode(plan.nodes().indexOf(node)))
+                + (hasMqtt ? "mqtt { listen: \"" + node.host() + ":-1\" }\n" : "")
+                + (linked == null ? "" : linked.links().ofNode(plan.nodes().indexOf(node)))
                 + plan.configurationOf(node);
     }
 

@@ -82,8 +82,11 @@ public final class NodeMonitor {
         return replicas == null ? 0 : replicas.path("equal_index").asLong();
     }
 
-/** It changes with each start of the node; 0 when there is no answer. */
-public int mqttPort() { JsonNode server = tryPage("/varz"); return server == null ? 0 : server.path("mqtt").path("port").asInt(); }
+    /** It changes with each start of the node; 0 when there is no answer. */
+    public int mqttPort() {
+        JsonNode server = tryPage("/varz");
+        return server == null ? 0 : server.path("mqtt").path("port").asInt();
+    }
 
     /** The streaming server page, or null when there is no answer. */
     public @Nullable JsonNode tryServer() {

@@ -1,6 +1,5 @@
 package io.stanchion.chaos.profile;
 
-import io.stanchion.chaos.workload.MqttWorkload;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stanchion.chaos.checker.Checkers;
 import io.stanchion.chaos.checker.Finding;
@@ -29,6 +28,7 @@ import io.stanchion.chaos.nemesis.model.Nemesis;
 import io.stanchion.chaos.workload.ClientPlan;
 import io.stanchion.chaos.workload.ClientProcess;
 import io.stanchion.chaos.workload.Limits;
+import io.stanchion.chaos.workload.MqttWorkload;
 import io.stanchion.chaos.workload.SubscriberPlan;
 import io.stanchion.chaos.workload.jetstream.JetStreamWorkload;
 import java.io.IOException;
@@ -93,12 +93,15 @@ final class Round {
                 ProcessCluster cluster = ProcessCluster.startFor(
                         requirements.andSettings(limits().toConfig(), SubscriberPlan.deadLetters(deliveriesMax())),
                         plan.variant(),
-                        settings.environment()); MqttWorkload mqtt = new MqttWorkload(cluster)) {
+                        settings.environment());
+                MqttWorkload mqtt = new MqttWorkload(cluster)) {
             endPhase("nodes");
             try {
-                if (requirements.has(ClusterRequirements.Part.MQTT)) { mqtt.start(plan.seed()); }
-if (injectUnderLoad(cluster, history)) {
-mqtt.finish(REST_LIMIT).forEach(what -> findings.add(new Finding("mqtt", what, List.of())));
+                if (requirements.has(ClusterRequirements.Part.MQTT)) {
+                    mqtt.start(plan.seed());
+                }
+                if (injectUnderLoad(cluster, history)) {
+                    mqtt.finish(REST_LIMIT).forEach(what -> findings.add(new Finding("mqtt", what, List.of())));
                     comeToRest(cluster);
                     weighHeaps(cluster, history);
                     endPhase("rest");

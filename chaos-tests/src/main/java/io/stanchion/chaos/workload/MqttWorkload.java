@@ -1,23 +1,23 @@
 package io.stanchion.chaos.workload;
 
-import java.util.ArrayList;
-import java.time.Duration;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.HashSet;
+import io.stanchion.chaos.cluster.Await;
+import io.stanchion.chaos.cluster.NodeProcess;
+import io.stanchion.chaos.cluster.ProcessCluster;
+import io.stanchion.chaos.history.Pacer;
+import io.stanchion.testkit.RawMqttClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.stanchion.chaos.history.Pacer;
-import io.stanchion.chaos.cluster.ProcessCluster;
-import java.util.Random;
-import io.stanchion.testkit.RawMqttClient;
-import java.util.Set;
-import java.net.Socket;
-import io.stanchion.chaos.cluster.NodeProcess;
-import io.stanchion.chaos.cluster.Await;
 
 /**
  * A publisher and a subscriber with persistent sessions, for QoS 1 and for QoS 2. Each has a thread, and moves to the next node after an error, after
@@ -88,7 +88,8 @@ public final class MqttWorkload implements AutoCloseable {
                 pacer.awaitNext();
                 NodeProcess node = cluster.nodes().get(attempt % cluster.nodes().size());
                 try (Socket socket = new Socket()) {
-                    socket.connect(new InetSocketAddress(node.host(), node.monitor().mqttPort()), SILENCE_MILLIS);
+                    socket.connect(
+                            new InetSocketAddress(node.host(), node.monitor().mqttPort()), SILENCE_MILLIS);
                     use(new RawMqttClient(socket, SILENCE_MILLIS));
                 } catch (IOException e) {
                     log.debug("an MQTT client leaves node {}: {}", node.id(), e.toString());
@@ -100,7 +101,8 @@ public final class MqttWorkload implements AutoCloseable {
 
         private void use(RawMqttClient client) throws IOException {
             String clientId = getClass().getSimpleName() + qos;
-            int result = client.connect(RawMqttClient.PERSISTENT, clientId).read().id();
+            int result =
+                    client.connect(RawMqttClient.PERSISTENT, clientId).read().id();
             if ((result & ~SESSION_PRESENT) != 0) {
                 throw new IOException("refused with code " + result);
             } else if (hasSession && result != SESSION_PRESENT) {

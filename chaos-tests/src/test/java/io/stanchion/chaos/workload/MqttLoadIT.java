@@ -1,42 +1,31 @@
 package io.stanchion.chaos.workload;
 
-import java.util.ArrayList;
+import static io.stanchion.testkit.RawMqttClient.CLEAN;
+import static io.stanchion.testkit.RawMqttClient.PERSISTENT;
+import static io.stanchion.testkit.RawMqttClient.PUBACK;
+import static io.stanchion.testkit.RawMqttClient.WILL;
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import io.stanchion.chaos.cluster.ClusterRequirements;
 import io.stanchion.chaos.cluster.ClusterVariant;
-import java.time.Duration;
-import java.io.IOException;
-import io.stanchion.testkit.InSuite;
-import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.stanchion.testkit.LoopbackPorts;
-import java.util.Map;
-import java.nio.file.Path;
 import io.stanchion.chaos.cluster.ProcessCluster;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.RawMqttClient;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.Suite;
-import org.junit.jupiter.api.io.TempDir;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.stanchion.chaos.cluster.NodeProcess;
-import static io.stanchion.testkit.RawMqttClient.PUBACK;
-import static io.stanchion.testkit.RawMqttClient.PUBREC;
-import static io.stanchion.testkit.RawMqttClient.PUBREL;
-import static io.stanchion.testkit.RawMqttClient.PUBCOMP;
-import static io.stanchion.testkit.RawMqttClient.RETAIN;
-import static io.stanchion.testkit.RawMqttClient.DUP;
-import static io.stanchion.testkit.RawMqttClient.PERSISTENT;
-import static io.stanchion.testkit.RawMqttClient.CLEAN;
-import static io.stanchion.testkit.RawMqttClient.WILL;
-import static io.stanchion.testkit.RawMqttClient.WILL_QOS_1;
-import static io.stanchion.testkit.RawMqttClient.WILL_RETAIN;
-import static io.stanchion.testkit.RawMqttClient.LOGIN;
-import static io.stanchion.testkit.Timeouts.TIMEOUT;
-import static org.awaitility.Awaitility.await;
-import io.nats.client.Connection;
-import io.nats.client.Subscription;
-import io.nats.client.Message;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Many devices, and the rate of QoS 1, on three packaged nodes. */
 @InSuite(Suite.RESOURCES)
@@ -44,16 +33,22 @@ class MqttLoadIT {
     private static final Logger log = LoggerFactory.getLogger(MqttLoadIT.class);
     private static final int DEVICES = 10_000;
     private static final int WINDOW = 100;
-    private static final Duration RUN = Duration.ofSeconds(3);
+    private static final Duration RUN = Duration.ofSeconds(10);
+
+    /** How far the subscriber may be behind. It is within the default of max_ack_pending. */
+    private static final int LAG = 5 * WINDOW;
 
     private static ProcessCluster start() throws Exception {
-        ProcessCluster cluster = ProcessCluster.startFor(ClusterRequirements.PLAIN.andJetStreamIfPossible(), ClusterVariant.PLAIN, Map.of());
+        ProcessCluster cluster = ProcessCluster.startFor(
+                ClusterRequirements.PLAIN.andJetStreamIfPossible(), ClusterVariant.PLAIN, Map.of());
         cluster.awaitReady(TIMEOUT);
         return cluster;
     }
 
     private static List<Integer> portsOf(ProcessCluster cluster) {
-        return cluster.nodes().stream().map(node -> await().until(node.monitor()::mqttPort, port -> port > 0)).toList();
+        return cluster.nodes().stream()
+                .map(node -> await().until(node.monitor()::mqttPort, port -> port > 0))
+                .toList();
     }
 
     @Test
@@ -87,7 +82,8 @@ class MqttLoadIT {
         while (devices.size() < DEVICES) {
             int first = devices.size();
             for (int i = first; i < first + WINDOW; i++) {
-                RawMqttClient device = new RawMqttClient(port).connect(PERSISTENT | WILL, "device" + i, "gone/" + i, "x");
+                RawMqttClient device =
+                        new RawMqttClient(port).connect(PERSISTENT | WILL, "device" + i, "gone/" + i, "x");
                 devices.add(device);
                 (isNew ? device.subscribe("device/" + i, 1) : device).flush();
             }
@@ -112,7 +108,9 @@ class MqttLoadIT {
     void shouldBeAsFastAsNatsServerWithFsync(@TempDir Path directory) throws Exception {
         int port = LoopbackPorts.free(6);
         long reference;
-        try (ReferenceServer a = startReference(directory, port, 0); ReferenceServer b = startReference(directory, port, 1); ReferenceServer c = startReference(directory, port, 2)) {
+        try (ReferenceServer a = startReference(directory, port, 0);
+                ReferenceServer b = startReference(directory, port, 1);
+                ReferenceServer c = startReference(directory, port, 2)) {
             await().until(() -> (a.log() + b.log() + c.log()).contains("metadata leader"));
             reference = rate(port, port + 1);
         }
@@ -129,24 +127,29 @@ class MqttLoadIT {
                 jetstream { store_dir: '%s', sync_interval: always }
                 mqtt { listen: "127.0.0.1:%d", stream_replicas: 3 }
                 cluster { name: c, listen: "127.0.0.1:%d", routes: ["nats://127.0.0.1:%d", "nats://127.0.0.1:%d", "nats://127.0.0.1:%d"] }
-                """.formatted(directory.resolve("n" + index), port + index, port + 3 + index, port + 3, port + 4, port + 5));
+                """.formatted(
+                        directory.resolve("n" + index), port + index, port + 3 + index, port + 3, port + 4, port + 5));
     }
 
     /** Tries until the cluster has a leader. */
     private static RawMqttClient connect(int port, int flags, String clientId) {
-        return await().ignoreExceptions().until(() -> {
-            RawMqttClient client = new RawMqttClient(port);
-            if ((client.connect(flags, clientId).read().id() & 0xff) != 0) {
-                client.close();
-                throw new IOException("refused");
-            }
-            return client;
-        }, client -> true);
+        return await().ignoreExceptions()
+                .until(
+                        () -> {
+                            RawMqttClient client = new RawMqttClient(port);
+                            if ((client.connect(flags, clientId).read().id() & 0xff) != 0) {
+                                client.close();
+                                throw new IOException("refused");
+                            }
+                            return client;
+                        },
+                        client -> true);
     }
 
     /** Messages a second that are acknowledged to a publisher and delivered to a persistent session. The first run warms up. */
     private static long rate(int writerPort, int readerPort) throws IOException {
-        try (RawMqttClient reader = connect(readerPort, PERSISTENT, "reader"); RawMqttClient writer = connect(writerPort, CLEAN, "writer")) {
+        try (RawMqttClient reader = connect(readerPort, PERSISTENT, "reader");
+                RawMqttClient writer = connect(writerPort, CLEAN, "writer")) {
             reader.subscribe("rate", 1).expect("SUBACK 1 01");
             run(writer, reader);
             return run(writer, reader);
@@ -163,8 +166,13 @@ class MqttLoadIT {
             }
             for (int id = 1; id <= WINDOW; id++) {
                 writer.expect("PUBACK " + id);
-                reader.send(PUBACK, reader.read().id());
+                if (count >= LAG) {
+                    reader.send(PUBACK, reader.read().id());
+                }
             }
+        }
+        for (int i = 0; i < Math.min(count, LAG); i++) {
+            reader.send(PUBACK, reader.read().id());
         }
         return count * 1_000_000_000 / (System.nanoTime() - start);
     }

@@ -1,20 +1,21 @@
 package io.stanchion.testkit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
 import java.io.DataInputStream;
 import java.io.EOFException;
-import java.util.HexFormat;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.util.List;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.stream.Stream;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** An MQTT 3.1.1 connection that sends nothing by itself, so its user decides about each acknowledgement. Used by one thread at a time. */
 public final class RawMqttClient implements AutoCloseable {
@@ -35,7 +36,21 @@ public final class RawMqttClient implements AutoCloseable {
     public static final int WILL_RETAIN = 0x20;
     public static final int LOGIN = 0xc0;
 
-    private static final List<String> NAMES = List.of("", "", "CONNACK", "PUBLISH", "PUBACK", "PUBREC", "PUBREL", "PUBCOMP", "", "SUBACK", "", "UNSUBACK", "", "PINGRESP");
+    private static final List<String> NAMES = List.of(
+            "",
+            "",
+            "CONNACK",
+            "PUBLISH",
+            "PUBACK",
+            "PUBREC",
+            "PUBREL",
+            "PUBCOMP",
+            "",
+            "SUBACK",
+            "",
+            "UNSUBACK",
+            "",
+            "PINGRESP");
 
     private final Socket socket;
     private final DataInputStream in;
@@ -60,7 +75,8 @@ public final class RawMqttClient implements AutoCloseable {
         @Override
         public String toString() {
             return isPublish()
-                    ? topic + "=" + body + " q" + qos() + ((type & DUP) == 0 ? "" : " dup") + ((type & RETAIN) == 0 ? "" : " retained")
+                    ? topic + "=" + body + " q" + qos() + ((type & DUP) == 0 ? "" : " dup")
+                            + ((type & RETAIN) == 0 ? "" : " retained")
                     : (NAMES.get(type >> 4) + " " + id + " " + body).strip();
         }
     }
@@ -81,7 +97,9 @@ public final class RawMqttClient implements AutoCloseable {
     public static byte[] encode(int type, Object... fields) {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         for (Object field : fields) {
-            byte[] bytes = field instanceof String text ? text.getBytes(UTF_8) : field instanceof byte[] raw ? raw : new byte[0];
+            byte[] bytes = field instanceof String text
+                    ? text.getBytes(UTF_8)
+                    : field instanceof byte[] raw ? raw : new byte[0];
             if (!(field instanceof byte[])) {
                 int number = field instanceof Integer given ? given : bytes.length;
                 body.write(number >> 8);
@@ -116,7 +134,10 @@ public final class RawMqttClient implements AutoCloseable {
 
     /** @param fields the client ID, and what the flags announce */
     public RawMqttClient connect(int flags, String... fields) throws IOException {
-        return send(0x10, Stream.<Object>concat(Stream.of("MQTT", 0x400 | flags, 0), Stream.of(fields)).toArray());
+        return send(
+                0x10,
+                Stream.<Object>concat(Stream.of("MQTT", 0x400 | flags, 0), Stream.of(fields))
+                        .toArray());
     }
 
     /** With the packet ID 1. */
@@ -147,7 +168,11 @@ public final class RawMqttClient implements AutoCloseable {
         }
         body.position(2 + first);
         int id = (type & 6) == 0 ? 0 : body.getChar();
-        return new Packet(type, id, new String(bytes, 2, first, UTF_8), new String(bytes, body.position(), body.remaining(), UTF_8));
+        return new Packet(
+                type,
+                id,
+                new String(bytes, 2, first, UTF_8),
+                new String(bytes, body.position(), body.remaining(), UTF_8));
     }
 
     public boolean hasInput() throws IOException {

@@ -1,7 +1,6 @@
 package io.stanchion.gateway.connection;
 
 import io.stanchion.gateway.connection.status.ConnectionStatus;
-import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.wire.Json;
 import io.stanchion.gateway.wire.ServerInfo;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +30,7 @@ final class ClientInfoJson {
                 Json.writeIfSet(json, "cluster", server.cluster());
                 json.writeStringField("kind", "Client");
                 json.writeStringField("client_type", client.type().clientType());
-Json.writeIfSet(json, "client_id", client.mqttClient());
+                Json.writeIfSet(json, "client_id", client.mqttClient());
             }
         });
     }

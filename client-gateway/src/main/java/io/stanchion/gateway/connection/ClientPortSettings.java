@@ -55,7 +55,9 @@ public final class ClientPortSettings {
         }
     }
 
-public long clientCount() { return clients().count(); }
+    public long clientCount() {
+        return clients().count();
+    }
 
     private Stream<Connection> clients() {
         return connections.stream().filter(connection -> connection.port() == this);
@@ -117,7 +119,11 @@ public long clientCount() { return clients().count(); }
     }
 
     private String tlsBlock() {
-        return switch (type) { case WEBSOCKET, MQTT_WS -> "websocket.tls"; case MQTT -> "mqtt.tls"; default -> "tls"; };
+        return switch (type) {
+            case WEBSOCKET, MQTT_WS -> "websocket.tls";
+            case MQTT -> "mqtt.tls";
+            default -> "tls";
+        };
     }
 
     public @Nullable ServerTls tls() {

@@ -1,6 +1,5 @@
 package io.stanchion.gateway.connection;
 
-import java.util.concurrent.TimeUnit;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
@@ -23,6 +22,7 @@ import io.stanchion.gateway.wire.ProtocolViolation;
 import io.stanchion.gateway.wire.PublishFrame;
 import io.stanchion.proto.Login;
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -388,14 +388,18 @@ final class ClientProtocolHandler implements NatsSink {
 
     // What the packets of an MQTT client share with these operations
 
-    PublishingClient publisher() { return self; }
+    PublishingClient publisher() {
+        return self;
+    }
 
     void onMqttConnect(String clientId) {
         stats.onConnectAccepted(clientId, "", "");
         connected = true;
     }
 
-    long idleMillis() { return TimeUnit.NANOSECONDS.toMillis(gateway.nanoTime() - pings.lastActivityNanos()); }
+    long idleMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(gateway.nanoTime() - pings.lastActivityNanos());
+    }
 
     void countReceived(int bytes) {
         loopContext.traffic().inMessages.add(1);
@@ -403,11 +407,17 @@ final class ClientProtocolHandler implements NatsSink {
         stats.onReceived(bytes);
     }
 
-    SubjectMatch match(Subject subject) { return loopContext.matchCache().find(authorizer.router(), subject.array(), 0, subject.length()); }
+    SubjectMatch match(Subject subject) {
+        return loopContext.matchCache().find(authorizer.router(), subject.array(), 0, subject.length());
+    }
 
-    boolean mayPublish(SubjectMatch match) { return check(match, null, null) == null; }
+    boolean mayPublish(SubjectMatch match) {
+        return check(match, null, null) == null;
+    }
 
-    void route(Message message) { publish(message, match(message.subject()), null); }
+    void route(Message message) {
+        publish(message, match(message.subject()), null);
+    }
 
     private final class Self implements PublishingClient {
         @Override

@@ -1,6 +1,5 @@
 package io.stanchion.gateway.connection;
 
-import io.stanchion.gateway.wire.IncrementalParser;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.stanchion.gateway.connection.status.ClientSubscriptionStatus;
@@ -17,6 +16,7 @@ import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.tls.TlsErrors;
 import io.stanchion.gateway.websocket.UpgradeClientInfo;
 import io.stanchion.gateway.wire.ConnectOptions;
+import io.stanchion.gateway.wire.IncrementalParser;
 import io.stanchion.gateway.wire.NatsLineEncoder;
 import io.stanchion.gateway.wire.NatsParser;
 import io.stanchion.gateway.wire.NatsSink;
@@ -107,7 +107,9 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
         this.outbound = new OutboundBuffer(socket, loopContext, limits, this::drop);
         this.stats = new ConnectionStats(name, gateway.nanoTime());
         this.trace = new ProtocolTrace(name, gateway::tracedBytesMax);
-        this.writer = port.type().isMqtt() ? new MqttWriter(name, loopContext, outbound, stats, trace) : new ClientWriter(name, new ConnectOptions(), loopContext, outbound, stats, trace);
+        this.writer = port.type().isMqtt()
+                ? new MqttWriter(name, loopContext, outbound, stats, trace)
+                : new ClientWriter(name, new ConnectOptions(), loopContext, outbound, stats, trace);
         this.authorizer = new ClientAuthorizer(gateway.accounts().global(), gateway::nanoTime);
         this.subscriptions = new SubscriptionTable(name, gateway, writer, stats, authorizer);
         this.readThrottle = new ReadThrottle(this, socket, loopContext, gateway);
@@ -120,8 +122,17 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
         this.operations = new ClientProtocolHandler(
                 this, gateway, parser, writer, subscriptions, readThrottle, pings, stats, login, authorizer);
         this.beforeLogin = new PreLoginSink(login, operations);
-this.mqtt = writer instanceof MqttWriter packets ? new MqttProtocolHandler(this, gateway, new MqttConnection(this, gateway, packets, operations, subscriptions, login, authorizer), new MqttParser(socket.alloc()), operations, login, readThrottle) : null;
-this.input = mqtt == null ? parser : mqtt.parser();
+        this.mqtt = writer instanceof MqttWriter packets
+                ? new MqttProtocolHandler(
+                        this,
+                        gateway,
+                        new MqttConnection(this, gateway, packets, operations, subscriptions, login, authorizer),
+                        new MqttParser(socket.alloc()),
+                        operations,
+                        login,
+                        readThrottle)
+                : null;
+        this.input = mqtt == null ? parser : mqtt.parser();
     }
 
     /** The connection ID that INFO and monitoring show. */
@@ -223,7 +234,11 @@ this.input = mqtt == null ? parser : mqtt.parser();
         if (slot != null) {
             log.debug("{} - Client connection created", name);
             limitParser(); // the limits may have changed just before
-            if (mqtt == null) { pings.start(); } else { mqtt.start(); }
+            if (mqtt == null) {
+                pings.start();
+            } else {
+                mqtt.start();
+            }
             login.start();
             renewLogin(); // a reload does not reach connections that are not admitted yet
         } else {
@@ -233,7 +248,9 @@ this.input = mqtt == null ? parser : mqtt.parser();
 
     void read(ByteBuf bytes) {
         assert loopContext.inEventLoop();
-        if (!closed && mqtt != null) { readThrottle.feed(mqtt.parser(), bytes, mqtt); } else if (!closed) {
+        if (!closed && mqtt != null) {
+            readThrottle.feed(mqtt.parser(), bytes, mqtt);
+        } else if (!closed) {
             readThrottle.feed(parser, bytes, sink());
         }
     }
@@ -295,7 +312,11 @@ this.input = mqtt == null ? parser : mqtt.parser();
 
     void parseKeptInput() {
         if (!paused) {
-            if (mqtt == null) { parser.resume(sink()); } else { mqtt.parser().resume(mqtt); }
+            if (mqtt == null) {
+                parser.resume(sink());
+            } else {
+                mqtt.parser().resume(mqtt);
+            }
             countIncompleteBytes();
         }
         if (lostReason != null) {
@@ -377,11 +398,17 @@ this.input = mqtt == null ? parser : mqtt.parser();
 
     void limitParser() {
         parser.limit(gateway.limits().controlLineMaxBytes(), login.isRequired() ? 0 : payloadLimit());
-if (mqtt != null) { mqtt.parser().limit(payloadLimit()); }
+        if (mqtt != null) {
+            mqtt.parser().limit(payloadLimit());
+        }
     }
 
     /** Charges further memory until the login is complete. */
-    void chargeLogin(long bytes) { if (slot != null) { slot.grow(bytes); } }
+    void chargeLogin(long bytes) {
+        if (slot != null) {
+            slot.grow(bytes);
+        }
+    }
 
     /** From now on, the connection uses the time of this account. */
     void moveTo(Account account) {
@@ -472,8 +499,8 @@ if (mqtt != null) { mqtt.parser().limit(payloadLimit()); }
     public void closeGracefully(CloseReason reason) {
         loopContext.tryExecute(() -> {
             if (mqtt != null) {
-closeFromServer(reason); // the client repeats what is not acknowledged
-} else if (!closed && drainReason == null) {
+                closeFromServer(reason); // the client repeats what is not acknowledged
+            } else if (!closed && drainReason == null) {
                 drainReason = reason;
                 pings.stop();
                 operations.endSubscribing();
@@ -613,7 +640,9 @@ closeFromServer(reason); // the client repeats what is not acknowledged
         }
         pings.stop();
         login.stop();
-if (mqtt != null) { mqtt.onClosed(reason); }
+        if (mqtt != null) {
+            mqtt.onClosed(reason);
+        }
         operations.order().onClosed(port.info().lameDuck());
         if (reason == CloseReason.STALE_CONNECTION) {
             loopContext.traffic().staleConnections.add(1);

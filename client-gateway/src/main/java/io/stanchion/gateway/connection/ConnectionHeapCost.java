@@ -32,7 +32,9 @@ public final class ConnectionHeapCost {
 
     static int of(ClientPortSettings port) {
         return PLAIN_BYTES
-                + (port.type() == ConnectionType.WEBSOCKET || port.type() == ConnectionType.MQTT_WS ? WEBSOCKET_BYTES : 0)
+                + (port.type() == ConnectionType.WEBSOCKET || port.type() == ConnectionType.MQTT_WS
+                        ? WEBSOCKET_BYTES
+                        : 0)
                 + (port.allowsCompression() ? INFLATER_BYTES : 0)
                 + (port.tls() == null ? 0 : TLS_BYTES);
     }

@@ -16,7 +16,12 @@ record ConnectionIdentity(long id, ConnectionType type, String ip, int port, Str
                 + (ip.indexOf(':') < 0 ? ip : "[" + ip + "]")
                 + ":"
                 + port
-                + switch (type) { case WEBSOCKET -> " - wid:"; case MQTT -> " - mid:"; case MQTT_WS -> " - mid_ws:"; default -> " - cid:"; }
+                + switch (type) {
+                    case WEBSOCKET -> " - wid:";
+                    case MQTT -> " - mid:";
+                    case MQTT_WS -> " - mid_ws:";
+                    default -> " - cid:";
+                }
                 + id;
     }
 }

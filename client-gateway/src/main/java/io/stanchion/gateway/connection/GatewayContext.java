@@ -1,7 +1,5 @@
 package io.stanchion.gateway.connection;
 
-import io.stanchion.gateway.mqtt.MqttOptions;
-import io.stanchion.gateway.mqtt.MqttService;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.stanchion.fair.ConcurrencyLimits;
@@ -14,6 +12,8 @@ import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
+import io.stanchion.gateway.mqtt.MqttOptions;
+import io.stanchion.gateway.mqtt.MqttService;
 import io.stanchion.gateway.security.ClientErrorLogger;
 import io.stanchion.gateway.security.FailedLoginLogger;
 import io.stanchion.gateway.security.User.ConnectionType;
@@ -68,7 +68,7 @@ public final class GatewayContext {
     private volatile Predicate<String> isExempt = account -> false;
     private volatile ClientMemoryQuota allowance;
     private volatile @Nullable MqttService mqtt;
-private volatile MqttOptions mqttOptions = MqttOptions.DEFAULTS;
+    private volatile MqttOptions mqttOptions = MqttOptions.DEFAULTS;
     private final GatewayMetrics metrics;
     private final ConnectionDirectory directory = new ConnectionDirectory(connections);
 
@@ -143,14 +143,22 @@ private volatile MqttOptions mqttOptions = MqttOptions.DEFAULTS;
         return reconnectCoordinator;
     }
 
-public void serveMqtt(MqttService service) { mqtt = service; }
+    public void serveMqtt(MqttService service) {
+        mqtt = service;
+    }
 
-/** Null while no MQTT client can be served. */
-public @Nullable MqttService mqtt() { return mqtt; }
+    /** Null while no MQTT client can be served. */
+    public @Nullable MqttService mqtt() {
+        return mqtt;
+    }
 
-public void configureMqtt(MqttOptions changed) { mqttOptions = changed; }
+    public void configureMqtt(MqttOptions changed) {
+        mqttOptions = changed;
+    }
 
-MqttOptions mqttOptions() { return mqttOptions; }
+    MqttOptions mqttOptions() {
+        return mqttOptions;
+    }
 
     public DrainingPublishers drainingPublishers() {
         return drainingPublishers;

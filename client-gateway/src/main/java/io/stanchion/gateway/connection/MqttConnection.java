@@ -1,22 +1,22 @@
 package io.stanchion.gateway.connection;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.stanchion.gateway.core.flow.Backpressure;
 import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.connection.status.CloseReason;
-import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.Timers;
+import io.stanchion.gateway.core.flow.Backpressure;
+import io.stanchion.gateway.core.flow.ResumableTaskQueue;
+import io.stanchion.gateway.core.memory.MemoryCharge;
+import io.stanchion.gateway.core.router.SubjectMatch;
 import io.stanchion.gateway.mqtt.MqttSession;
 import io.stanchion.gateway.mqtt.MqttTransport;
-import io.stanchion.gateway.wire.NatsLineEncoder;
-import org.jspecify.annotations.Nullable;
-import io.stanchion.gateway.core.PublishingClient;
-import io.stanchion.gateway.core.flow.ResumableTaskQueue;
 import io.stanchion.gateway.mqtt.SessionException;
-import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.router.SubjectMatch;
-import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.mqtt.Topics;
+import io.stanchion.gateway.wire.NatsLineEncoder;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /** The connection of an MQTT client as its session uses it. Owned by the connection's event loop. */
 final class MqttConnection implements MqttTransport {
@@ -34,8 +34,14 @@ final class MqttConnection implements MqttTransport {
     private Runnable onAccepted = () -> {};
     private boolean isPaused;
 
-    MqttConnection(Connection connection, GatewayContext gateway, MqttWriter writer, ClientProtocolHandler operations,
-            SubscriptionTable subscriptions, ClientLogin login, ClientAuthorizer authorizer) {
+    MqttConnection(
+            Connection connection,
+            GatewayContext gateway,
+            MqttWriter writer,
+            ClientProtocolHandler operations,
+            SubscriptionTable subscriptions,
+            ClientLogin login,
+            ClientAuthorizer authorizer) {
         this.connection = connection;
         this.gateway = gateway;
         this.writer = writer;
@@ -55,11 +61,14 @@ final class MqttConnection implements MqttTransport {
     }
 
     /** Null before CONNACK. */
-    @Nullable MqttSession session() {
+    @Nullable
+    MqttSession session() {
         return session;
     }
 
-    void whenAccepted(Runnable listener) { onAccepted = listener; }
+    void whenAccepted(Runnable listener) {
+        onAccepted = listener;
+    }
 
     boolean isPaused() {
         return isPaused;
@@ -96,7 +105,7 @@ final class MqttConnection implements MqttTransport {
         session = accepted;
         write(packet);
         writer.deliverTo(accepted);
-onAccepted.run();
+        onAccepted.run();
     }
 
     @Override
@@ -128,14 +137,18 @@ onAccepted.run();
     }
 
     /** The subscribers of a subject that the client publishes, after the mappings of its account; null if a mapping drops the message. */
-    @Nullable SubjectMatch match(Subject published) {
-        return operations.match(published);
+    @Nullable
+    SubjectMatch match(Subject published) {
+        Subject mapped = authorizer.map(published);
+        return mapped == null ? null : operations.match(mapped);
     }
 
     /** Logs a violation if the answer is no. The streaming service checks the permissions of a live sender, which a will does not have. */
     boolean mayPublish(SubjectMatch match) {
         if (match.reachesService() || Topics.isInternal(match.subject())) {
-            login.logViolation("Publish Violation", "Subject " + NatsLineEncoder.quoted(match.subject().toString()) + " is reserved");
+            login.logViolation(
+                    "Publish Violation",
+                    "Subject " + NatsLineEncoder.quoted(match.subject().toString()) + " is reserved");
             return false;
         }
         return operations.mayPublish(match);
@@ -148,9 +161,12 @@ onAccepted.run();
 
     @Override
     public boolean maySubscribe(Subject pattern) {
-        boolean isPermitted = authorizer.permissions().subscribe().permits(pattern) && pattern.length() <= gateway.limits().controlLineMaxBytes();
+        boolean isPermitted = authorizer.permissions().subscribe().permits(pattern)
+                && pattern.length() <= gateway.limits().controlLineMaxBytes();
         if (!isPermitted) {
-            String shown = pattern.length() <= gateway.limits().controlLineMaxBytes() ? NatsLineEncoder.quoted(pattern.toString()) : "exceeds max_control_line";
+            String shown = pattern.length() <= gateway.limits().controlLineMaxBytes()
+                    ? NatsLineEncoder.quoted(pattern.toString())
+                    : "exceeds max_control_line";
             login.logViolation("Subscription Violation", "Subject " + shown);
         }
         return isPermitted;
@@ -158,7 +174,9 @@ onAccepted.run();
 
     @Override
     public boolean trySubscribe(Subject pattern, Subject sid) {
-        return subscriptions.contains(sid) || (subscriptions.refusalOf(pattern, null) == null && subscriptions.tryAdd(pattern, null, sid, publisher().user()));
+        return subscriptions.contains(sid)
+                || (subscriptions.refusalOf(pattern, null) == null
+                        && subscriptions.tryAdd(pattern, null, sid, publisher().user()));
     }
 
     @Override
@@ -176,16 +194,19 @@ onAccepted.run();
 
     @Override
     public void close(SessionException reason) {
-        close(String.valueOf(reason.getMessage()), switch (reason.kind()) {
-            case UNAVAILABLE -> CloseReason.SESSION_UNAVAILABLE;
-            case REPLACED -> CloseReason.DUPLICATE_CLIENT_ID;
-            case OF_ANOTHER_USER -> CloseReason.AUTHENTICATION_FAILURE;
-        });
+        close(
+                String.valueOf(reason.getMessage()),
+                switch (reason.kind()) {
+                    case UNAVAILABLE -> CloseReason.SESSION_UNAVAILABLE;
+                    case REPLACED -> CloseReason.DUPLICATE_CLIENT_ID;
+                    case OF_ANOTHER_USER -> CloseReason.AUTHENTICATION_FAILURE;
+                });
     }
 
     void close(String logged, CloseReason reason) {
         if (!connection.isClosed()) {
-            connection.close("MQTT client " + NatsLineEncoder.quoted(connection.status().name()) + ": " + logged, reason);
+            connection.close(
+                    "MQTT client " + NatsLineEncoder.quoted(connection.status().name()) + ": " + logged, reason);
         }
     }
 }

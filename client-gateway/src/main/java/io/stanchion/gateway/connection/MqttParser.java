@@ -1,19 +1,20 @@
 package io.stanchion.gateway.connection;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.stanchion.gateway.connection.status.CloseReason;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.util.concurrent.FastThreadLocal;
-import io.stanchion.gateway.wire.IncrementalParser;
-import io.stanchion.proto.LargeMessageReference;
 import io.netty.handler.codec.mqtt.MqttDecoder;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.util.ReferenceCountUtil;
-import io.netty.buffer.Unpooled;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import io.netty.util.concurrent.FastThreadLocal;
+import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.wire.IncrementalParser;
+import io.stanchion.proto.LargeMessageReference;
 
 /**
  * Splits the input of an MQTT client into packets, and lets Netty's codec decode each. The size of a packet is checked before its body is buffered.
@@ -76,13 +77,17 @@ final class MqttParser extends IncrementalParser<MqttParser.Sink> {
         int start = in.readerIndex();
         int type = in.getUnsignedByte(start) >> 4;
         if (hasConnect == (type == MqttMessageType.CONNECT.value())) {
-            return violation(hasConnect ? "a second CONNECT" : "the first packet is no CONNECT; this port is for MQTT", CloseReason.PROTOCOL_VIOLATION, sink);
+            return violation(
+                    hasConnect ? "a second CONNECT" : "the first packet is no CONNECT; this port is for MQTT",
+                    CloseReason.PROTOCOL_VIOLATION,
+                    sink);
         }
         int headerBytes = 1;
         int bodyBytes = 0;
         for (boolean hasMore = true; hasMore; headerBytes++) {
             if (headerBytes == HEADER_BYTES_MAX) {
-                return violation("the length of a packet has more than four bytes", CloseReason.PROTOCOL_VIOLATION, sink);
+                return violation(
+                        "the length of a packet has more than four bytes", CloseReason.PROTOCOL_VIOLATION, sink);
             } else if (headerBytes == in.readableBytes()) {
                 awaited = headerBytes + 1;
                 return false;
@@ -92,12 +97,16 @@ final class MqttParser extends IncrementalParser<MqttParser.Sink> {
             hasMore = digit < 0;
         }
         if (bodyBytes > CONTROL_BYTES_MAX + (type == MqttMessageType.PUBLISH.value() ? payloadBytesMax : 0)) {
-            return violation("maximum payload exceeded: a packet of " + bodyBytes + " bytes", CloseReason.PAYLOAD_EXCEEDED, sink);
+            return violation(
+                    "maximum payload exceeded: a packet of " + bodyBytes + " bytes",
+                    CloseReason.PAYLOAD_EXCEEDED,
+                    sink);
         }
         awaited = headerBytes + bodyBytes;
         if (in.readableBytes() < awaited) {
             return false;
-        } else if (!hasConnect && !PROTOCOL.equals(in.slice(start + headerBytes, Math.min(bodyBytes, PROTOCOL.capacity())))) {
+        } else if (!hasConnect
+                && !PROTOCOL.equals(in.slice(start + headerBytes, Math.min(bodyBytes, PROTOCOL.capacity())))) {
             return violation("unacceptable protocol version; use MQTT 3.1.1", CloseReason.BAD_PROTOCOL_VERSION, sink);
         }
         hasConnect = true;
@@ -110,12 +119,22 @@ final class MqttParser extends IncrementalParser<MqttParser.Sink> {
         decoder.writeInbound(whole.retain());
         MqttMessage packet = decoder.readInbound();
         try {
-            if (packet == null || packet.decoderResult().isFailure() || whole.isReadable() || !decoder.inboundMessages().isEmpty()) {
+            if (packet == null
+                    || packet.decoderResult().isFailure()
+                    || whole.isReadable()
+                    || !decoder.inboundMessages().isEmpty()) {
                 DECODER.remove(); // it is not at the beginning of a packet
                 decoder.finishAndReleaseAll();
-                return violation("a malformed packet of type " + (whole.getUnsignedByte(0) >> 4), CloseReason.PROTOCOL_VIOLATION, sink);
-            } else if (packet instanceof MqttPublishMessage publish && publish.payload().readableBytes() > payloadBytesMax) {
-                return violation("maximum payload exceeded: " + publish.payload().readableBytes() + " vs " + payloadBytesMax, CloseReason.PAYLOAD_EXCEEDED, sink);
+                return violation(
+                        "a malformed packet of type " + (whole.getUnsignedByte(0) >> 4),
+                        CloseReason.PROTOCOL_VIOLATION,
+                        sink);
+            } else if (packet instanceof MqttPublishMessage publish
+                    && publish.payload().readableBytes() > payloadBytesMax) {
+                return violation(
+                        "maximum payload exceeded: " + publish.payload().readableBytes() + " vs " + payloadBytesMax,
+                        CloseReason.PAYLOAD_EXCEEDED,
+                        sink);
             }
             int start = in.readerIndex();
             in.skipBytes(bytes);

@@ -1,35 +1,36 @@
 package io.stanchion.gateway.connection;
 
-import io.stanchion.gateway.mqtt.ApplicationMessage;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBufUtil;
-import io.stanchion.gateway.connection.status.CloseReason;
-import io.stanchion.gateway.wire.Credentials;
-import io.stanchion.gateway.mqtt.InboundMessages;
-import java.util.List;
 import io.netty.handler.codec.mqtt.MqttConnectMessage;
 import io.netty.handler.codec.mqtt.MqttConnectPayload;
 import io.netty.handler.codec.mqtt.MqttConnectVariableHeader;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageIdVariableHeader;
-import io.stanchion.gateway.mqtt.MqttOptions;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
-import io.stanchion.gateway.mqtt.MqttService;
-import io.stanchion.gateway.mqtt.MqttSession;
 import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
 import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
+import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Nuid;
-import org.jspecify.annotations.Nullable;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.Timers;
+import io.stanchion.gateway.core.router.SubjectMatch;
+import io.stanchion.gateway.mqtt.ApplicationMessage;
+import io.stanchion.gateway.mqtt.InboundMessages;
+import io.stanchion.gateway.mqtt.MqttOptions;
+import io.stanchion.gateway.mqtt.MqttService;
+import io.stanchion.gateway.mqtt.MqttSession;
 import io.stanchion.gateway.mqtt.Packets;
-import java.util.regex.Pattern;
 import io.stanchion.gateway.mqtt.SessionClaim;
 import io.stanchion.gateway.mqtt.SessionSubscriptions;
-import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.router.SubjectMatch;
-import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.mqtt.Topics;
-import com.google.protobuf.UnsafeByteOperations;
-import static java.util.Objects.requireNonNull;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import io.stanchion.gateway.wire.Credentials;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Validates the packets of one MQTT client, and passes them to its login and its session. Owned by the connection's event loop. */
 final class MqttProtocolHandler implements MqttParser.Sink {
@@ -64,11 +65,20 @@ final class MqttProtocolHandler implements MqttParser.Sink {
     /** Whether the input has waited since the keep-alive was last checked. */
     private boolean wasPaused;
 
+    /** The mapped subject of a publish that waits. Another draw would shift the weights of the mapping. */
+    private @Nullable Subject postponedSubject;
+
     /** Null without a will. */
     private @Nullable Subject willSubject;
 
-    MqttProtocolHandler(Connection connection, GatewayContext gateway, MqttConnection client, MqttParser parser,
-            ClientProtocolHandler operations, ClientLogin login, ReadThrottle readThrottle) {
+    MqttProtocolHandler(
+            Connection connection,
+            GatewayContext gateway,
+            MqttConnection client,
+            MqttParser parser,
+            ClientProtocolHandler operations,
+            ClientLogin login,
+            ReadThrottle readThrottle) {
         this.connection = connection;
         this.gateway = gateway;
         this.client = client;
@@ -90,7 +100,8 @@ final class MqttProtocolHandler implements MqttParser.Sink {
 
     /** The server sends no pings, so only this timer ends a silent connection that needs no login. */
     void start() {
-        setDeadline(gateway.limits().pingIntervalMillis(), () -> client.close("no CONNECT", CloseReason.STALE_CONNECTION));
+        setDeadline(
+                gateway.limits().pingIntervalMillis(), () -> client.close("no CONNECT", CloseReason.STALE_CONNECTION));
     }
 
     private void setDeadline(long millis, Runnable task) {
@@ -125,14 +136,21 @@ final class MqttProtocolHandler implements MqttParser.Sink {
             case PUBREC -> session.outbound().onReceived(id);
             case PUBCOMP -> session.outbound().onComplete(id);
             case SUBSCRIBE -> {
-                List<SessionSubscriptions.Request> requests = ((MqttSubscribeMessage) packet).payload().topicSubscriptions().stream()
-                        .map(each -> new SessionSubscriptions.Request(each.topicFilter(), each.qualityOfService().value())).toList();
-                if (checkFilters(requests.stream().map(SessionSubscriptions.Request::filter).toList())) {
+                List<SessionSubscriptions.Request> requests = ((MqttSubscribeMessage) packet)
+                        .payload().topicSubscriptions().stream()
+                                .map(each -> new SessionSubscriptions.Request(
+                                        each.topicFilter(),
+                                        each.qualityOfService().value()))
+                                .toList();
+                if (checkFilters(requests.stream()
+                        .map(SessionSubscriptions.Request::filter)
+                        .toList())) {
                     session.subscriptions().onSubscribe(id, requests, packetBytes);
                 }
             }
             case UNSUBSCRIBE -> {
-                List<String> filters = ((MqttUnsubscribeMessage) packet).payload().topics();
+                List<String> filters =
+                        ((MqttUnsubscribeMessage) packet).payload().topics();
                 if (checkFilters(filters)) {
                     session.subscriptions().onUnsubscribe(id, filters, packetBytes);
                 }
@@ -156,7 +174,8 @@ final class MqttProtocolHandler implements MqttParser.Sink {
     }
 
     private void onConnect(MqttConnectVariableHeader flags, MqttConnectPayload fields) {
-        String clientId = fields.clientIdentifier().isEmpty() && flags.isCleanSession() ? Nuid.next() : fields.clientIdentifier();
+        String clientId =
+                fields.clientIdentifier().isEmpty() && flags.isCleanSession() ? Nuid.next() : fields.clientIdentifier();
         boolean isWillValid = flags.isWillFlag()
                 ? flags.willQos() <= 2 && subjectOf(fields.willTopic()) != null
                 : flags.willQos() == 0 && !flags.isWillRetain();
@@ -182,8 +201,11 @@ final class MqttProtocolHandler implements MqttParser.Sink {
     /** The password may also be a token or a bearer JWT. Each JWT begins with the Base64 of a JSON object. */
     private Credentials credentialsOf(MqttConnectVariableHeader flags, MqttConnectPayload fields) {
         String secret = flags.hasPassword() ? new String(fields.passwordInBytes(), UTF_8) : "";
-        boolean isJwt = connection.port().authenticator().jwtVerifier() != null && secret.startsWith("eyJ") && secret.length() <= gateway.limits().controlLineMaxBytes();
-        return new Credentials(flags.hasUserName() ? fields.userName() : "", secret, secret, "", "", isJwt ? secret : "");
+        boolean isJwt = connection.port().authenticator().jwtVerifier() != null
+                && secret.startsWith("eyJ")
+                && secret.length() <= gateway.limits().controlLineMaxBytes();
+        return new Credentials(
+                flags.hasUserName() ? fields.userName() : "", secret, secret, "", "", isJwt ? secret : "");
     }
 
     /** Returns null if the topic is invalid, or too long for a line of the NATS protocol. */
@@ -201,7 +223,8 @@ final class MqttProtocolHandler implements MqttParser.Sink {
         if (connection.isClosed()) {
             return;
         }
-        SessionClaim.Request request = new SessionClaim.Request(clientId, flags.isCleanSession(), willOf(flags, fields));
+        SessionClaim.Request request =
+                new SessionClaim.Request(clientId, flags.isCleanSession(), willOf(flags, fields));
         setDeadline(options.openTimeout().toMillis(), this::checkKeepAlive);
         // Streams may capture what the client publishes. Waiting for stopping nodes now keeps that before its PUBACK.
         operations.order().submit(() -> open(request));
@@ -215,14 +238,22 @@ final class MqttProtocolHandler implements MqttParser.Sink {
             return null;
         }
         willSubject = match.subject();
-        return new ApplicationMessage(match.subject(), UnsafeByteOperations.unsafeWrap(fields.willMessageInBytes()), flags.willQos(), flags.isWillRetain());
+        return new ApplicationMessage(
+                match.subject(),
+                UnsafeByteOperations.unsafeWrap(fields.willMessageInBytes()),
+                flags.willQos(),
+                flags.isWillRetain());
     }
 
     private void open(SessionClaim.Request request) {
         MqttService service = gateway.mqtt();
-        claim = service == null || connection.isClosed() ? null : service.newClaim(client.enterAccount(), client, options, request);
+        claim = service == null || connection.isClosed()
+                ? null
+                : service.newClaim(client.enterAccount(), client, options, request);
         if (claim == null) {
-            client.close("MQTT needs JetStream; enable it in the account of the user, and finish a rolling upgrade", CloseReason.SESSION_UNAVAILABLE);
+            client.close(
+                    "MQTT needs JetStream; enable it in the account of the user, and finish a rolling upgrade",
+                    CloseReason.SESSION_UNAVAILABLE);
         } else {
             client.whenAccepted(() -> setDeadline(silenceMillisMax, this::checkKeepAlive));
             claim.open();
@@ -232,9 +263,13 @@ final class MqttProtocolHandler implements MqttParser.Sink {
     /** While the input is paused, and for one period afterwards, the packets of the client may be unread. */
     private void checkKeepAlive() {
         if (client.session() == null) {
-            client.close("the session was not opened within mqtt.js_api_timeout; the cluster has no leader, or is overloaded", CloseReason.SESSION_UNAVAILABLE);
+            client.close(
+                    "the session was not opened within mqtt.js_api_timeout; the cluster has no leader, or is overloaded",
+                    CloseReason.SESSION_UNAVAILABLE);
         } else if (silenceMillisMax > 0) {
-            long leftMillis = wasPaused || readThrottle.isPaused() ? silenceMillisMax : silenceMillisMax - operations.idleMillis();
+            long leftMillis = wasPaused || readThrottle.isPaused()
+                    ? silenceMillisMax
+                    : silenceMillisMax - operations.idleMillis();
             wasPaused = readThrottle.isPaused();
             if (leftMillis > 0) {
                 setDeadline(leftMillis, this::checkKeepAlive);
@@ -249,24 +284,42 @@ final class MqttProtocolHandler implements MqttParser.Sink {
         boolean retain = packet.fixedHeader().isRetain();
         Subject subject = subjectOf(packet.variableHeader().topicName());
         if (subject == null || (qos == 2 && options.rejectsQos2Publish())) {
-            violation(subject == null ? "a topic is empty, has white space, or exceeds max_control_line" : "reject_qos2_publish forbids QoS 2");
+            violation(
+                    subject == null
+                            ? "a topic is empty, has white space, or exceeds max_control_line"
+                            : "reject_qos2_publish forbids QoS 2");
             return true;
         }
-        SubjectMatch match = client.match(subject);
+        SubjectMatch match = postponedSubject == null ? client.match(subject) : operations.match(postponedSubject);
+        postponedSubject = match == null ? null : match.subject();
         boolean isStored = qos > 0 || retain;
-        if (match != null && (isStored || match.reachesLog()) && gateway.isSaturatedFor(connection) && !readThrottle.tryCharge(packetBytes)) {
+        if (match != null
+                && (isStored || match.reachesLog())
+                && gateway.isSaturatedFor(connection)
+                && !readThrottle.tryCharge(packetBytes)) {
             readThrottle.waitForService();
             return false;
         }
         readThrottle.stopWaitingForService();
         int payloadBytes = packet.payload().readableBytes();
-        if (isStored && !inbound.tryAdmit(qos == 2 && match != null ? payloadBytes + match.subject().length() : 0)) {
+        if (isStored
+                && !inbound.tryAdmit(
+                        qos == 2 && match != null
+                                ? payloadBytes + match.subject().length()
+                                : 0)) {
             return false;
         }
+        postponedSubject = null;
         operations.countReceived(payloadBytes);
         int id = packet.variableHeader().packetId();
         if (match != null && client.mayPublish(match)) {
-            inbound.onPublish(new ApplicationMessage(match.subject(), UnsafeByteOperations.unsafeWrap(ByteBufUtil.getBytes(packet.payload())), qos, retain), id);
+            inbound.onPublish(
+                    new ApplicationMessage(
+                            match.subject(),
+                            UnsafeByteOperations.unsafeWrap(ByteBufUtil.getBytes(packet.payload())),
+                            qos,
+                            retain),
+                    id);
         } else {
             inbound.onDropped(qos, id);
         }
@@ -299,7 +352,9 @@ final class MqttProtocolHandler implements MqttParser.Sink {
         };
         if (session == null && returnCode != 0) {
             client.write(Packets.refusal(returnCode));
-        } else if (session != null && willSubject != null && !client.publisher().permissions().publish().permits(willSubject)) {
+        } else if (session != null
+                && willSubject != null
+                && !client.publisher().permissions().publish().permits(willSubject)) {
             session.discardWill(); // a reload has withdrawn the permission
         }
         if (claim != null) {

@@ -1,11 +1,11 @@
 package io.stanchion.gateway.connection;
 
 import io.netty.buffer.ByteBuf;
-import io.stanchion.gateway.wire.ConnectOptions;
 import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.mqtt.MqttSession;
+import io.stanchion.gateway.wire.ConnectOptions;
 import org.jspecify.annotations.Nullable;
 
 /** The output of an MQTT client. Routed messages go to its session. Owned by the connection's event loop. */
@@ -15,7 +15,12 @@ final class MqttWriter extends ClientWriter {
     /** Null before CONNACK, which must be the first packet. */
     private @Nullable MqttSession session;
 
-    MqttWriter(ConnectionIdentity name, EventLoopContext loopContext, OutboundBuffer outbound, ConnectionStats stats, ProtocolTrace trace) {
+    MqttWriter(
+            ConnectionIdentity name,
+            EventLoopContext loopContext,
+            OutboundBuffer outbound,
+            ConnectionStats stats,
+            ProtocolTrace trace) {
         super(name, new ConnectOptions(), loopContext, outbound, stats, trace);
         this.stats = stats;
     }

@@ -249,7 +249,9 @@ public final class OutboundBuffer {
             return;
         }
         if (contentBytes < SHARED_MIN_BYTES) {
-            writableChunk(total).writeBytes(head).writeBytes(content, content.writerIndex() - contentBytes, contentBytes);
+            writableChunk(total)
+                    .writeBytes(head)
+                    .writeBytes(content, content.writerIndex() - contentBytes, contentBytes);
         } else {
             writableChunk(head.length).writeBytes(head);
             shareContent(content, contentBytes);

@@ -1,6 +1,5 @@
 package io.stanchion.gateway.connection;
 
-import io.stanchion.gateway.wire.IncrementalParser;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.stanchion.gateway.connection.status.CloseReason;
@@ -9,8 +8,7 @@ import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.ResumableJob;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
-import io.stanchion.gateway.wire.NatsParser;
-import io.stanchion.gateway.wire.NatsSink;
+import io.stanchion.gateway.wire.IncrementalParser;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;

@@ -1,48 +1,66 @@
 package io.stanchion.gateway.jetstream;
 
-import io.stanchion.gateway.core.memory.ClientMemoryQuota;
-import io.stanchion.proto.command.CommandProto;
-import java.util.function.Consumer;
-import io.stanchion.gateway.service.LeaderRpcClient;
-import io.stanchion.gateway.core.memory.MemoryCharge;
-import java.util.function.Predicate;
 import io.stanchion.gateway.core.PublishingClient;
-import io.stanchion.gateway.service.ReplicatedLog;
-import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.service.LeaderRpcClient;
+import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.service.StreamAccess;
 import io.stanchion.gateway.service.StreamLog;
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.ReplyProto;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Gives other protocols the paths of a {@link JetStreamService}. Thread-safe. */
-record AccountStreams(JetStreamContext context, ApiResponseSender responses, Predicate<String> isKnown) implements StreamAccess {
+record AccountStreams(JetStreamContext context, ApiResponseSender responses, Predicate<String> isKnown)
+        implements StreamAccess {
     @Override
-    public String account() { return context.account(); }
+    public String account() {
+        return context.account();
+    }
 
     @Override
-    public Router router() { return context.router(); }
+    public Router router() {
+        return context.router();
+    }
 
     @Override
-    public StreamLog log() { return context.log(); }
+    public StreamLog log() {
+        return context.log();
+    }
 
     @Override
-    public LeaderRpcClient leader() { return context.leader(); }
+    public LeaderRpcClient leader() {
+        return context.leader();
+    }
 
     @Override
     public void append(CommandProto command, PublishingClient client, Consumer<ReplyProto> onReply) {
         JetStreamResources resources = context.resources();
         ApiCommandLimiter commands = resources.commands();
         ClientMemoryQuota.Owner user = ClientMemoryQuota.Owner.of(account(), client.user(), client.source());
-        resources.execute(account(), user, () -> commands.add(user, release -> log().append(ReplicatedLog.NO_CHANNEL, command, reply -> {
-            resources.execute(account(), commands, release);
-            onReply.accept(reply);
-        })));
+        resources.execute(
+                account(),
+                user,
+                () -> commands.add(
+                        user,
+                        release -> log().append(ReplicatedLog.NO_CHANNEL, command, reply -> {
+                            resources.execute(account(), commands, release);
+                            onReply.accept(reply);
+                        })));
     }
 
     @Override
-    public boolean hasStream(String name) { return isKnown.test(name); }
+    public boolean hasStream(String name) {
+        return isKnown.test(name);
+    }
 
     @Override
-    public String publisherOf(PublishingClient client) { return context.publishers().of(client).name(); }
+    public String publisherOf(PublishingClient client) {
+        return context.publishers().of(client).name();
+    }
 
     @Override
     public void acknowledge(String stream, String consumer, long sequence, PublishingClient client) {
@@ -56,5 +74,7 @@ record AccountStreams(JetStreamContext context, ApiResponseSender responses, Pre
     }
 
     @Override
-    public MemoryCharge newCharge(PublishingClient client) { return context.newCharge(client); }
+    public MemoryCharge newCharge(PublishingClient client) {
+        return context.newCharge(client);
+    }
 }

@@ -1,10 +1,10 @@
 package io.stanchion.gateway.jetstream;
 
-import io.stanchion.gateway.service.StreamAccess;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.FencedRefusalSender;
+import io.stanchion.gateway.service.StreamAccess;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.StreamConfig;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.stanchion.gateway.mqtt;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.jetstream.StoredMessage;
-import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.proto.StreamRecordCursor;
+import io.stanchion.proto.jetstream.StoredMessage;
 
 /** A message of an MQTT client, with its topic as a subject. */
 public record ApplicationMessage(Subject subject, ByteString payload, int qos, boolean retain) {
@@ -36,7 +36,9 @@ public record ApplicationMessage(Subject subject, ByteString payload, int qos, b
 
     ByteString toRecord() {
         return StreamRecordCursor.of(
-                ByteString.copyFromUtf8(PREFIX + subject + SUFFIX), ByteString.copyFromUtf8(HEADER_START + qos + "\r\n\r\n"), payload);
+                ByteString.copyFromUtf8(PREFIX + subject + SUFFIX),
+                ByteString.copyFromUtf8(HEADER_START + qos + "\r\n\r\n"),
+                payload);
     }
 
     /** With its topic and its entry in a queue. */

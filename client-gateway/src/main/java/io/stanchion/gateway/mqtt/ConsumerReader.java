@@ -1,31 +1,39 @@
 package io.stanchion.gateway.mqtt;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.stanchion.proto.AuthorizedRecipient;
-import io.netty.buffer.ByteBufUtil;
 import com.google.protobuf.ByteString;
-import java.util.concurrent.CompletableFuture;
-import io.stanchion.proto.jetstream.ConsumerConfig;
+import com.google.protobuf.UnsafeByteOperations;
+import io.netty.buffer.ByteBufUtil;
 import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
-import org.jspecify.annotations.Nullable;
-import io.stanchion.proto.mqtt.SessionRecord;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
-import com.google.protobuf.UnsafeByteOperations;
+import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.PutConsumerProto;
+import io.stanchion.proto.mqtt.SessionRecord;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the push consumer of one subscription in the order of the stream. Owned by the connection's event loop.
  *
  * <p>JetStream repeats a lost delivery after newer ones, which MQTT forbids. So the reader accepts only consecutive consumer sequences. After a gap it
- * resets the consumer, and waits for delivery 1. It can therefore also drop deliveries for which the session has no room.
+ * resets the consumer, and waits for delivery 1. It can therefore also drop deliveries for which the session has no room. It then lowers
+ * {@code max_ack_pending} to fit the size of the messages, so that the acks of the client set the pace.
  */
 final class ConsumerReader {
     private static final long RESTART_MILLIS_MAX = 2_000;
 
     /** Deliveries from before a reset have arrived by then. */
     private static final long RESET_MILLIS = 1_000;
+
+    /** What a lowered window aims at. */
+    private static final int WINDOW_BYTES = 2 << 20;
+
+    /** A lowered window may double after this many messages. */
+    private static final int SAMPLE_MESSAGES = 64;
 
     // The tokens of an ack subject, from its end
     private static final int DELIVERIES = 5;
@@ -41,7 +49,11 @@ final class ConsumerReader {
     private final AuthorizedRecipient recipient;
     private final AtomicBoolean hasOverflowed = new AtomicBoolean();
     private @Nullable SubscriptionHandle interest;
-    private State state = State.NEW;
+    private volatile State state = State.NEW;
+    private String clientId = "";
+    private int window;
+    private int sampledMessages;
+    private long sampledBytes;
     private boolean isChecking;
     private long restartMillis = 1;
 
@@ -60,12 +72,19 @@ final class ConsumerReader {
         CLOSED
     }
 
-    ConsumerReader(SessionContext context, OutboundMessages outbound, MqttSubscription subscription, SessionRecord session, long number, long position) {
+    ConsumerReader(
+            SessionContext context,
+            OutboundMessages outbound,
+            MqttSubscription subscription,
+            SessionRecord session,
+            long number,
+            long position) {
         this.context = context;
         this.outbound = outbound;
         this.subscription = subscription;
         this.number = number;
         this.position = position;
+        this.window = context.options.ackPendingMax();
         this.name = StoredSession.consumerName(session.getId(), number);
         this.recipient = PrivateSubscriber.recipientFor(session.getCreator());
     }
@@ -75,15 +94,32 @@ final class ConsumerReader {
     }
 
     /** Creates the consumer, or applies the present options to it. */
-    CompletableFuture<Boolean> put(String clientId) {
+    CompletableFuture<Boolean> put(String ofClient) {
+        clientId = ofClient;
+        return configure(PutConsumerProto.Action.CREATE_OR_UPDATE);
+    }
+
+    /** The window becomes at most {@code wanted}, and holds about {@link #WINDOW_BYTES}. */
+    private void resize(int wanted, long messageBytes) {
+        int fitting = (int)
+                Math.min(context.options.ackPendingMax(), Math.max(2, Math.min(wanted, WINDOW_BYTES / messageBytes)));
+        sampledMessages = 0;
+        sampledBytes = 0;
+        if (fitting != window) {
+            window = fitting;
+            context.after(configure(PutConsumerProto.Action.UPDATE), done -> {});
+        }
+    }
+
+    private CompletableFuture<Boolean> configure(PutConsumerProto.Action action) {
         ConsumerConfig.Builder config = ConsumerConfig.newBuilder()
                 .setDescription(clientId)
                 .setFilterSubject(ApplicationMessage.storedPattern(subscription.pattern))
                 .setDeliverPolicy(ConsumerConfig.DeliverPolicy.DELIVER_NEW)
                 .setAckWaitNanos(context.options.ackWait().toNanos())
-                .setMaxAckPending(context.options.ackPendingMax())
+                .setMaxAckPending(window)
                 .setInactiveThresholdNanos(context.options.inactiveThreshold().toNanos());
-        return context.store.putConsumer(name, config, recipient);
+        return context.store.putConsumer(name, config, recipient, action);
     }
 
     /** Starts reading a consumer that has delivered nothing. Has no effect later. */
@@ -116,8 +152,13 @@ final class ConsumerReader {
 
     private void listen() {
         if (interest == null && !context.isClosed()) {
-            interest = context.store.router().subscribe(Subject.of(MqttStore.deliverSubject(name)), null, SubscriptionScope.CLUSTER,
-                    new PrivateSubscriber(recipient, context.client, this::onDelivery));
+            interest = context.store
+                    .router()
+                    .subscribe(
+                            Subject.of(MqttStore.deliverSubject(name)),
+                            null,
+                            SubscriptionScope.CLUSTER,
+                            new PrivateSubscriber(recipient, context.client, this::onDelivery));
         }
     }
 
@@ -137,11 +178,14 @@ final class ConsumerReader {
     private void onDelivery(Message delivery) {
         Message stored = JetStreamDelivery.forClient(delivery);
         Subject ack = stored.reply();
-        if (ack == null || !JetStreamDelivery.isAckSubject(ack)) {
+        if (state != State.READING || ack == null || !JetStreamDelivery.isAckSubject(ack)) {
             return;
         }
         ByteString content = UnsafeByteOperations.unsafeWrap(ByteBufUtil.getBytes(stored.content()));
-        ApplicationMessage message = ApplicationMessage.ofStored(stored.subject().array(), content.substring(0, stored.headerBytes()), content.substring(stored.headerBytes()));
+        ApplicationMessage message = ApplicationMessage.ofStored(
+                stored.subject().array(),
+                content.substring(0, stored.headerBytes()),
+                content.substring(stored.headerBytes()));
         int bytes = message.heapBytes() + ack.heapBytes();
         if (context.tryBuffer(bytes)) {
             context.execute(() -> {
@@ -151,7 +195,7 @@ final class ConsumerReader {
         } else if (!hasOverflowed.getAndSet(true)) {
             context.execute(() -> {
                 hasOverflowed.set(false);
-                backOff();
+                backOff(bytes);
             });
         }
     }
@@ -193,28 +237,37 @@ final class ConsumerReader {
         if (seen < Math.min(sequence, position)) {
             outbound.abandonBetween(number, seen, sequence);
         }
-        if (!context.client.isWritable()) {
-            backOff();
-            return;
-        } else if (sequence <= position) {
-            if (!outbound.trySettle(number, sequence) && (sequence > seen || deliveries > 1)) {
+        boolean isNew = sequence > position;
+        if (isNew || (!outbound.trySettle(number, sequence) && (sequence > seen || deliveries > 1))) {
+            if (!context.client.isWritable() || (isNew && !outbound.trySend(message, subscription, number, sequence))) {
+                backOff(message.heapBytes());
+                return;
+            } else if (isNew) {
+                onSent(sequence, message.heapBytes());
+            } else {
                 outbound.repeat(message, number, sequence);
             }
-        } else if (outbound.trySend(message, subscription, number, sequence)) {
-            position = sequence;
-            restartMillis = 1;
-        } else {
-            backOff();
-            return;
         }
         seen = Math.max(seen, sequence);
     }
 
+    private void onSent(long sequence, int bytes) {
+        position = sequence;
+        restartMillis = 1;
+        if (window < context.options.ackPendingMax()) {
+            sampledBytes += bytes;
+            if (++sampledMessages >= Math.max(window, SAMPLE_MESSAGES)) {
+                resize(2 * window, sampledBytes / sampledMessages);
+            }
+        }
+    }
+
     /** Without a subscriber the leader stops sending. */
-    private void backOff() {
+    private void backOff(int messageBytes) {
         if (state == State.READING) {
             state = State.RESTARTING;
             stopListening();
+            resize(window / 2, messageBytes);
             restartMillis = Math.min(RESTART_MILLIS_MAX, 4 * restartMillis);
             outbound.afterOutput(() -> context.schedule(restartMillis, this::restart));
         }

@@ -1,10 +1,10 @@
 package io.stanchion.gateway.mqtt;
 
-import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 import io.stanchion.proto.mqtt.SessionRecord;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Routes and stores what a client publishes, and acknowledges it in order. Owned by the connection's event loop. */
 public final class InboundMessages {
@@ -72,10 +72,15 @@ public final class InboundMessages {
             received.add(packetId);
             receivedTotal++;
             // A client repeats its messages in order. So if the commit fails, the repeat gets the same ID.
-            route(message, sessionId + "." + receivedTotal + "." + packetId + "." + message.payload().hashCode());
+            route(
+                    message,
+                    sessionId + "." + receivedTotal + "." + packetId + "."
+                            + message.payload().hashCode());
             stored = writer.commitWith(message);
         }
-        answer(message.retain() ? CompletableFuture.allOf(stored, context.store.retain(message)) : stored, ackOf(message.qos(), packetId));
+        answer(
+                message.retain() ? CompletableFuture.allOf(stored, context.store.retain(message)) : stored,
+                ackOf(message.qos(), packetId));
     }
 
     /** As in nats-server, a message that permissions or a mapping drop is acknowledged. Otherwise the client would repeat it forever. */

@@ -10,7 +10,14 @@ import java.time.Duration;
  * @param openTimeout the time from the login to CONNACK
  * @param streamReplicas selects the tier of the account's limits; 0 for the number of nodes, up to three
  */
-public record MqttOptions(Duration ackWait, int ackPendingMax, Duration inactiveThreshold, Duration openTimeout, int streamReplicas,
-        boolean rejectsQos2Publish, boolean downgradesQos2Subscribe) {
-    public static final MqttOptions DEFAULTS = new MqttOptions(Duration.ofSeconds(30), 1024, Duration.ZERO, Duration.ofSeconds(5), 0, false, false);
+public record MqttOptions(
+        Duration ackWait,
+        int ackPendingMax,
+        Duration inactiveThreshold,
+        Duration openTimeout,
+        int streamReplicas,
+        boolean rejectsQos2Publish,
+        boolean downgradesQos2Subscribe) {
+    public static final MqttOptions DEFAULTS =
+            new MqttOptions(Duration.ofSeconds(30), 1024, Duration.ZERO, Duration.ofSeconds(5), 0, false, false);
 }

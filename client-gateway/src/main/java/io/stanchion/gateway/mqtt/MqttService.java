@@ -1,13 +1,13 @@
 package io.stanchion.gateway.mqtt;
 
-import java.util.concurrent.atomic.AtomicInteger;
+import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.Timers;
+import io.stanchion.gateway.service.StreamAccess;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import io.stanchion.gateway.core.PublishingClient;
-import io.stanchion.gateway.service.StreamAccess;
-import io.stanchion.gateway.core.Timers;
 
 /** MQTT on one node, for all accounts. Thread-safe. */
 public final class MqttService {
@@ -30,7 +30,8 @@ public final class MqttService {
         boolean isLeader();
 
         /** Null unless the account has JetStream with atomic batches. */
-        @Nullable StreamAccess streamsOf(String account);
+        @Nullable
+        StreamAccess streamsOf(String account);
     }
 
     public MqttService(Cluster cluster, Timers timers) {
@@ -39,15 +40,25 @@ public final class MqttService {
     }
 
     /** Returns null if the account has no JetStream. */
-    public @Nullable SessionClaim newClaim(String account, MqttTransport client, MqttOptions options, SessionClaim.Request request) {
+    public @Nullable SessionClaim newClaim(
+            String account, MqttTransport client, MqttOptions options, SessionClaim.Request request) {
         StreamAccess streams = cluster.streamsOf(account);
-        return streams == null ? null : new SessionClaim(this, new SessionContext(client, new MqttStore(streams, cluster.name(), client.publisher()), options), request);
+        return streams == null
+                ? null
+                : new SessionClaim(
+                        this,
+                        new SessionContext(client, new MqttStore(streams, cluster.name(), client.publisher()), options),
+                        request);
     }
 
     /** Creates the streams for the first client of an account on this node. */
     CompletableFuture<?> prepare(MqttStore store, MqttOptions options) {
-        return prepared.computeIfAbsent(store.account(), account ->
-                store.createStreams(options.streamReplicas() > 0 ? options.streamReplicas() : Math.min(REPLICAS_MAX, cluster.nodeCount())));
+        return prepared.computeIfAbsent(
+                store.account(),
+                account -> store.createStreams(
+                        options.streamReplicas() > 0
+                                ? options.streamReplicas()
+                                : Math.min(REPLICAS_MAX, cluster.nodeCount())));
     }
 
     void onReleasing() {
@@ -76,7 +87,8 @@ public final class MqttService {
     public void watch(String account) {
         StreamAccess streams = reapers.containsKey(account) ? null : watchable(account);
         if (streams != null) {
-            SessionReaper reaper = new SessionReaper(new MqttStore(streams, cluster.name(), PublishingClient.remote("")), timers);
+            SessionReaper reaper =
+                    new SessionReaper(new MqttStore(streams, cluster.name(), PublishingClient.remote("")), timers);
             if (reapers.putIfAbsent(account, reaper) == null) {
                 scan(account, reaper);
             }
@@ -92,12 +104,15 @@ public final class MqttService {
         if (watchable(account) == null) {
             reapers.remove(account);
         } else {
-            var unused = reaper.scan().whenComplete((done, failure) -> timers.schedule(SCAN_MILLIS, () -> scan(account, reaper)));
+            var unused = reaper.scan()
+                    .whenComplete((done, failure) -> timers.schedule(SCAN_MILLIS, () -> scan(account, reaper)));
         }
     }
 
     /** The sessions of all accounts, online or not, as of the last scan; 0 unless this node leads. */
     public long sessions() {
-        return cluster.isLeader() ? reapers.values().stream().mapToLong(SessionReaper::sessions).sum() : 0;
+        return cluster.isLeader()
+                ? reapers.values().stream().mapToLong(SessionReaper::sessions).sum()
+                : 0;
     }
 }

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.mqtt;
 
-import java.util.concurrent.CompletableFuture;
 import io.stanchion.proto.mqtt.SessionRecord;
+import java.util.concurrent.CompletableFuture;
 
 /** The state of a session while a connection holds it. Owned by the connection's event loop. */
 public final class MqttSession {
@@ -32,7 +32,9 @@ public final class MqttSession {
     static long heapBytes(SessionRecord record) {
         return (long) InboundMessages.PACKET_ID_BYTES * record.getReceivedCount()
                 + (long) OutboundMessages.IN_FLIGHT_BYTES * record.getInFlightCount()
-                + record.getFiltersList().stream().mapToLong(SessionSubscriptions::heapBytes).sum();
+                + record.getFiltersList().stream()
+                        .mapToLong(SessionSubscriptions::heapBytes)
+                        .sum();
     }
 
     public InboundMessages inbound() {
@@ -65,6 +67,9 @@ public final class MqttSession {
     /** Fails after a failed write. The next connection or the {@link SessionReaper} then releases the last version that was stored. */
     CompletableFuture<?> release() {
         subscriptions.close();
-        return writer.latest().thenComposeAsync(sequence -> context.store.release(new StoredSession(clientId, sequence, toRecord())), context.client::execute);
+        return writer.latest()
+                .thenComposeAsync(
+                        sequence -> context.store.release(new StoredSession(clientId, sequence, toRecord())),
+                        context.client::execute);
     }
 }

@@ -1,43 +1,44 @@
 package io.stanchion.gateway.mqtt;
 
-import io.stanchion.proto.jetstream.ApiError;
-import java.util.ArrayList;
-import io.stanchion.proto.AuthorizedRecipient;
-import io.stanchion.proto.jetstream.BatchQuery;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import com.google.protobuf.ByteString;
+import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.memory.MemoryCharge;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.service.StreamAccess;
+import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.RunRecordCursor;
+import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.command.CommandProto;
-import java.util.concurrent.CompletableFuture;
+import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.jetstream.BatchQuery;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
-import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;
-import java.util.List;
-import io.stanchion.gateway.core.memory.MemoryCharge;
-import io.stanchion.gateway.core.Message;
 import io.stanchion.proto.jetstream.MessageBatch;
 import io.stanchion.proto.jetstream.MessageQuery;
-import org.jspecify.annotations.Nullable;
 import io.stanchion.proto.jetstream.ProgressBarrier;
-import io.stanchion.proto.stream.PublishConditions;
-import io.stanchion.proto.stream.PublishProto;
-import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.proto.jetstream.PutConsumerProto;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
-import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.jetstream.ResetConsumerProto;
-import io.stanchion.gateway.core.router.Router;
-import io.stanchion.proto.RunRecordCursor;
-import io.stanchion.proto.mqtt.SessionRecord;
-import io.stanchion.gateway.service.StreamAccess;
-import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.proto.jetstream.StreamConfig;
-import io.stanchion.proto.StreamRecordCursor;
-import io.stanchion.gateway.core.Subject;
-import io.netty.buffer.Unpooled;
+import io.stanchion.proto.mqtt.SessionRecord;
 import io.stanchion.proto.mqtt.WillRecord;
-import static java.util.concurrent.CompletableFuture.completedFuture;
+import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.PublishProto;
+import io.stanchion.proto.stream.StreamCommand;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The two streams of an account, as one client uses them. Thread-safe; no call blocks. The futures complete on any thread, and fail with a
@@ -90,21 +91,40 @@ final class MqttStore {
 
     /** Keeps streams that exist. The streams have no subjects, so no client can publish into them. */
     CompletableFuture<?> createStreams(int replicas) {
-        StreamConfig common = StreamConfig.newBuilder().setMaxConsumers(-1).setMaxMsgs(-1).setMaxBytes(-1).setMaxMsgsPerSubject(-1)
-                .setMaxMsgSize(-1).setNumReplicas(replicas).build();
+        StreamConfig common = StreamConfig.newBuilder()
+                .setMaxConsumers(-1)
+                .setMaxMsgs(-1)
+                .setMaxBytes(-1)
+                .setMaxMsgsPerSubject(-1)
+                .setMaxMsgSize(-1)
+                .setNumReplicas(replicas)
+                .build();
         ConsumerConfig.Builder keeper = ConsumerConfig.newBuilder()
                 .setDescription("Keeps the MQTT sessions. Do not read or delete it.")
                 .setFilterSubject(StoredSession.PREFIX + "*")
                 .setAckWaitNanos(MqttOptions.DEFAULTS.ackWait().toNanos());
         return CompletableFuture.allOf(
-                create(retained, common.toBuilder().setDescription("Retained MQTT messages").setMaxMsgsPerSubject(1)),
-                create(sessions, common.toBuilder().setDescription("MQTT sessions and their messages")
-                        .setRetention(StreamConfig.Retention.INTEREST).setDiscard(StreamConfig.Discard.NEW).setAllowAtomic(true).setAllowRollup(true)),
-                putConsumer(KEEPER, keeper, PrivateSubscriber.CONNECTIONS));
+                create(
+                        retained,
+                        common.toBuilder()
+                                .setDescription("Retained MQTT messages")
+                                .setMaxMsgsPerSubject(1)),
+                create(
+                        sessions,
+                        common.toBuilder()
+                                .setDescription("MQTT sessions and their messages")
+                                .setRetention(StreamConfig.Retention.INTEREST)
+                                .setDiscard(StreamConfig.Discard.NEW)
+                                .setAllowAtomic(true)
+                                .setAllowRollup(true)),
+                putConsumer(KEEPER, keeper, PrivateSubscriber.CONNECTIONS, PutConsumerProto.Action.CREATE_OR_UPDATE));
     }
 
     private CompletableFuture<?> create(StreamWrite.Target stream, StreamConfig.Builder config) {
-        return append(stream.command().toBuilder().setCreate(config.setName(stream.command().getName())), JetStreamError.STREAM_NAME_IN_USE);
+        return append(
+                stream.command().toBuilder()
+                        .setCreate(config.setName(stream.command().getName())),
+                JetStreamError.STREAM_NAME_IN_USE);
     }
 
     // Messages
@@ -115,15 +135,24 @@ final class MqttStore {
 
     /** An empty message replaces the retained one in the order of the publishes, and is then deleted. */
     CompletableFuture<?> retain(ApplicationMessage message) {
-        CompletableFuture<Long> stored = new StreamWrite(retained, publisher, message.toRecord(), null).submitTo(streams.log());
+        CompletableFuture<Long> stored =
+                new StreamWrite(retained, publisher, message.toRecord(), null).submitTo(streams.log());
         return message.payload().isEmpty() ? stored.thenCompose(sequence -> tryDelete(retained, sequence)) : stored;
     }
 
     /** The next messages that match a pattern; none at the end. */
     CompletableFuture<MessageBatch> readPage(String stream, String pattern, PageCursor cursor) {
-        BatchQuery.Builder page = BatchQuery.newBuilder().setMaxMessages(PAGE_MESSAGES).setMaxBytes(PAGE_BYTES)
-                .setStreamId(cursor.streamId).setUpToSeq(cursor.last);
-        return read(stream, MessageQuery.newBuilder().setNextBySubject(pattern).setSeq(cursor.next).setBatch(page));
+        BatchQuery.Builder page = BatchQuery.newBuilder()
+                .setMaxMessages(PAGE_MESSAGES)
+                .setMaxBytes(PAGE_BYTES)
+                .setStreamId(cursor.streamId)
+                .setUpToSeq(cursor.last);
+        return read(
+                stream,
+                MessageQuery.newBuilder()
+                        .setNextBySubject(pattern)
+                        .setSeq(cursor.next)
+                        .setBatch(page));
     }
 
     /** The first page fixes the last sequence, so that reading ends however fast messages are added. */
@@ -131,13 +160,20 @@ final class MqttStore {
         static final PageCursor START = new PageCursor(0, 1, 0);
 
         static PageCursor after(MessageBatch page) {
-            return new PageCursor(page.getStreamId(), page.getMessages(page.getMessagesCount() - 1).getSequence() + 1, page.getUpToSeq());
+            return new PageCursor(
+                    page.getStreamId(),
+                    page.getMessages(page.getMessagesCount() - 1).getSequence() + 1,
+                    page.getUpToSeq());
         }
     }
 
     CompletableFuture<MessageBatch> read(String stream, MessageQuery.Builder selection) {
         return query(Query.newBuilder().setStream(stream).setMessage(selection))
-                .thenApply(reply -> reply.hasMessage() ? MessageBatch.newBuilder().addMessages(reply.getMessage()).build() : reply.getBatch());
+                .thenApply(reply -> reply.hasMessage()
+                        ? MessageBatch.newBuilder()
+                                .addMessages(reply.getMessage())
+                                .build()
+                        : reply.getBatch());
     }
 
     // Sessions
@@ -150,12 +186,18 @@ final class MqttStore {
     }
 
     /** Replaces the record at {@code expected} and stores the messages, or does neither. The result is the sequence of the new record. */
-    CompletableFuture<Long> writeSession(String clientId, long expected, SessionRecord record, List<ApplicationMessage> messages) {
+    CompletableFuture<Long> writeSession(
+            String clientId, long expected, SessionRecord record, List<ApplicationMessage> messages) {
         List<ByteString> records = new ArrayList<>();
-        records.add(RunRecordCursor.of(StreamRecordCursor.of(ByteString.copyFromUtf8(StoredSession.PREFIX + clientId), ByteString.EMPTY, record.toByteString())));
+        records.add(RunRecordCursor.of(StreamRecordCursor.of(
+                ByteString.copyFromUtf8(StoredSession.PREFIX + clientId), ByteString.EMPTY, record.toByteString())));
         messages.forEach(message -> records.add(RunRecordCursor.of(message.toRecord())));
-        PublishProto batch = PublishProto.newBuilder().setAtomic(true).setRecords(ByteString.copyFrom(records))
-                .addConditions(PublishConditions.newBuilder().setExpectedLastSubjectSequence(expected).setRollup(PublishConditions.Rollup.SUBJECT))
+        PublishProto batch = PublishProto.newBuilder()
+                .setAtomic(true)
+                .setRecords(ByteString.copyFrom(records))
+                .addConditions(PublishConditions.newBuilder()
+                        .setExpectedLastSubjectSequence(expected)
+                        .setRollup(PublishConditions.Rollup.SUBJECT))
                 .build();
         return new StreamWrite(sessions, publisher, ByteString.EMPTY, batch).submitTo(streams.log());
     }
@@ -165,7 +207,12 @@ final class MqttStore {
         SessionRecord record = session.record();
         CompletableFuture<Boolean> released = record.getClean()
                 ? deleteConsumers(record).thenCompose(done -> tryDelete(sessions, session.sequence()))
-                : writeSession(session.clientId(), session.sequence(), record.toBuilder().clearConnection().clearWill().build(), List.of()).thenApply(sequence -> true);
+                : writeSession(
+                                session.clientId(),
+                                session.sequence(),
+                                record.toBuilder().clearConnection().clearWill().build(),
+                                List.of())
+                        .thenApply(sequence -> true);
         return released.thenCompose(isFirst -> isFirst ? publishWill(record) : completedFuture(null));
     }
 
@@ -174,18 +221,33 @@ final class MqttStore {
             return completedFuture(null);
         }
         WillRecord will = record.getWill();
-        ApplicationMessage message = new ApplicationMessage(Subject.ofBytes(will.getSubject().toByteArray()), will.getPayload(), will.getQos(), will.getRetain());
-        copies.route(message, "", PublishingClient.remote(will.getUser(), will.getRestricted()), router()::publishOrQueue);
-        return CompletableFuture.allOf(message.retain() ? retain(message) : OrderedActions.NOW, message.qos() > 0 ? store(message) : OrderedActions.NOW);
+        ApplicationMessage message = new ApplicationMessage(
+                Subject.ofBytes(will.getSubject().toByteArray()), will.getPayload(), will.getQos(), will.getRetain());
+        copies.route(
+                message, "", PublishingClient.remote(will.getUser(), will.getRestricted()), router()::publishOrQueue);
+        return CompletableFuture.allOf(
+                message.retain() ? retain(message) : OrderedActions.NOW,
+                message.qos() > 0 ? store(message) : OrderedActions.NOW);
     }
 
     /** Whether the connection that holds the session is on a node that this node can reach. */
     boolean isHolderReachable(StoredSession session) {
-        return router().nodeOf(StoredSession.subjectOf(session.record().getConnection()), PrivateSubscriber.CONNECTIONS, "") != null;
+        return router().nodeOf(
+                                StoredSession.subjectOf(session.record().getConnection()),
+                                PrivateSubscriber.CONNECTIONS,
+                                "")
+                != null;
     }
 
     void askToRelease(StoredSession session) {
-        router().publish(new Message(StoredSession.subjectOf(session.record().getConnection()), null, 0, Unpooled.EMPTY_BUFFER, null, null, PrivateSubscriber.CONNECTIONS));
+        router().publish(new Message(
+                StoredSession.subjectOf(session.record().getConnection()),
+                null,
+                0,
+                Unpooled.EMPTY_BUFFER,
+                null,
+                null,
+                PrivateSubscriber.CONNECTIONS));
     }
 
     // Consumers
@@ -195,10 +257,22 @@ final class MqttStore {
     }
 
     /** The result says whether the consumer is new. */
-    CompletableFuture<Boolean> putConsumer(String name, ConsumerConfig.Builder config, AuthorizedRecipient recipient) {
-        config.setName(name).setDurableName(name).setDeliverSubject(deliverSubject(name)).setAckPolicy(ConsumerConfig.AckPolicy.ACK_EXPLICIT).setMaxDeliver(-1);
-        PutConsumerProto.Builder put = PutConsumerProto.newBuilder().setAccount(account()).setStream(SESSIONS).setName(name).setConfig(config).setRequester(recipient.toRequester());
-        return append(CommandProto.newBuilder().setPutConsumer(put), null).thenApply(reply -> reply.getConsumer().getCreated());
+    CompletableFuture<Boolean> putConsumer(
+            String name, ConsumerConfig.Builder config, AuthorizedRecipient recipient, PutConsumerProto.Action action) {
+        config.setName(name)
+                .setDurableName(name)
+                .setDeliverSubject(deliverSubject(name))
+                .setAckPolicy(ConsumerConfig.AckPolicy.ACK_EXPLICIT)
+                .setMaxDeliver(-1);
+        PutConsumerProto.Builder put = PutConsumerProto.newBuilder()
+                .setAccount(account())
+                .setStream(SESSIONS)
+                .setName(name)
+                .setConfig(config)
+                .setAction(action)
+                .setRequester(recipient.toRequester());
+        return append(CommandProto.newBuilder().setPutConsumer(put), null)
+                .thenApply(reply -> reply.getConsumer().getCreated());
     }
 
     /** Completes when the leader knows the earlier subscriptions of this thread, and the log has its earlier acks. */
@@ -208,7 +282,10 @@ final class MqttStore {
 
     /** The consumer starts again at its first unacknowledged message, and numbers its deliveries from 1. */
     CompletableFuture<?> resetConsumer(String name) {
-        return append(sessions.command().toBuilder().setResetConsumer(ResetConsumerProto.newBuilder().setName(name)), null);
+        return append(
+                sessions.command().toBuilder()
+                        .setResetConsumer(ResetConsumerProto.newBuilder().setName(name)),
+                null);
     }
 
     void acknowledge(String consumer, long sequence) {
@@ -216,7 +293,10 @@ final class MqttStore {
     }
 
     CompletableFuture<?> deleteConsumer(String name) {
-        DeleteConsumerProto.Builder delete = DeleteConsumerProto.newBuilder().setAccount(account()).setStream(SESSIONS).setName(name);
+        DeleteConsumerProto.Builder delete = DeleteConsumerProto.newBuilder()
+                .setAccount(account())
+                .setStream(SESSIONS)
+                .setName(name);
         return append(CommandProto.newBuilder().setDeleteConsumer(delete), JetStreamError.CONSUMER_NOT_FOUND);
     }
 
@@ -228,7 +308,8 @@ final class MqttStore {
     }
 
     private CompletableFuture<Boolean> tryDelete(StreamWrite.Target stream, long sequence) {
-        return append(stream.command().toBuilder().setDeleteMessage(sequence), null).handle((reply, failure) -> failure == null);
+        return append(stream.command().toBuilder().setDeleteMessage(sequence), null)
+                .handle((reply, failure) -> failure == null);
     }
 
     private CompletableFuture<ReplyProto> append(StreamCommand.Builder command, @Nullable JetStreamError tolerated) {
@@ -252,7 +333,11 @@ final class MqttStore {
 
     private CompletableFuture<QueryReply> query(Query.Builder query) {
         CompletableFuture<QueryReply> result = new CompletableFuture<>();
-        LeaderRequest request = LeaderRequest.newBuilder().setAccount(account()).setUser(client.login().user()).setRead(query).build();
+        LeaderRequest request = LeaderRequest.newBuilder()
+                .setAccount(account())
+                .setUser(client.login().user())
+                .setRead(query)
+                .build();
         streams.leader().call(request, reply -> {
             QueryReply read = reply.getRead();
             if (reply.getFailure() == LeaderReply.Failure.NONE) {
@@ -264,7 +349,8 @@ final class MqttStore {
         return result;
     }
 
-    private static <T> void complete(CompletableFuture<T> result, T reply, @Nullable ApiError error, @Nullable JetStreamError tolerated) {
+    private static <T> void complete(
+            CompletableFuture<T> result, T reply, @Nullable ApiError error, @Nullable JetStreamError tolerated) {
         if (error == null || JetStreamError.of(error) == tolerated) {
             result.complete(reply);
         } else {

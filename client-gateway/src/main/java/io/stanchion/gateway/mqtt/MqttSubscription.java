@@ -1,11 +1,11 @@
 package io.stanchion.gateway.mqtt;
 
-import java.util.ArrayList;
+import com.google.protobuf.UnsafeByteOperations;
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.proto.mqtt.FilterRecord;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import io.stanchion.gateway.core.Subject;
-import com.google.protobuf.UnsafeByteOperations;
 
 /** One topic filter of a session. Owned by the connection's event loop. */
 final class MqttSubscription {
@@ -13,10 +13,12 @@ final class MqttSubscription {
     int qos;
 
     /** Null with QoS 0. */
-    @Nullable ConsumerReader reader;
+    @Nullable
+    ConsumerReader reader;
 
     /** Routed messages that must not overtake the retained ones; null when those are sent. */
-    @Nullable List<Runnable> held;
+    @Nullable
+    List<Runnable> held;
 
     boolean isRemoved;
 
@@ -25,7 +27,9 @@ final class MqttSubscription {
     }
 
     FilterRecord toRecord() {
-        FilterRecord.Builder record = FilterRecord.newBuilder().setPattern(UnsafeByteOperations.unsafeWrap(pattern.array())).setQos(qos);
+        FilterRecord.Builder record = FilterRecord.newBuilder()
+                .setPattern(UnsafeByteOperations.unsafeWrap(pattern.array()))
+                .setQos(qos);
         return (reader == null ? record : record.setConsumer(reader.number).setPosition(reader.position())).build();
     }
 

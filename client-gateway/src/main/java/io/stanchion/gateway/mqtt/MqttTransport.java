@@ -1,11 +1,11 @@
 package io.stanchion.gateway.mqtt;
 
 import io.netty.buffer.ByteBuf;
-import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 
 /** What a session needs from the connection of its client. To be called on the connection's event loop, unless a method says otherwise. */
 public interface MqttTransport {

@@ -1,9 +1,10 @@
 package io.stanchion.gateway.mqtt;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.Queue;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 /** Runs actions in order, each when its write is committed. A failed write ends the connection. Owned by the connection's event loop. */
 final class OrderedActions {

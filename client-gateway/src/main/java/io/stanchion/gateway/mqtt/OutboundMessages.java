@@ -1,17 +1,18 @@
 package io.stanchion.gateway.mqtt;
 
+import static java.util.Objects.requireNonNull;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.stanchion.proto.mqtt.InFlightRecord;
+import io.stanchion.proto.mqtt.SessionRecord;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import org.jspecify.annotations.Nullable;
-import io.stanchion.proto.mqtt.SessionRecord;
 import java.util.Set;
 import java.util.TreeMap;
-import static java.util.Objects.requireNonNull;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stored messages on their way to a client, and their packet IDs. Owned by the connection's event loop.
@@ -41,7 +42,9 @@ public final class OutboundMessages {
     private record Position(long consumer, long sequence) implements Comparable<Position> {
         @Override
         public int compareTo(Position other) {
-            return consumer == other.consumer ? Long.compare(sequence, other.sequence) : Long.compare(consumer, other.consumer);
+            return consumer == other.consumer
+                    ? Long.compare(sequence, other.sequence)
+                    : Long.compare(consumer, other.consumer);
         }
     }
 
@@ -65,7 +68,8 @@ public final class OutboundMessages {
         this.output = new OrderedActions(context);
         this.lastPacketId = stored.getLastPacketId();
         for (InFlightRecord each : stored.getInFlightList()) {
-            add(each.getPacketId(), each.getQos(), new Position(each.getConsumer(), each.getSequence())).isReleased = each.getReleased();
+            add(each.getPacketId(), each.getQos(), new Position(each.getConsumer(), each.getSequence())).isReleased =
+                    each.getReleased();
         }
     }
 
@@ -81,8 +85,12 @@ public final class OutboundMessages {
     void addTo(SessionRecord.Builder record) {
         record.setLastPacketId(lastPacketId);
         for (InFlight each : byId.values()) {
-            record.addInFlight(InFlightRecord.newBuilder().setPacketId(each.packetId).setQos(each.qos)
-                    .setConsumer(each.position.consumer).setSequence(each.position.sequence).setReleased(each.isReleased));
+            record.addInFlight(InFlightRecord.newBuilder()
+                    .setPacketId(each.packetId)
+                    .setQos(each.qos)
+                    .setConsumer(each.position.consumer)
+                    .setSequence(each.position.sequence)
+                    .setReleased(each.isReleased));
         }
     }
 
@@ -101,7 +109,9 @@ public final class OutboundMessages {
 
     /** The topic under which the client may receive a stored message; null if it may not. */
     private byte @Nullable [] topicOf(ApplicationMessage message) {
-        return context.client.publisher().permissions().subscribe().permits(message.subject()) ? Topics.toTopic(message.subject()) : null;
+        return context.client.publisher().permissions().subscribe().permits(message.subject())
+                ? Topics.toTopic(message.subject())
+                : null;
     }
 
     /** Sends a message for the first time, or skips it. Returns false if too many are in flight. */
@@ -149,7 +159,9 @@ public final class OutboundMessages {
 
     /** The consumer has no messages between these sequences any more: they were acknowledged or deleted. */
     void abandonBetween(long consumer, long after, long before) {
-        List.copyOf(byPosition.subMap(new Position(consumer, after), false, new Position(consumer, before), false).values())
+        List.copyOf(byPosition
+                        .subMap(new Position(consumer, after), false, new Position(consumer, before), false)
+                        .values())
                 .forEach(gone -> repeat(gone, null));
     }
 
@@ -172,7 +184,9 @@ public final class OutboundMessages {
         int bytes = message.payload().size();
         byte[] head = Packets.publishHead(topic, qos, flags | (message.retain() ? Packets.RETAIN : 0), packetId, bytes);
         // The output is limited as network buffers are, so it must not keep the heap array.
-        ByteBuf payload = PooledByteBufAllocator.DEFAULT.directBuffer(bytes).writeBytes(message.payload().asReadOnlyByteBuffer());
+        ByteBuf payload = PooledByteBufAllocator.DEFAULT
+                .directBuffer(bytes)
+                .writeBytes(message.payload().asReadOnlyByteBuffer());
         try {
             context.client.write(head, payload, bytes);
         } finally {

@@ -1,10 +1,11 @@
 package io.stanchion.gateway.mqtt;
 
-import java.nio.ByteBuffer;
 import com.google.protobuf.CodedOutputStream;
 import io.stanchion.proto.Varints;
+import java.nio.ByteBuffer;
 
 /** Encodes the packets that a server sends. Unlike Netty's encoder, it needs no pipeline and does not copy payloads. */
+@SuppressWarnings("ByteBufferBackingArray") // each buffer wraps a whole array
 public final class Packets {
     static final int PUBACK = 0x40;
     static final int PUBREC = 0x50;
@@ -42,7 +43,10 @@ public final class Packets {
     }
 
     static byte[] subAck(int packetId, byte[] results) {
-        return begin(SUBACK, 2 + results.length, 0).putShort((short) packetId).put(results).array();
+        return begin(SUBACK, 2 + results.length, 0)
+                .putShort((short) packetId)
+                .put(results)
+                .array();
     }
 
     /** All of a PUBLISH before its payload. */

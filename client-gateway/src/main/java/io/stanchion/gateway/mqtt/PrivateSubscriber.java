@@ -1,13 +1,14 @@
 package io.stanchion.gateway.mqtt;
 
-import io.stanchion.proto.AuthorizedRecipient;
-import java.util.function.Consumer;
-import io.stanchion.proto.Login;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
+import java.util.function.Consumer;
 
 /** Receives what the cluster sends to a session. No client has the login of the recipient, so none can read or forge these messages. */
-record PrivateSubscriber(AuthorizedRecipient recipient, MqttTransport client, Consumer<Message> listener) implements Subscriber {
+record PrivateSubscriber(AuthorizedRecipient recipient, MqttTransport client, Consumer<Message> listener)
+        implements Subscriber {
     static final AuthorizedRecipient CONNECTIONS = recipientFor("");
 
     /** Each user has a recipient of its own, because the recipient is charged for a consumer. */

@@ -1,16 +1,16 @@
 package io.stanchion.gateway.mqtt;
 
+import io.stanchion.proto.jetstream.MessageBatch;
+import io.stanchion.proto.jetstream.MessageQuery;
+import io.stanchion.proto.jetstream.StoredMessage;
+import java.util.LinkedHashSet;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
-import java.util.LinkedHashSet;
-import io.stanchion.proto.jetstream.MessageBatch;
-import io.stanchion.proto.jetstream.MessageQuery;
-import org.jspecify.annotations.Nullable;
-import java.util.Queue;
-import java.util.Set;
-import io.stanchion.proto.jetstream.StoredMessage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Sends the retained messages of new subscriptions, one page at a time and as fast as the client reads. Owned by the connection's event loop. */
 final class RetainedSender {
@@ -39,10 +39,14 @@ final class RetainedSender {
 
     /** @param receiver gets null if the message was replaced or deleted */
     void reload(long sequence, Consumer<@Nullable ApplicationMessage> receiver) {
-        reloads.add(() -> load(() -> context.store.read(MqttStore.RETAINED, MessageQuery.newBuilder().setSeq(sequence)), page -> {
-            receiver.accept(page.getMessagesCount() == 0 ? null : ApplicationMessage.ofRetained(page.getMessages(0)));
-            afterPage(page, this::next);
-        }));
+        reloads.add(() -> load(
+                () -> context.store.read(
+                        MqttStore.RETAINED, MessageQuery.newBuilder().setSeq(sequence)),
+                page -> {
+                    receiver.accept(
+                            page.getMessagesCount() == 0 ? null : ApplicationMessage.ofRetained(page.getMessages(0)));
+                    afterPage(page, this::next);
+                }));
         wake();
     }
 
@@ -65,8 +69,10 @@ final class RetainedSender {
 
     private void read(MqttSubscription subscription, MqttStore.PageCursor cursor) {
         String pattern = ApplicationMessage.storedPattern(subscription.pattern);
-        load(() -> subscription.pattern.isLiteral()
-                        ? context.store.read(MqttStore.RETAINED, MessageQuery.newBuilder().setLastBySubject(pattern))
+        load(
+                () -> subscription.pattern.isLiteral()
+                        ? context.store.read(
+                                MqttStore.RETAINED, MessageQuery.newBuilder().setLastBySubject(pattern))
                         : context.store.readPage(MqttStore.RETAINED, pattern, cursor),
                 page -> send(subscription, page, 0));
     }
@@ -75,7 +81,11 @@ final class RetainedSender {
     private void load(Supplier<CompletableFuture<MessageBatch>> query, Consumer<MessageBatch> receiver) {
         Runnable retry = () -> context.schedule(SessionContext.RETRY_MILLIS, () -> load(query, receiver));
         if (context.client.isWritable()) {
-            context.after(query.get().<Runnable>thenApply(page -> context.tryBuffer(bytesOf(page)) ? () -> receiver.accept(page) : retry), Runnable::run);
+            context.after(
+                    query.get()
+                            .<Runnable>thenApply(
+                                    page -> context.tryBuffer(bytesOf(page)) ? () -> receiver.accept(page) : retry),
+                    Runnable::run);
         } else {
             retry.run();
         }
@@ -89,15 +99,21 @@ final class RetainedSender {
         for (int i = from; i < page.getMessagesCount() && !subscription.isRemoved; i++) {
             StoredMessage stored = page.getMessages(i);
             if (!stored.getData().isEmpty()
-                    && !outbound.trySend(ApplicationMessage.ofRetained(stored), subscription, OutboundMessages.RETAINED, stored.getSequence())) {
+                    && !outbound.trySend(
+                            ApplicationMessage.ofRetained(stored),
+                            subscription,
+                            OutboundMessages.RETAINED,
+                            stored.getSequence())) {
                 int unsent = i;
                 context.schedule(SessionContext.RETRY_MILLIS, () -> send(subscription, page, unsent));
                 return;
             }
         }
         int count = page.getMessagesCount();
-        boolean isLast = count == 0 || count == page.getSelected() || subscription.pattern.isLiteral() || subscription.isRemoved;
-        afterPage(page, isLast ? () -> finish(subscription) : () -> read(subscription, MqttStore.PageCursor.after(page)));
+        boolean isLast =
+                count == 0 || count == page.getSelected() || subscription.pattern.isLiteral() || subscription.isRemoved;
+        afterPage(
+                page, isLast ? () -> finish(subscription) : () -> read(subscription, MqttStore.PageCursor.after(page)));
     }
 
     private void afterPage(MessageBatch page, Runnable next) {

@@ -1,13 +1,14 @@
 package io.stanchion.gateway.mqtt;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
-import java.util.zip.CRC32C;
-import java.util.function.Consumer;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.function.Consumer;
+import java.util.zip.CRC32C;
 
 /**
  * Makes and recognizes the copy of an MQTT message that goes through the router. Immutable.
@@ -31,11 +32,18 @@ final class RoutedCopies {
      * @param messageId lets a stream recognize a repeat; empty for none
      */
     void route(ApplicationMessage message, String messageId, PublishingClient sender, Consumer<Message> router) {
-        byte[] headers = (ApplicationMessage.HEADER_START + message.qos() + (message.qos() == 0 ? "\r\n" : markOf(message.subject()))
-                + (messageId.isEmpty() ? "" : "Nats-Msg-Id:" + messageId + "\r\n") + "\r\n").getBytes(UTF_8);
-ByteBuf content = PooledByteBufAllocator.DEFAULT.directBuffer(headers.length + message.payload().size());
-try { content.writeBytes(headers).writeBytes(message.payload().asReadOnlyByteBuffer());
-router.accept(new Message(message.subject(), null, headers.length, content, null, sender)); } finally { content.release(); }
+        byte[] headers = (ApplicationMessage.HEADER_START + message.qos()
+                        + (message.qos() == 0 ? "\r\n" : markOf(message.subject()))
+                        + (messageId.isEmpty() ? "" : "Nats-Msg-Id:" + messageId + "\r\n") + "\r\n")
+                .getBytes(UTF_8);
+        ByteBuf content = PooledByteBufAllocator.DEFAULT.directBuffer(
+                headers.length + message.payload().size());
+        try {
+            content.writeBytes(headers).writeBytes(message.payload().asReadOnlyByteBuffer());
+            router.accept(new Message(message.subject(), null, headers.length, content, null, sender));
+        } finally {
+            content.release();
+        }
     }
 
     boolean isStored(Message message) {
@@ -45,7 +53,8 @@ router.accept(new Message(message.subject(), null, headers.length, content, null
         String mark = markOf(message.subject());
         ByteBuf content = message.content();
         return message.headerBytes() >= STORED_OFFSET + mark.length()
-                && content.toString(content.readerIndex() + STORED_OFFSET, mark.length(), UTF_8).equals(mark);
+                && content.toString(content.readerIndex() + STORED_OFFSET, mark.length(), UTF_8)
+                        .equals(mark);
     }
 
     private String markOf(Subject subject) {

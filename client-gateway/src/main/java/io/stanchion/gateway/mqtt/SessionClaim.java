@@ -1,17 +1,17 @@
 package io.stanchion.gateway.mqtt;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.List;
-import io.stanchion.proto.Login;
+import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.gateway.core.Nuid;
-import org.jspecify.annotations.Nullable;
-import io.stanchion.proto.mqtt.SessionRecord;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
-import java.util.concurrent.ThreadLocalRandom;
 import io.stanchion.gateway.core.Timers;
-import com.google.protobuf.UnsafeByteOperations;
+import io.stanchion.proto.Login;
+import io.stanchion.proto.mqtt.SessionRecord;
 import io.stanchion.proto.mqtt.WillRecord;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the session of a client ID for one connection, and releases it in the end. Owned by the connection's event loop.
@@ -42,7 +42,8 @@ public final class SessionClaim {
     private CompletableFuture<?> opening = OrderedActions.NOW;
 
     /** What CONNECT asks for. */
-    public record Request(String clientId, boolean isClean, @Nullable ApplicationMessage will) {}
+    public record Request(
+            String clientId, boolean isClean, @Nullable ApplicationMessage will) {}
 
     SessionClaim(MqttService service, SessionContext context, Request request) {
         this.service = service;
@@ -52,12 +53,22 @@ public final class SessionClaim {
 
     /** Ends with {@link MqttTransport#accept} or {@link MqttTransport#close}. */
     public void open() {
-        if (!context.tryGrow(SESSION_BYTES + 2L * request.clientId.length() + (request.will == null ? 0 : request.will.heapBytes()))) {
+        if (!context.tryGrow(SESSION_BYTES
+                + 2L * request.clientId.length()
+                + (request.will == null ? 0 : request.will.heapBytes()))) {
             context.client.close(SessionException.outOfMemory());
             return;
         }
-        interest = context.store.router().subscribe(StoredSession.subjectOf(connection), null, SubscriptionScope.CLUSTER,
-                new PrivateSubscriber(PrivateSubscriber.CONNECTIONS, context.client, message -> context.execute(this::onReplaced)));
+        interest = context.store
+                .router()
+                .subscribe(
+                        StoredSession.subjectOf(connection),
+                        null,
+                        SubscriptionScope.CLUSTER,
+                        new PrivateSubscriber(
+                                PrivateSubscriber.CONNECTIONS,
+                                context.client,
+                                message -> context.execute(this::onReplaced)));
         opening = service.prepare(context.store, context.options);
         context.after(opening, done -> read());
     }
@@ -75,8 +86,10 @@ public final class SessionClaim {
     private void onFound(StoredSession found) {
         String owner = found.record().getUser();
         if (!owner.isEmpty() && !context.client.publisher().login().mayActFor(Login.ofRestrictedUser(owner))) {
-            context.client.close(new SessionException(SessionException.Kind.OF_ANOTHER_USER,
-                    "the session belongs to another user; use another client ID, or end it with a clean session of that user or of one without permissions"));
+            context.client.close(
+                    new SessionException(
+                            SessionException.Kind.OF_ANOTHER_USER,
+                            "the session belongs to another user; use another client ID, or end it with a clean session of that user or of one without permissions"));
             return;
         }
         if (found.isHeld()) {
@@ -100,31 +113,46 @@ public final class SessionClaim {
         }
         opening = (isResumed ? OrderedActions.NOW : context.store.deleteConsumers(found.record()))
                 .thenCompose(done -> context.store.writeSession(request.clientId, found.sequence(), record, List.of()))
-                .whenCompleteAsync((sequence, failure) -> {
-                    if (failure == null) {
-                        MqttSession taken = new MqttSession(context, new StoredSession(request.clientId, sequence, record));
-                        session = taken;
-                        context.after(context.store.publishWill(found.record()), done -> resume(taken, Packets.accepted(isResumed)));
-                    } else if (SessionException.of(failure).kind() == SessionException.Kind.REPLACED) {
-                        context.shrink(bytes);
-                        context.execute(this::read);
-                    } else {
-                        context.client.close(SessionException.of(failure));
-                    }
-                }, context.client::execute);
+                .whenCompleteAsync(
+                        (sequence, failure) -> {
+                            if (failure == null) {
+                                MqttSession taken =
+                                        new MqttSession(context, new StoredSession(request.clientId, sequence, record));
+                                session = taken;
+                                context.after(
+                                        context.store.publishWill(found.record()),
+                                        done -> resume(taken, Packets.accepted(isResumed)));
+                            } else if (SessionException.of(failure).kind() == SessionException.Kind.REPLACED) {
+                                context.shrink(bytes);
+                                context.execute(this::read);
+                            } else {
+                                context.client.close(SessionException.of(failure));
+                            }
+                        },
+                        context.client::execute);
     }
 
     private SessionRecord.Builder newRecord() {
-        return SessionRecord.newBuilder().setId(connection).setCreator(context.client.publisher().login().user()).setClean(request.isClean);
+        return SessionRecord.newBuilder()
+                .setId(connection)
+                .setCreator(context.client.publisher().login().user())
+                .setClean(request.isClean);
     }
 
     private SessionRecord claimed(SessionRecord.Builder record) {
         Login login = context.client.publisher().login();
-        record.setConnection(connection).setUser(record.getUser().isEmpty() ? login.user() : record.getUser()).clearWill();
+        record.setConnection(connection)
+                .setUser(record.getUser().isEmpty() ? login.user() : record.getUser())
+                .clearWill();
         ApplicationMessage will = request.will;
         if (will != null) {
-            record.setWill(WillRecord.newBuilder().setSubject(UnsafeByteOperations.unsafeWrap(will.subject().array())).setPayload(will.payload())
-                    .setQos(will.qos()).setRetain(will.retain()).setUser(login.user()).setRestricted(login.isRestricted()));
+            record.setWill(WillRecord.newBuilder()
+                    .setSubject(UnsafeByteOperations.unsafeWrap(will.subject().array()))
+                    .setPayload(will.payload())
+                    .setQos(will.qos())
+                    .setRetain(will.retain())
+                    .setUser(login.user())
+                    .setRestricted(login.isRestricted()));
         }
         return record.build();
     }
@@ -137,14 +165,15 @@ public final class SessionClaim {
     }
 
     private void verifyLater() {
-        verification = context.schedule(VERIFY_MILLIS + ThreadLocalRandom.current().nextLong(VERIFY_MILLIS), () -> {
-            verifyLater();
-            var unused = context.store.readSession(request.clientId).thenAccept(found -> {
-                if (!found.record().getConnection().equals(connection)) {
-                    context.execute(this::onReplaced);
-                }
-            });
-        });
+        verification =
+                context.schedule(VERIFY_MILLIS + ThreadLocalRandom.current().nextLong(VERIFY_MILLIS), () -> {
+                    verifyLater();
+                    var unused = context.store.readSession(request.clientId).thenAccept(found -> {
+                        if (!found.record().getConnection().equals(connection)) {
+                            context.execute(this::onReplaced);
+                        }
+                    });
+                });
     }
 
     /** The connection has ended. Its memory stays charged until the session is released. */
@@ -154,13 +183,16 @@ public final class SessionClaim {
         if (verification != null) {
             verification.cancel();
         }
-        var unused = opening.thenComposeAsync(done -> release(), context.client::execute).whenCompleteAsync((done, failure) -> {
-            if (interest != null) {
-                interest.close();
-            }
-            context.releaseMemory();
-            service.onReleased(context.store, failure);
-        }, context.client::execute);
+        var unused = opening.thenComposeAsync(done -> release(), context.client::execute)
+                .whenCompleteAsync(
+                        (done, failure) -> {
+                            if (interest != null) {
+                                interest.close();
+                            }
+                            context.releaseMemory();
+                            service.onReleased(context.store, failure);
+                        },
+                        context.client::execute);
     }
 
     private CompletableFuture<?> release() {

@@ -1,9 +1,9 @@
 package io.stanchion.gateway.mqtt;
 
+import io.stanchion.gateway.core.Timers;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import io.stanchion.gateway.core.memory.MemoryCharge;
-import io.stanchion.gateway.core.Timers;
 
 /** What the parts of one session share: the connection, the store and the memory. Owned by the connection's event loop. */
 final class SessionContext {

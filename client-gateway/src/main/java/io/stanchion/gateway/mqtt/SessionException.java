@@ -1,8 +1,8 @@
 package io.stanchion.gateway.mqtt;
 
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.ApiError;
 import java.util.concurrent.CompletionException;
-import io.stanchion.proto.JetStreamError;
 
 /** Why a session cannot be opened or continued. MQTT has no negative acknowledgement, so the connection ends, and the client tries again. */
 public final class SessionException extends RuntimeException {
@@ -24,11 +24,14 @@ public final class SessionException extends RuntimeException {
     }
 
     static SessionException replaced() {
-        return new SessionException(Kind.REPLACED, "another connection has the same client ID; give each client its own");
+        return new SessionException(
+                Kind.REPLACED, "another connection has the same client ID; give each client its own");
     }
 
     static SessionException outOfMemory() {
-        return new SessionException(Kind.UNAVAILABLE, "the session exceeds max_subscriptions, or its user's share of the memory; raise the limit or STANCHION_HEAP");
+        return new SessionException(
+                Kind.UNAVAILABLE,
+                "the session exceeds max_subscriptions, or its user's share of the memory; raise the limit or STANCHION_HEAP");
     }
 
     static SessionException of(ApiError error) {
@@ -40,7 +43,9 @@ public final class SessionException extends RuntimeException {
     /** The reason for which a future has failed. */
     static SessionException of(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof SessionException known ? known : new SessionException(Kind.UNAVAILABLE, String.valueOf(cause));
+        return cause instanceof SessionException known
+                ? known
+                : new SessionException(Kind.UNAVAILABLE, String.valueOf(cause));
     }
 
     public Kind kind() {

@@ -1,11 +1,12 @@
 package io.stanchion.gateway.mqtt;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.stanchion.gateway.core.Timers;
 import java.util.HashSet;
 import java.util.Set;
-import io.stanchion.gateway.core.Timers;
-import static java.util.concurrent.CompletableFuture.completedFuture;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /**
  * Releases the sessions of one account whose node has died: publishes their wills, and deletes the clean ones. A session must be without its
@@ -43,18 +44,24 @@ final class SessionReaper {
     }
 
     private CompletableFuture<Void> scanFrom(MqttStore.PageCursor cursor) {
-        return store.readPage(MqttStore.SESSIONS, StoredSession.PREFIX + "*", cursor).thenComposeAsync(page -> {
-            if (cursor.equals(MqttStore.PageCursor.START)) {
-                sessions = page.getSelected();
-            }
-            if (page.getMessagesCount() == 0) {
-                return completedFuture(null);
-            }
-            MqttStore.PageCursor next = MqttStore.PageCursor.after(page);
-            return CompletableFuture.allOf(page.getMessagesList().stream().map(StoredSession::of).map(this::check).toArray(CompletableFuture<?>[]::new))
-                    .handle((done, failure) -> next) // a release fails if the client has come back
-                    .thenCompose(this::scanFrom);
-        }, paced);
+        return store.readPage(MqttStore.SESSIONS, StoredSession.PREFIX + "*", cursor)
+                .thenComposeAsync(
+                        page -> {
+                            if (cursor.equals(MqttStore.PageCursor.START)) {
+                                sessions = page.getSelected();
+                            }
+                            if (page.getMessagesCount() == 0) {
+                                return completedFuture(null);
+                            }
+                            MqttStore.PageCursor next = MqttStore.PageCursor.after(page);
+                            return CompletableFuture.allOf(page.getMessagesList().stream()
+                                            .map(StoredSession::of)
+                                            .map(this::check)
+                                            .toArray(CompletableFuture<?>[]::new))
+                                    .handle((done, failure) -> next) // a release fails if the client has come back
+                                    .thenCompose(this::scanFrom);
+                        },
+                        paced);
     }
 
     private CompletableFuture<?> check(StoredSession session) {

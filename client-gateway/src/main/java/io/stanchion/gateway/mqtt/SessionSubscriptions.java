@@ -1,24 +1,25 @@
 package io.stanchion.gateway.mqtt;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
-import java.util.Collection;
-import java.util.concurrent.CompletableFuture;
+import io.stanchion.gateway.core.memory.ShrinkingMap;
 import io.stanchion.proto.mqtt.FilterRecord;
-import java.util.function.Function;
+import io.stanchion.proto.mqtt.SessionRecord;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import io.stanchion.gateway.core.Message;
-import io.stanchion.proto.mqtt.SessionRecord;
 import java.util.Set;
-import io.stanchion.gateway.core.memory.ShrinkingMap;
-import io.stanchion.gateway.core.Subject;
-import com.google.protobuf.UnsafeByteOperations;
-import static java.util.Objects.requireNonNull;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * The topic filters of a session. Each subscribes in the router, and with QoS 1 or 2 it also has a consumer. The session record names a consumer
@@ -53,7 +54,8 @@ public final class SessionSubscriptions {
     /** One entry of a SUBSCRIBE. */
     public record Request(String filter, int qos) {}
 
-    SessionSubscriptions(SessionContext context, SessionWriter writer, OutboundMessages outbound, StoredSession stored) {
+    SessionSubscriptions(
+            SessionContext context, SessionWriter writer, OutboundMessages outbound, StoredSession stored) {
         this.context = context;
         this.writer = writer;
         this.outbound = outbound;
@@ -65,7 +67,8 @@ public final class SessionSubscriptions {
             MqttSubscription restored = add(Subject.ofBytes(filter.getPattern().toByteArray()));
             restored.qos = filter.getQos();
             if (filter.getConsumer() != 0) {
-                restored.reader = new ConsumerReader(context, outbound, restored, identity, filter.getConsumer(), filter.getPosition());
+                restored.reader = new ConsumerReader(
+                        context, outbound, restored, identity, filter.getConsumer(), filter.getPosition());
             }
         }
     }
@@ -136,7 +139,9 @@ public final class SessionSubscriptions {
             end(Packets.subAck(packetId, results), bytes);
         };
         // A clean session commits too: the retained messages that its client has published are then stored.
-        forEach(lastOfEachPattern(requests), request -> subscribe(request, granted, withNewConsumer),
+        forEach(
+                lastOfEachPattern(requests),
+                request -> subscribe(request, granted, withNewConsumer),
                 () -> context.after(writer.commit(), done -> forEach(withNewConsumer, this::createConsumer, answer)));
     }
 
@@ -167,7 +172,8 @@ public final class SessionSubscriptions {
         context.client.resume();
     }
 
-    private CompletableFuture<?> subscribe(Request request, Map<String, MqttSubscription> granted, Set<MqttSubscription> withNewConsumer) {
+    private CompletableFuture<?> subscribe(
+            Request request, Map<String, MqttSubscription> granted, Set<MqttSubscription> withNewConsumer) {
         Subject pattern = requireNonNull(Topics.toPattern(request.filter));
         if (!context.client.maySubscribe(pattern)) {
             return OrderedActions.NOW;
@@ -176,8 +182,11 @@ public final class SessionSubscriptions {
         if (subscription == null && recordBytes < RECORD_BYTES_MAX && context.tryGrow(heapBytes(pattern.length()))) {
             subscription = add(pattern);
         }
-        if (subscription == null || !tryListen(subscription) || (request.qos > 0 && subscription.reader == null && !context.tryGrow(READER_BYTES))) {
-            context.client.warn("a subscription exceeds max_subscriptions, 512 KB of filters, or the user's share of the memory; unsubscribe, or use wildcards");
+        if (subscription == null
+                || !tryListen(subscription)
+                || (request.qos > 0 && subscription.reader == null && !context.tryGrow(READER_BYTES))) {
+            context.client.warn(
+                    "a subscription exceeds max_subscriptions, 512 KB of filters, or the user's share of the memory; unsubscribe, or use wildcards");
             return subscription == null ? OrderedActions.NOW : remove(subscription);
         }
         granted.put(request.filter, subscription);
@@ -199,7 +208,8 @@ public final class SessionSubscriptions {
 
     private boolean tryListen(MqttSubscription subscription) {
         Subject parent = Topics.parentOf(subscription.pattern);
-        if (parent != null && context.client.publisher().permissions().subscribe().permits(parent)) {
+        if (parent != null
+                && context.client.publisher().permissions().subscribe().permits(parent)) {
             Subject sid = parentSid(subscription);
             byParentSid.put(sid, subscription);
             if (!context.client.trySubscribe(parent, sid)) {
@@ -214,20 +224,31 @@ public final class SessionSubscriptions {
     }
 
     private CompletableFuture<?> createConsumer(MqttSubscription subscription) {
-        return requireNonNull(subscription.reader).put(clientId).exceptionallyComposeAsync(failure -> {
-            context.client.warn("a subscription is refused: " + SessionException.of(failure).getMessage());
-            return remove(subscription).thenComposeAsync(done -> writer.commit(), context::execute).thenApply(done -> false);
-        }, context::execute);
+        return requireNonNull(subscription.reader)
+                .put(clientId)
+                .exceptionallyComposeAsync(
+                        failure -> {
+                            context.client.warn("a subscription is refused: "
+                                    + SessionException.of(failure).getMessage());
+                            return remove(subscription)
+                                    .thenComposeAsync(done -> writer.commit(), context::execute)
+                                    .thenApply(done -> false);
+                        },
+                        context::execute);
     }
 
     /** @param packetBytes see {@link #onSubscribe} */
     public void onUnsubscribe(int packetId, List<String> filters, int packetBytes) {
         long bytes = begin(filters.size(), packetBytes);
-        forEach(filters, filter -> {
-            Subject pattern = Topics.toPattern(filter);
-            MqttSubscription known = pattern == null ? null : byPattern.get(pattern);
-            return known == null || known.isRemoved ? OrderedActions.NOW : remove(known);
-        }, () -> context.after(writer.commitIfPersistent(), done -> end(Packets.ack(Packets.UNSUBACK, packetId), bytes)));
+        forEach(
+                filters,
+                filter -> {
+                    Subject pattern = Topics.toPattern(filter);
+                    MqttSubscription known = pattern == null ? null : byPattern.get(pattern);
+                    return known == null || known.isRemoved ? OrderedActions.NOW : remove(known);
+                },
+                () -> context.after(
+                        writer.commitIfPersistent(), done -> end(Packets.ack(Packets.UNSUBACK, packetId), bytes)));
     }
 
     private CompletableFuture<?> remove(MqttSubscription subscription) {
@@ -237,11 +258,14 @@ public final class SessionSubscriptions {
         context.client.unsubscribe(subscription.pattern);
         context.client.unsubscribe(parentSid(subscription));
         byParentSid.remove(parentSid(subscription));
-        return deleteConsumer(subscription).thenRunAsync(() -> {
-            byPattern.remove(subscription.pattern);
-            recordBytes -= FILTER_RECORD_BYTES + subscription.pattern.length();
-            context.shrink(heapBytes(subscription.pattern.length()));
-        }, context::execute);
+        return deleteConsumer(subscription)
+                .thenRunAsync(
+                        () -> {
+                            byPattern.remove(subscription.pattern);
+                            recordBytes -= FILTER_RECORD_BYTES + subscription.pattern.length();
+                            context.shrink(heapBytes(subscription.pattern.length()));
+                        },
+                        context::execute);
     }
 
     private CompletableFuture<?> deleteConsumer(MqttSubscription subscription) {
@@ -250,16 +274,22 @@ public final class SessionSubscriptions {
             return OrderedActions.NOW;
         }
         reader.close();
-        return context.store.deleteConsumer(reader.name).thenRunAsync(() -> {
-            subscription.reader = null;
-            context.shrink(READER_BYTES);
-        }, context::execute);
+        return context.store
+                .deleteConsumer(reader.name)
+                .thenRunAsync(
+                        () -> {
+                            subscription.reader = null;
+                            context.shrink(READER_BYTES);
+                        },
+                        context::execute);
     }
 
     /** Sends a borrowed message of the router with QoS 0. */
     public void onRouted(Message message, Subject sid) {
         MqttSubscription subscription = byPattern.containsKey(sid) ? byPattern.get(sid) : byParentSid.get(sid);
-        if (subscription == null || Topics.isHidden(message.subject(), subscription.pattern) || (subscription.qos > 0 && context.store.copies().isStored(message))) {
+        if (subscription == null
+                || Topics.isHidden(message.subject(), subscription.pattern)
+                || (subscription.qos > 0 && context.store.copies().isStored(message))) {
             return;
         }
         byte[] topic = Topics.toTopic(message.subject());
@@ -269,9 +299,12 @@ public final class SessionSubscriptions {
         ByteBuf content = message.content();
         int payloadBytes = content.readableBytes() - message.headerBytes();
         long heldBytes = heapBytes(message.subject().length()) + payloadBytes;
-        if (subscription.held != null && payloadBytes <= ChunkedBuffer.SMALL_BYTES_MAX && context.tryBuffer(heldBytes)) {
+        if (subscription.held != null
+                && payloadBytes <= ChunkedBuffer.SMALL_BYTES_MAX
+                && context.tryBuffer(heldBytes)) {
             byte[] payload = ByteBufUtil.getBytes(content, content.writerIndex() - payloadBytes, payloadBytes);
-            ApplicationMessage copy = new ApplicationMessage(message.subject(), UnsafeByteOperations.unsafeWrap(payload), 0, false);
+            ApplicationMessage copy =
+                    new ApplicationMessage(message.subject(), UnsafeByteOperations.unsafeWrap(payload), 0, false);
             subscription.held.add(() -> {
                 outbound.write(topic, copy, 0, 0, 0);
                 context.unbuffer(heldBytes);

@@ -1,11 +1,12 @@
 package io.stanchion.gateway.mqtt;
 
-import java.util.ArrayList;
-import java.util.concurrent.CompletableFuture;
-import java.util.List;
-import io.stanchion.proto.mqtt.SessionRecord;
-import java.util.function.Supplier;
 import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.stanchion.proto.mqtt.SessionRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Writes the record of a session with compare-and-set, one version at a time. Changes collect meanwhile (group commit). After a failed write, all

@@ -1,9 +1,9 @@
 package io.stanchion.gateway.mqtt;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.stanchion.proto.mqtt.SessionRecord;
-import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.proto.jetstream.StoredMessage;
+import io.stanchion.proto.mqtt.SessionRecord;
 
 /**
  * One version of a session.
@@ -18,8 +18,10 @@ record StoredSession(String clientId, long sequence, SessionRecord record) {
         try {
             return new StoredSession(clientId, message.getSequence(), SessionRecord.parseFrom(message.getData()));
         } catch (InvalidProtocolBufferException e) {
-            throw new SessionException(SessionException.Kind.UNAVAILABLE,
-                    "message " + message.getSequence() + " of the stream " + MqttStore.SESSIONS + " is no session; delete it");
+            throw new SessionException(
+                    SessionException.Kind.UNAVAILABLE,
+                    "message " + message.getSequence() + " of the stream " + MqttStore.SESSIONS
+                            + " is no session; delete it");
         }
     }
 

@@ -1,16 +1,16 @@
 package io.stanchion.gateway.mqtt;
 
-import io.stanchion.proto.jetstream.ApiError;
 import com.google.protobuf.ByteString;
-import java.util.concurrent.CompletableFuture;
-import io.stanchion.proto.JetStreamError;
-import org.jspecify.annotations.Nullable;
-import io.stanchion.proto.stream.PublishConditions;
-import io.stanchion.proto.stream.PublishProto;
-import io.stanchion.proto.command.Refusal;
-import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.gateway.service.StreamPublication;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.command.Refusal;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.PublishProto;
+import io.stanchion.proto.stream.StreamCommand;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** One record, or one atomic batch, on its way into a stream. Owned by the log. */
 final class StreamWrite implements StreamPublication {
@@ -46,28 +46,44 @@ final class StreamWrite implements StreamPublication {
     }
 
     @Override
-    public StreamCommand command() { return target.command; }
+    public StreamCommand command() {
+        return target.command;
+    }
 
     @Override
-    public PublishConditions.@Nullable Builder conditions() { return null; }
+    public PublishConditions.@Nullable Builder conditions() {
+        return null;
+    }
 
     @Override
-    public @Nullable PublishProto atomicBatch() { return batch; }
+    public @Nullable PublishProto atomicBatch() {
+        return batch;
+    }
 
     @Override
-    public String channel() { return target.fullName; }
+    public String channel() {
+        return target.fullName;
+    }
 
     @Override
-    public String publisher() { return publisher; }
+    public String publisher() {
+        return publisher;
+    }
 
     @Override
-    public long linkEpoch() { return 0; }
+    public long linkEpoch() {
+        return 0;
+    }
 
     @Override
-    public int recordBytes() { return bytes; }
+    public int recordBytes() {
+        return bytes;
+    }
 
     @Override
-    public int overheadBytes() { return OVERHEAD_BYTES + target.fullName.length(); }
+    public int overheadBytes() {
+        return OVERHEAD_BYTES + target.fullName.length();
+    }
 
     @Override
     public void writeRecord(byte[] entry, int offset) {
@@ -76,17 +92,27 @@ final class StreamWrite implements StreamPublication {
     }
 
     @Override
-    public void onStored(long sequence) { stored.complete(sequence); }
+    public void onStored(long sequence) {
+        stored.complete(sequence);
+    }
 
     @Override
-    public void onCounted(long sequence, String value) { onStored(sequence); }
+    public void onCounted(long sequence, String value) {
+        onStored(sequence);
+    }
 
     @Override
-    public void onDuplicate(long sequence) { onStored(sequence); }
+    public void onDuplicate(long sequence) {
+        onStored(sequence);
+    }
 
     @Override
-    public void onError(ApiError error) { stored.completeExceptionally(SessionException.of(error)); }
+    public void onError(ApiError error) {
+        stored.completeExceptionally(SessionException.of(error));
+    }
 
     @Override
-    public void onRefused(Refusal reason) { onError(JetStreamError.ofRefusal(reason)); }
+    public void onRefused(Refusal reason) {
+        onError(JetStreamError.ofRefusal(reason));
+    }
 }

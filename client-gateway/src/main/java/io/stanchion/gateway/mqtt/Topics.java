@@ -1,9 +1,9 @@
 package io.stanchion.gateway.mqtt;
 
+import com.google.protobuf.UnsafeByteOperations;
+import io.stanchion.gateway.core.Subject;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
-import io.stanchion.gateway.core.Subject;
-import com.google.protobuf.UnsafeByteOperations;
 
 /** Translates between the topics of MQTT and the subjects of NATS. A level is a token, an empty level is {@code /}, and a dot is {@code //}. */
 public final class Topics {
@@ -54,7 +54,9 @@ public final class Topics {
             }
             isLevelEmpty = c == '/';
         }
-        return topic.isEmpty() ? null : Subject.of(subject.append(isLevelEmpty ? "/" : "").toString());
+        return topic.isEmpty()
+                ? null
+                : Subject.of(subject.append(isLevelEmpty ? "/" : "").toString());
     }
 
     /** Returns null if the topic would be invalid. A client must close its connection when it receives such a topic. */
@@ -74,7 +76,9 @@ public final class Topics {
                 next++;
             }
         }
-        boolean isValid = length > 0 && length <= 0xffff && UnsafeByteOperations.unsafeWrap(topic).isValidUtf8();
+        boolean isValid = length > 0
+                && length <= 0xffff
+                && UnsafeByteOperations.unsafeWrap(topic).isValidUtf8();
         return isValid ? Arrays.copyOf(topic, length) : null;
     }
 
@@ -85,7 +89,9 @@ public final class Topics {
 
     /** The filter {@code a/#} also matches the topic {@code a}. Returns the pattern for that; null for other filters. */
     static @Nullable Subject parentOf(Subject pattern) {
-        return pattern.length() > 1 && endsWithRest(pattern) ? Subject.copyOf(pattern.array(), 0, pattern.length() - 2) : null;
+        return pattern.length() > 1 && endsWithRest(pattern)
+                ? Subject.copyOf(pattern.array(), 0, pattern.length() - 2)
+                : null;
     }
 
     /** A filter that begins with a wildcard matches no topic that begins with {@code $} (MQTT-4.7.2-1). */

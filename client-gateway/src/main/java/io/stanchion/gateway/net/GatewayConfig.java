@@ -38,7 +38,7 @@ public record GatewayConfig(
         Authenticator authenticator,
         TlsSettings tls,
         WebSocketConfig webSocket,
-MqttConfig mqtt,
+        MqttConfig mqtt,
         @Nullable String jetStreamDomain) {
     static final int CONNECTIONS_MAX = 65_536;
 
@@ -57,7 +57,7 @@ MqttConfig mqtt,
                 Authenticator.OPEN,
                 TlsSettings.OFF,
                 WebSocketConfig.OFF,
-MqttConfig.OFF,
+                MqttConfig.OFF,
                 null);
     }
 
@@ -92,7 +92,7 @@ MqttConfig.OFF,
         private Authenticator authenticator;
         private TlsSettings tls;
         private WebSocketConfig webSocket;
-private MqttConfig mqtt;
+        private MqttConfig mqtt;
         private @Nullable String jetStreamDomain;
 
         private Builder(GatewayConfig from) {
@@ -109,7 +109,7 @@ private MqttConfig mqtt;
             authenticator = from.authenticator;
             tls = from.tls;
             webSocket = from.webSocket;
-mqtt = from.mqtt;
+            mqtt = from.mqtt;
             jetStreamDomain = from.jetStreamDomain;
         }
 
@@ -165,7 +165,10 @@ mqtt = from.mqtt;
             return this;
         }
 
-public Builder mqtt(MqttConfig mqtt) { this.mqtt = mqtt; return this; }
+        public Builder mqtt(MqttConfig mqtt) {
+            this.mqtt = mqtt;
+            return this;
+        }
 
         public Builder jetStream(@Nullable String domain) {
             this.jetStreamDomain = domain;
@@ -187,7 +190,8 @@ public Builder mqtt(MqttConfig mqtt) { this.mqtt = mqtt; return this; }
                     authenticator,
                     tls,
                     webSocket,
-                  mqtt, jetStreamDomain);
+                    mqtt,
+                    jetStreamDomain);
         }
     }
 }

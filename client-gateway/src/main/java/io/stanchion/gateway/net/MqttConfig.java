@@ -1,9 +1,9 @@
 package io.stanchion.gateway.net;
 
-import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.mqtt.MqttOptions;
-import org.jspecify.annotations.Nullable;
+import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The port for MQTT clients. With it, the port for WebSockets serves them too.
@@ -12,7 +12,8 @@ import io.stanchion.gateway.security.tls.TlsSettings;
  * @param tls a connection uses it from the first byte, or not at all
  * @param authenticator null to use the server-wide authenticator
  */
-public record MqttConfig(String host, int port, TlsSettings tls, @Nullable Authenticator authenticator, MqttOptions options) {
+public record MqttConfig(
+        String host, int port, TlsSettings tls, @Nullable Authenticator authenticator, MqttOptions options) {
     public static final MqttConfig OFF = new MqttConfig("0.0.0.0", 0, TlsSettings.OFF, null, MqttOptions.DEFAULTS);
 
     public boolean isOn() {

@@ -1,22 +1,22 @@
 package io.stanchion.gateway.net;
 
-import io.stanchion.gateway.security.Authenticator;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelPipeline;
 import io.stanchion.gateway.connection.ClientPortSettings;
 import io.stanchion.gateway.connection.ConnectionSlots;
-import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.connection.GatewayContext;
-import java.io.IOException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.stanchion.gateway.mqtt.MqttService;
 import io.stanchion.gateway.connection.NatsSocketHandler;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.stanchion.gateway.wire.ServerInfo;
+import io.stanchion.gateway.mqtt.MqttService;
+import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.websocket.UpgradeClientInfo;
+import io.stanchion.gateway.wire.ServerInfo;
+import java.io.IOException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The port for MQTT clients, and the settings of those that come through the port for WebSockets. Thread-safe. */
 final class MqttEndpoint {
@@ -38,7 +38,9 @@ final class MqttEndpoint {
     /** If this fails, it frees the ports that were reserved before. */
     static ReservedPort reserve(MqttConfig config, ReservedPort forClients, Acceptor others) throws IOException {
         try {
-            return config.isOn() ? ReservedPort.of(ReservedPort.Purpose.MQTT, config.host(), Math.max(0, config.port())) : ReservedPort.none();
+            return config.isOn()
+                    ? ReservedPort.of(ReservedPort.Purpose.MQTT, config.host(), Math.max(0, config.port()))
+                    : ReservedPort.none();
         } catch (IOException | RuntimeException e) {
             forClients.close();
             others.close();
@@ -53,7 +55,8 @@ final class MqttEndpoint {
         }
         MqttConfig wanted = gateway.mqtt();
         if (wanted.isOn()) {
-            config = new MqttConfig(acceptor.host(), acceptor.port(), wanted.tls(), wanted.authenticator(), wanted.options());
+            config = new MqttConfig(
+                    acceptor.host(), acceptor.port(), wanted.tls(), wanted.authenticator(), wanted.options());
             plain.secure(tls);
             state.configureMqtt(wanted.options());
         }
@@ -69,14 +72,19 @@ final class MqttEndpoint {
 
     MqttStatus status() {
         MqttService service = state.mqtt();
-        return service == null || !config.isOn() ? new MqttStatus(config, 0, 0) : new MqttStatus(config, plain.clientCount() + web.clientCount(), service.sessions());
+        return service == null || !config.isOn()
+                ? new MqttStatus(config, 0, 0)
+                : new MqttStatus(config, plain.clientCount() + web.clientCount(), service.sessions());
     }
 
     /** If another process has bound this port, the other ports are still served. */
     void open(EventLoops loops) throws IOException {
         try {
             if (acceptor.port() > 0 && loops.listen(acceptor, this::begin)) {
-                log.info("Listening for MQTT clients on {}://{}", plain.tls() == null ? "mqtt" : "tls", ClientUrls.url(acceptor.host(), acceptor.port()));
+                log.info(
+                        "Listening for MQTT clients on {}://{}",
+                        plain.tls() == null ? "mqtt" : "tls",
+                        ClientUrls.url(acceptor.host(), acceptor.port()));
             }
         } catch (BindFailedException e) {
             log.error("no MQTT clients until this node is started again: {}", e.getMessage());
@@ -93,7 +101,8 @@ final class MqttEndpoint {
     }
 
     /** Returns the handler for the payload of a WebSocket; null if MQTT is off. */
-    @Nullable ChannelHandler tryAccept(UpgradeClientInfo request, ClientPortSettings webSockets, ConnectionSlots.Slot slot) {
+    @Nullable
+    ChannelHandler tryAccept(UpgradeClientInfo request, ClientPortSettings webSockets, ConnectionSlots.Slot slot) {
         web.secure(webSockets.tls());
         return config.isOn() ? new NatsSocketHandler(state, web, request, slot) : null;
     }

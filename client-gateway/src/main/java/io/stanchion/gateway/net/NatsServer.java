@@ -68,15 +68,16 @@ public final class NatsServer implements AutoCloseable {
     /** The current settings, with the bound port. */
     private volatile WebSocketConfig webSocket = WebSocketConfig.OFF;
 
-private final MqttEndpoint mqtt;
+    private final MqttEndpoint mqtt;
 
     // Guarded by this.
     private ClientAddresses ofNodes = ClientAddresses.NONE;
     private ClientAddresses ofRoutedServers = ClientAddresses.NONE;
     private boolean hidesPeers;
 
-    private NatsServer(EventLoops loops, GatewayContext state, ClientEndpoint plain, ClientEndpoint web, ReservedPort forMqtt) {
-this.mqtt = new MqttEndpoint(state, forMqtt, plain.port().info());
+    private NatsServer(
+            EventLoops loops, GatewayContext state, ClientEndpoint plain, ClientEndpoint web, ReservedPort forMqtt) {
+        this.mqtt = new MqttEndpoint(state, forMqtt, plain.port().info());
         this.loops = loops;
         this.state = state;
         this.plain = plain;
@@ -126,10 +127,10 @@ this.mqtt = new MqttEndpoint(state, forMqtt, plain.port().info());
         ServerTls tls = ServerTls.loadIfOn(config.tls(), "tls");
         WebSocketConfig webSocket = config.webSocket();
         ServerTls webTls = ServerTls.loadIfOn(webSocket.tls(), "websocket.tls");
-ServerTls mqttTls = ServerTls.loadIfOn(config.mqtt().tls(), "mqtt.tls");
+        ServerTls mqttTls = ServerTls.loadIfOn(config.mqtt().tls(), "mqtt.tls");
         ReservedPort reserved = ReservedPort.of(Purpose.CLIENTS, config.host(), Math.max(0, config.port()));
         Acceptor webAcceptor = new Acceptor(webSocket.isOn() ? reserve(webSocket, reserved) : ReservedPort.none());
-ReservedPort forMqtt = MqttEndpoint.reserve(config.mqtt(), reserved, webAcceptor);
+        ReservedPort forMqtt = MqttEndpoint.reserve(config.mqtt(), reserved, webAcceptor);
         EventLoops loops = new EventLoops(config.threads());
         GatewayContext state = new GatewayContext(
                 accounts,
@@ -143,7 +144,7 @@ ReservedPort forMqtt = MqttEndpoint.reserve(config.mqtt(), reserved, webAcceptor
         ClientEndpoint web = webSocketEndpoint(
                 state, config, webAcceptor, plain.port().info().serverId());
         NatsServer server = new NatsServer(loops, state, plain, web, forMqtt);
-server.mqtt.configure(config, mqttTls);
+        server.mqtt.configure(config, mqttTls);
         server.configureAccess(config, tls, webTls);
         var unused = loops.next()
                 .scheduleWithFixedDelay(
@@ -208,7 +209,7 @@ server.mqtt.configure(config, mqttTls);
             log.info("Listening for client connections on {}", plain.url());
         }
         openWebSockets();
-mqtt.open(loops);
+        mqtt.open(loops);
         return hasOpened || port() == 0;
     }
 
@@ -265,10 +266,10 @@ mqtt.open(loops);
         ServerTls tls = ServerTls.loadIfOn(changed.tls(), "tls");
         WebSocketConfig changedWeb = changed.webSocket();
         ServerTls webTls = ServerTls.loadIfOn(changedWeb.tls(), "websocket.tls");
-ServerTls mqttTls = ServerTls.loadIfOn(changed.mqtt().tls(), "mqtt.tls");
+        ServerTls mqttTls = ServerTls.loadIfOn(changed.mqtt().tls(), "mqtt.tls");
         state.limit(changed.limits(), changed.connectionsMax(), changed.tracedBytesMax());
         configureAccess(changed, tls, webTls);
-mqtt.configure(changed, mqttTls);
+        mqtt.configure(changed, mqttTls);
         warnOfExpiry(Instant.now());
         if (plain.boundPort() > 0) {
             plain.change(
@@ -303,16 +304,22 @@ mqtt.configure(changed, mqttTls);
     /** Logs a warning for each certificate and authority of the ports for clients that expires soon. */
     public void warnOfExpiry(Instant now) {
         plain.port().expiryWarnings(now).forEach(log::warn);
-mqtt.port().expiryWarnings(now).forEach(log::warn);
+        mqtt.port().expiryWarnings(now).forEach(log::warn);
         web.port().expiryWarnings(now).forEach(log::warn);
     }
 
     /** The port for plain NATS connections, whose TLS also serves monitoring, or the port for WebSockets or for MQTT. */
     public ClientPortSettings clientPort(ConnectionType type) {
-        return switch (type) { case WEBSOCKET -> web.port(); case MQTT -> mqtt.port(); default -> plain.port(); };
-}
+        return switch (type) {
+            case WEBSOCKET -> web.port();
+            case MQTT -> mqtt.port();
+            default -> plain.port();
+        };
+    }
 
-public MqttStatus mqtt() { return mqtt.status(); }
+    public MqttStatus mqtt() {
+        return mqtt.status();
+    }
 
     /** Applies new limits and imports to an account. */
     public void change(String account, AccountLimitsAndImports rules) {
@@ -418,7 +425,7 @@ public MqttStatus mqtt() { return mqtt.status(); }
      * stay usable until {@link #drainClients}.
      */
     public void becomeLameDuck() {
-mqtt.stopAccepting();
+        mqtt.stopAccepting();
         web.becomeLameDuck();
         plain.becomeLameDuck();
         closeHandshakes();
@@ -462,7 +469,7 @@ mqtt.stopAccepting();
     /** Stops listening, writes all pending messages, and closes all connections. Blocks for a few seconds at most. */
     @Override
     public void close() {
-mqtt.stopAccepting();
+        mqtt.stopAccepting();
         web.acceptor().close();
         plain.acceptor().close();
         closeHandshakes();
@@ -509,7 +516,11 @@ mqtt.stopAccepting();
                 webSocket.handshake(),
                 tlsMillis,
                 state.clientErrors(),
-                upgradeRequest -> switch (upgradeRequest.protocol()) { case LEAF_NODE -> tryAcceptLeafNode(socket, tls, slot); case MQTT -> mqtt.tryAccept(upgradeRequest, web.port(), slot); case NATS -> new NatsSocketHandler(state, web.port(), upgradeRequest, slot); });
+                upgradeRequest -> switch (upgradeRequest.protocol()) {
+                    case LEAF_NODE -> tryAcceptLeafNode(socket, tls, slot);
+                    case MQTT -> mqtt.tryAccept(upgradeRequest, web.port(), slot);
+                    case NATS -> new NatsSocketHandler(state, web.port(), upgradeRequest, slot);
+                });
         state.decodeInTurns(socket);
     }
 

@@ -17,7 +17,7 @@ public record ReservedPort(Purpose purpose, String host, int port, Socket holder
     public enum Purpose {
         CLIENTS("clients", ""),
         WEB_SOCKETS("websocket clients", "websocket."),
-MQTT("MQTT clients", "mqtt."),
+        MQTT("MQTT clients", "mqtt."),
         LEAF_NODES("leaf nodes", "leafnodes."),
         SUPER_CLUSTER("gateways", "gateway."),
         ROUTES("routes", "cluster.");

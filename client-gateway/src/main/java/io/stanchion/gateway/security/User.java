@@ -28,7 +28,7 @@ public record User(
     /** The user of clients that need no login. In a list of users, it admits anonymous clients as well. */
     public static final User ANONYMOUS = new User("", null, null, Permissions.ALL, Set.of());
 
-    /** The connection types that a configuration can name. This server supports the first three. */
+    /** The connection types that a configuration can name. This server supports all but the last. */
     public enum ConnectionType {
         STANDARD,
         WEBSOCKET,
@@ -38,10 +38,18 @@ public record User(
         MQTT_WS,
         IN_PROCESS;
 
-public boolean isMqtt() { return this == MQTT || this == MQTT_WS; }
+        public boolean isMqtt() {
+            return this == MQTT || this == MQTT_WS;
+        }
 
-/** The type of a client in monitoring and in events. */
-public String clientType() { return switch (this) { case MQTT, MQTT_WS -> "mqtt"; case WEBSOCKET -> "websocket"; default -> "nats"; }; }
+        /** The type of a client in monitoring and in events. */
+        public String clientType() {
+            return switch (this) {
+                case MQTT, MQTT_WS -> "mqtt";
+                case WEBSOCKET -> "websocket";
+                default -> "nats";
+            };
+        }
     }
 
     /** A user of the global account. */

@@ -1,11 +1,11 @@
 package io.stanchion.gateway.service;
 
-import io.stanchion.proto.command.CommandProto;
-import java.util.function.Consumer;
-import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.PublishingClient;
-import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.ReplyProto;
+import java.util.function.Consumer;
 
 /** The JetStream of one account, for another protocol that keeps its state in streams. Thread-safe; no call blocks. */
 public interface StreamAccess {

@@ -63,8 +63,7 @@ record HandshakeResult(String key, boolean isCompressed, boolean isUnmasked, Upg
                 accepted(key),
                 rules.compression() && offersCompression(headers),
                 "true".equals(headers.get(NO_MASKING)),
-                new UpgradeClientInfo(
-                        credentials(headers, rules.cookies()), forwardedFor(headers), protocolOf(path)));
+                new UpgradeClientInfo(credentials(headers, rules.cookies()), forwardedFor(headers), protocolOf(path)));
     }
 
     private static void require(boolean isMet, String otherwise) throws HandshakeException {
@@ -109,8 +108,11 @@ record HandshakeResult(String key, boolean isCompressed, boolean isUnmasked, Upg
 
     /** In nats-server, the path suffix selects other protocols. Any other path is accepted. */
     private static UpgradeClientInfo.Protocol protocolOf(String path) {
-if (path.endsWith(LEAF_NODE_PATH)) { return UpgradeClientInfo.Protocol.LEAF_NODE; }
-return path.endsWith("/mqtt") ? UpgradeClientInfo.Protocol.MQTT : UpgradeClientInfo.Protocol.NATS; }
+        if (path.endsWith(LEAF_NODE_PATH)) {
+            return UpgradeClientInfo.Protocol.LEAF_NODE;
+        }
+        return path.endsWith("/mqtt") ? UpgradeClientInfo.Protocol.MQTT : UpgradeClientInfo.Protocol.NATS;
+    }
 
     private static boolean offersCompression(HttpHeaders headers) {
         return headers.getAll(HttpHeaderNames.SEC_WEBSOCKET_EXTENSIONS).stream()

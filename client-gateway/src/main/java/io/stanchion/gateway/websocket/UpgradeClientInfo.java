@@ -13,6 +13,10 @@ public record UpgradeClientInfo(Credentials credentials, String forwardedFor, Pr
     /** For a client that has sent no HTTP request. */
     public static final UpgradeClientInfo UNKNOWN = new UpgradeClientInfo(Credentials.NONE, "", Protocol.NATS);
 
-/** What the frames carry. */
-public enum Protocol { NATS, LEAF_NODE, MQTT }
+    /** What the frames carry. */
+    public enum Protocol {
+        NATS,
+        LEAF_NODE,
+        MQTT
+    }
 }

@@ -142,7 +142,10 @@ public final class WebSocketUpgradeHandler extends ChannelInboundHandlerAdapter 
         ChannelHandler client = newClient.apply(handshakeResult.upgradeRequest());
         if (client == null) {
             throw new HandshakeException(
-                    HttpResponseStatus.NOT_FOUND, isMqtt(handshakeResult) ? "this node does not accept MQTT clients; set mqtt.port" : "this node does not accept leaf nodes; set leafnodes.port");
+                    HttpResponseStatus.NOT_FOUND,
+                    isMqtt(handshakeResult)
+                            ? "this node does not accept MQTT clients; set mqtt.port"
+                            : "this node does not accept leaf nodes; set leafnodes.port");
         }
         end();
         var unused = context.writeAndFlush(response(handshakeResult));
@@ -159,7 +162,9 @@ public final class WebSocketUpgradeHandler extends ChannelInboundHandlerAdapter 
         }
     }
 
-private static boolean isMqtt(HandshakeResult handshakeResult) { return handshakeResult.upgradeRequest().protocol() == UpgradeClientInfo.Protocol.MQTT; }
+    private static boolean isMqtt(HandshakeResult handshakeResult) {
+        return handshakeResult.upgradeRequest().protocol() == UpgradeClientInfo.Protocol.MQTT;
+    }
 
     private FullHttpResponse response(HandshakeResult handshakeResult) {
         FullHttpResponse response = new DefaultFullHttpResponse(
@@ -174,7 +179,9 @@ private static boolean isMqtt(HandshakeResult handshakeResult) { return handshak
         if (handshakeResult.isUnmasked()) {
             response.headers().set(HandshakeResult.NO_MASKING, "true");
         }
-if (isMqtt(handshakeResult)) { response.headers().set("Sec-WebSocket-Protocol", "mqtt"); }
+        if (isMqtt(handshakeResult)) {
+            response.headers().set("Sec-WebSocket-Protocol", "mqtt");
+        }
         rules.headers().forEach(response.headers()::set);
         return response;
     }

@@ -1,18 +1,19 @@
 package io.stanchion.gateway.connection;
 
-import java.util.ArrayList;
+import static io.stanchion.testkit.RawMqttClient.encode;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.stanchion.gateway.connection.status.CloseReason;
-import io.stanchion.testkit.FuzzTarget;
-import java.util.List;
-import io.netty.handler.codec.mqtt.MqttMessage;
-import java.nio.file.Path;
-import java.util.stream.Stream;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.stanchion.testkit.RawMqttClient.encode;
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.testkit.FuzzTarget;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** The packets do not depend on how the input is split or paused, no buffer leaks, and no input disturbs the next client of the shared decoder. */
 class MqttParserFuzzTest extends FuzzTarget {
@@ -21,8 +22,18 @@ class MqttParserFuzzTest extends FuzzTarget {
     @Override
     protected List<byte[]> seeds() {
         return Stream.of(
-                        encode(0x30, "a/b", new byte[200]), encode(0x3d, "a", 1), encode(0x82, 1, "a/#", new byte[] {1}), encode(0xa2, 1, "+"),
-                        encode(0x62, 1), encode(0xc0), encode(0xc0, 0xc000), encode(0x40), encode(0x40, 1, 2, 3), encode(0x32, 500), encode(0xf0), CONNECT)
+                        encode(0x30, "a/b", new byte[200]),
+                        encode(0x3d, "a", 1),
+                        encode(0x82, 1, "a/#", new byte[] {1}),
+                        encode(0xa2, 1, "+"),
+                        encode(0x62, 1),
+                        encode(0xc0),
+                        encode(0xc0, 0xc000),
+                        encode(0x40),
+                        encode(0x40, 1, 2, 3),
+                        encode(0x32, 500),
+                        encode(0xf0),
+                        CONNECT)
                 .map(packet -> ByteBufUtil.getBytes(Unpooled.wrappedBuffer(CONNECT, packet, encode(0xe0))))
                 .toList();
     }

@@ -1,16 +1,17 @@
 package io.stanchion.gateway.mqtt;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.SubjectFilter;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static java.util.Objects.requireNonNull;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 class TopicsTest {
     @ParameterizedTest
@@ -33,10 +34,20 @@ class TopicsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a/#,a,true", "a/#,a/b/c,true", "a/+,a,false", "a/+/#,a,false", "a/$/#,a,false", "a,a/$,false", "+/+,/,true"})
+    @CsvSource({
+        "a/#,a,true",
+        "a/#,a/b/c,true",
+        "a/+,a,false",
+        "a/+/#,a,false",
+        "a/$/#,a,false",
+        "a,a/$,false",
+        "+/+,/,true"
+    })
     void shouldSelectStoredMessagesWithOnePattern(String filter, String topic, boolean matches) {
-        ByteString record = new ApplicationMessage(requireNonNull(Topics.toSubject(topic)), ByteString.EMPTY, 1, false).toRecord();
+        ByteString record =
+                new ApplicationMessage(requireNonNull(Topics.toSubject(topic)), ByteString.EMPTY, 1, false).toRecord();
         assertThat(SubjectFilter.of(ApplicationMessage.storedPattern(requireNonNull(Topics.toPattern(filter))))
-                .matches(StreamRecordCursor.parse(record).subject())).isEqualTo(matches);
+                        .matches(StreamRecordCursor.parse(record).subject()))
+                .isEqualTo(matches);
     }
 }

@@ -133,7 +133,8 @@ class WebSocketUpgradeHandlerTest {
 
             assertThat(answer).contains("\nX-Served-By: a\n");
             assertThat(client.upgradeRequest())
-                    .isEqualTo(new UpgradeClientInfo(new Credentials("ann", "p=w", "tok", "", ""), "10.1.2.3", UpgradeClientInfo.Protocol.NATS));
+                    .isEqualTo(new UpgradeClientInfo(
+                            new Credentials("ann", "p=w", "tok", "", ""), "10.1.2.3", UpgradeClientInfo.Protocol.NATS));
         }
     }
 

@@ -37,5 +37,8 @@ public record ConnectionStatus(
         String account,
         String tlsVersion,
         String tlsCipherSuite) {
-/** The client ID of an MQTT client, which is also its name; empty for other clients. */
-public String mqttClient() { return type.isMqtt() ? name : ""; } }
+    /** The client ID of an MQTT client, which is also its name; empty for other clients. */
+    public String mqttClient() {
+        return type.isMqtt() ? name : "";
+    }
+}

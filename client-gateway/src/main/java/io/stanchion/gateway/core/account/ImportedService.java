@@ -194,10 +194,10 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
         return inside.continueAt(passedOn, copy -> exporter.publish(copy, inside));
     }
 
-    private Message passedOn(Message request, Subject subject, @Nullable Subject crossing, Requester requester, String client) {
+    private Message passedOn(
+            Message request, Subject subject, @Nullable Subject crossing, Requester requester, String client) {
         Message withInfo = RequestInfoHeader.add(request, client);
-        return new Message(
-                subject, crossing, withInfo.headerBytes(), withInfo.content(), null, requester);
+        return new Message(subject, crossing, withInfo.headerBytes(), withInfo.content(), null, requester);
     }
 
     void removeExpiredReplyPaths() {

@@ -76,7 +76,8 @@ final class ConfigReloader {
             }
             boolean mayHaveNewCertificate =
                     next.gateway().tls().isOn() // files may have changed although no setting has
-                            || next.gateway().webSocket().tls().isOn() || next.gateway().mqtt().tls().isOn();
+                            || next.gateway().webSocket().tls().isOn()
+                            || next.gateway().mqtt().tls().isOn();
             if (reached.contains(ReloadScope.CLIENTS)
                     || reached.contains(ReloadScope.WEBSOCKET)
                     || mayHaveNewCertificate) {
@@ -162,7 +163,10 @@ final class ConfigReloader {
     private ReloadScope scopeOf(String key, NodeConfig next) {
         EffectiveSetting setting = next.report().settings().getOrDefault(key, inForce.get(key));
         if (setting == null
-                || (setting.reloadScope() == ReloadScope.PEERS && isSwitched(next)) || (key.startsWith("mqtt.") && started.gateway().mqtt().isOn() != next.gateway().mqtt().isOn())
+                || (setting.reloadScope() == ReloadScope.PEERS && isSwitched(next))
+                || (key.startsWith("mqtt.")
+                        && started.gateway().mqtt().isOn()
+                                != next.gateway().mqtt().isOn())
                 || (setting.reloadScope() == ReloadScope.WEBSOCKET && isWebSocketSwitched(next))) {
             return ReloadScope.RESTART;
         }

@@ -38,7 +38,7 @@ public final class PreflightCheck {
                 () -> checkSql(config),
                 () -> checkTls(config.gateway().tls(), "tls"),
                 () -> checkTls(config.gateway().webSocket().tls(), "websocket.tls"),
-() -> checkTls(config.gateway().mqtt().tls(), "mqtt.tls"),
+                () -> checkTls(config.gateway().mqtt().tls(), "mqtt.tls"),
                 () -> config.links().readFiles(),
                 () -> checkAccountServer(config.accounts().resolver().server()),
                 () -> checkExternal(config.streaming().external()),

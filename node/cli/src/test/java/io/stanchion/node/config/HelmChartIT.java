@@ -265,16 +265,16 @@ class HelmChartIT {
 
     @Test
     void shouldServeMqtt() throws Exception {
-RenderedChart chart = render("""
+        RenderedChart chart = render("""
                 nats: {jetstream: {enabled: true}}
                 mqtt: {enabled: true, config: "max_ack_pending: 7"}
                 """);
 
-assertThat(chart.node().gateway().mqtt().options().ackPendingMax()).isEqualTo(7);
-assertThat(chart.all("Service")).allMatch(service -> service.contains("port: 1883"));
-}
+        assertThat(chart.node().gateway().mqtt().options().ackPendingMax()).isEqualTo(7);
+        assertThat(chart.all("Service")).allMatch(service -> service.contains("port: 1883"));
+    }
 
-@Test
+    @Test
     void shouldLinkOverWebSockets() throws Exception {
         RenderedChart chart = render("""
                 nats: {tls: {secret: {name: clients}}, connectionRateLimit: 50}

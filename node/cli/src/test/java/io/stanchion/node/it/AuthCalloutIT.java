@@ -20,6 +20,7 @@ import io.nats.client.support.JsonValue;
 import io.nats.client.support.JwtUtils;
 import io.nats.streaming.NatsStreaming;
 import io.nats.streaming.StreamingConnection;
+import io.stanchion.testkit.RawMqttClient;
 import io.stanchion.testkit.TestOperator;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -30,8 +31,8 @@ import org.junit.jupiter.api.Test;
 
 /** A cluster whose logins a service decides. The service uses the public Java client, and is connected to another node than the clients. */
 class AuthCalloutIT {
-    private static final String CONFIG = """
-            accounts { AUTH { users: [{user: auth, password: pw}] }, APP {} }
+    private static final String CONFIG = MqttTestBase.SETTINGS + """
+            accounts { AUTH { users: [{user: auth, password: pw}] }, APP { jetstream: enabled } }
             authorization { timeout: 60, auth_callout { issuer: %s, account: AUTH, auth_users: [auth] } }
             """;
     private static final String USER = """
@@ -67,6 +68,12 @@ class AuthCalloutIT {
                 assertThat(refusals.nextMessage(TIMEOUT).getData())
                         .asString(UTF_8)
                         .contains("eve", "unknown token");
+            }
+            for (String token : List.of("guess", "token-ann")) {
+                try (RawMqttClient device = new RawMqttClient(MqttTestBase.portOf(second))) {
+                    device.connect(RawMqttClient.CLEAN | RawMqttClient.LOGIN, "device", "anybody", token)
+                            .expect(token.equals("guess") ? "CONNACK 5" : "CONNACK 0");
+                }
             }
         }
     }

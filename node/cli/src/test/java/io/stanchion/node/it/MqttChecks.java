@@ -1,33 +1,30 @@
 package io.stanchion.node.it;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.io.IOException;
-import java.util.List;
-import io.nats.client.Nats;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.stanchion.testkit.RawMqttClient;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static io.stanchion.testkit.RawMqttClient.PUBACK;
-import static io.stanchion.testkit.RawMqttClient.PUBREC;
-import static io.stanchion.testkit.RawMqttClient.PUBREL;
-import static io.stanchion.testkit.RawMqttClient.PUBCOMP;
-import static io.stanchion.testkit.RawMqttClient.RETAIN;
-import static io.stanchion.testkit.RawMqttClient.DUP;
-import static io.stanchion.testkit.RawMqttClient.PERSISTENT;
 import static io.stanchion.testkit.RawMqttClient.CLEAN;
+import static io.stanchion.testkit.RawMqttClient.DUP;
+import static io.stanchion.testkit.RawMqttClient.LOGIN;
+import static io.stanchion.testkit.RawMqttClient.PERSISTENT;
+import static io.stanchion.testkit.RawMqttClient.PUBACK;
+import static io.stanchion.testkit.RawMqttClient.PUBREL;
+import static io.stanchion.testkit.RawMqttClient.RETAIN;
 import static io.stanchion.testkit.RawMqttClient.WILL;
 import static io.stanchion.testkit.RawMqttClient.WILL_QOS_1;
 import static io.stanchion.testkit.RawMqttClient.WILL_RETAIN;
-import static io.stanchion.testkit.RawMqttClient.LOGIN;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
-import static org.awaitility.Awaitility.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.nats.client.Connection;
+import io.nats.client.Nats;
 import io.nats.client.Subscription;
-import io.nats.client.Message;
+import io.stanchion.testkit.RawMqttClient;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What MQTT clients see of Stanchion and of nats-server alike. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -41,7 +38,7 @@ abstract class MqttChecks extends MqttTestBase {
                 {user: limited, password: secret, permissions: {publish: "p.open.>", subscribe: {allow: ["p.>", "$MQTT.>"], deny: "p.secret"}}}
                 {user: other, password: p, permissions: {publish: "p.open.>"}}
                 {user: plain, password: p, allowed_connection_types: [STANDARD]}
-              ], exports: [{stream: "exported.>"}] }
+              ], mappings: {"from.*": "to.{{wildcard(1)}}"}, exports: [{stream: "exported.>"}] }
               B { jetstream: enabled, users: [{user: b, password: p}], imports: [{stream: {account: A, subject: "exported.>"}}] }
               C { users: [{user: c, password: p}] }
             }
@@ -62,14 +59,24 @@ abstract class MqttChecks extends MqttTestBase {
     }
 
     @ParameterizedTest
-    @CsvSource({"t/u,t.u", "/t/u,/.t.u", "t/u/,t.u./", "t//u,t./.u", "//t,/./.t", "t.u/v,t//u.v", "t///u,t././.u", "t/\u00e9,t.\u00e9"})
+    @CsvSource({
+        "t/u,t.u",
+        "/t/u,/.t.u",
+        "t/u/,t.u./",
+        "t//u,t./.u",
+        "//t,/./.t",
+        "t.u/v,t//u.v",
+        "t///u,t././.u",
+        "t/\u00e9,t.\u00e9"
+    })
     void shouldTranslateTopicsInBothDirections(String topic, String subject) throws Exception {
         try (Connection nats = nats()) {
             Subscription plain = nats.subscribe(subject);
             nats.flush(TIMEOUT);
             RawMqttClient client = connect(first, CLEAN, "");
             publish(client, topic, "up", 0);
-            assertThat(plain.nextMessage(TIMEOUT).getHeaders().getFirst("Nmqtt-Pub")).isEqualTo("1");
+            assertThat(plain.nextMessage(TIMEOUT).getHeaders().getFirst("Nmqtt-Pub"))
+                    .isEqualTo("1");
             subscribed(client, topic, 1);
             nats.publish(subject, "down".getBytes(UTF_8));
             client.expect(topic + "=down q0");
@@ -137,6 +144,16 @@ abstract class MqttChecks extends MqttTestBase {
     }
 
     @Test
+    void shouldMapMessagesAndWills() throws Exception {
+        RawMqttClient reader = subscribed(connect(first, CLEAN, ""), "to/+", 1);
+        RawMqttClient writer = connect(second, CLEAN | WILL | WILL_QOS_1, "", "from/will", "x");
+        publish(writer, "from/a", "x", 0);
+        reader.expect("to/a=x q1");
+        writer.close();
+        reader.expect("to/will=x q1");
+    }
+
+    @Test
     void shouldEndTheEarlierConnectionOfAClientId() throws Exception {
         RawMqttClient earlier = connect(first, PERSISTENT, "twice");
         resume(second, "twice").send(0xc0).expect("PINGRESP 0");
@@ -175,7 +192,8 @@ abstract class MqttChecks extends MqttTestBase {
         publish(writer, "p/secret", "retained", RETAIN);
         RawMqttClient limited = subscribed(connect(first, CLEAN | LOGIN, "", "limited", "secret"), "p/+", 1);
         limited.subscribe("q", 1).expect("SUBACK 1 80");
-        connect(first, CLEAN | LOGIN | WILL | WILL_QOS_1, "", "p/will", "x", "limited", "secret").close();
+        connect(first, CLEAN | LOGIN | WILL | WILL_QOS_1, "", "p/will", "x", "limited", "secret")
+                .close();
         publish(limited, "p/denied", "x", RETAIN);
         publish(limited, "$MQTT/msgs/p/forged", "x", 0);
         publish(writer, "p/secret", "stored", 0);
@@ -185,7 +203,9 @@ abstract class MqttChecks extends MqttTestBase {
 
     @Test
     void shouldRefuseSubscriptionsToTheDeliveriesOfOtherSessions() throws Exception {
-        connect(first, CLEAN | LOGIN, "", "limited", "secret").subscribe("$MQTT/sub/#", 0).expect("SUBACK 1 80");
+        connect(first, CLEAN | LOGIN, "", "limited", "secret")
+                .subscribe("$MQTT/sub/#", 0)
+                .expect("SUBACK 1 80");
     }
 
     @ParameterizedTest
@@ -214,6 +234,7 @@ abstract class MqttChecks extends MqttTestBase {
     void shouldShowTheClientButNotItsPassword() throws Exception {
         connect(first, CLEAN | LOGIN, "shown", "limited", "secret");
         assertThat(page("/connz?auth=1&mqtt_client=shown").replace(" ", ""))
-                .contains("\"num_connections\":1", "\"type\":\"mqtt\"", "\"mqtt_client\":\"shown\"").doesNotContain("secret");
+                .contains("\"num_connections\":1", "\"type\":\"mqtt\"", "\"mqtt_client\":\"shown\"")
+                .doesNotContain("secret");
     }
 }

@@ -1,45 +1,30 @@
 package io.stanchion.node.it;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import io.stanchion.gateway.security.tls.CertificateAuthority;
 import io.stanchion.testkit.ChildProcess;
-import java.util.concurrent.CopyOnWriteArrayList;
 import io.stanchion.testkit.ExternalProgram;
-import java.nio.file.Files;
-import java.io.IOException;
 import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import io.stanchion.testkit.Suite;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.stanchion.testkit.RawMqttClient.PUBACK;
-import static io.stanchion.testkit.RawMqttClient.PUBREC;
-import static io.stanchion.testkit.RawMqttClient.PUBREL;
-import static io.stanchion.testkit.RawMqttClient.PUBCOMP;
-import static io.stanchion.testkit.RawMqttClient.RETAIN;
-import static io.stanchion.testkit.RawMqttClient.DUP;
-import static io.stanchion.testkit.RawMqttClient.PERSISTENT;
-import static io.stanchion.testkit.RawMqttClient.CLEAN;
-import static io.stanchion.testkit.RawMqttClient.WILL;
-import static io.stanchion.testkit.RawMqttClient.WILL_QOS_1;
-import static io.stanchion.testkit.RawMqttClient.WILL_RETAIN;
-import static io.stanchion.testkit.RawMqttClient.LOGIN;
-import static io.stanchion.testkit.Timeouts.TIMEOUT;
-import static org.awaitility.Awaitility.await;
-import io.nats.client.Connection;
-import io.nats.client.Subscription;
-import io.nats.client.Message;
-
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Public MQTT clients on one node. */
 @InSuite(Suite.REFERENCE)
@@ -51,9 +36,14 @@ class MqttClientsIT extends MqttTestBase {
 
     @BeforeAll
     void start() throws IOException {
-        cluster = TestCluster.startWith(SETTINGS + "websocket { listen: \"127.0.0.1:-1\", no_tls: true, handshake_timeout: 60 }\n", 1);
+        cluster = TestCluster.startWith(
+                SETTINGS + "websocket { listen: \"127.0.0.1:-1\", no_tls: true, handshake_timeout: 60 }\n", 1);
         port = portOf(cluster.awaitLeader());
-        webPort = cluster.awaitLeader().page("/varz").path("websocket").path("port").asInt();
+        webPort = cluster.awaitLeader()
+                .page("/varz")
+                .path("websocket")
+                .path("port")
+                .asInt();
     }
 
     @AfterAll
@@ -83,14 +73,18 @@ class MqttClientsIT extends MqttTestBase {
     @ParameterizedTest
     @ValueSource(strings = {"tcp", "websockets"})
     void shouldServePahoForPython(String transport) throws Exception {
-        assertThat(ChildProcess.run(ExternalProgram.MQTT_CLIENT_PYTHON.command(String.valueOf(transport.equals("tcp") ? port : webPort), transport)))
+        assertThat(ChildProcess.run(ExternalProgram.MQTT_CLIENT_PYTHON.command(
+                        String.valueOf(transport.equals("tcp") ? port : webPort), transport)))
                 .contains("m0 0", "m1 1", "m2 2");
     }
 
     @Test
     void shouldServeMosquittoWithACertificateAsItsLogin(@TempDir Path directory) throws Exception {
         Path files = Files.createDirectory(directory.resolve("device"));
-        String user = CertificateAuthority.create(directory, Instant.now()).issue("device", files).getSubjectX500Principal().getName();
+        String user = CertificateAuthority.create(directory, Instant.now())
+                .issue("device", files)
+                .getSubjectX500Principal()
+                .getName();
         String settings = """
                 jetstream {}
                 authorization { timeout: 60, users: [{user: "%s", allowed_connection_types: [MQTT]}] }
@@ -101,10 +95,13 @@ class MqttClientsIT extends MqttTestBase {
         Path authority = files.resolve(CertificateAuthority.Names.AUTHORITY);
         try (TestCluster secure = TestCluster.startWith(settings.formatted(user, certificate, key, authority), 1)) {
             // The certificate names no host.
-            String common = "-h 127.0.0.1 -p %d -t m -q 2 --insecure --cert %s --key %s --cafile %s ".formatted(portOf(secure.awaitLeader()), certificate, key, authority);
+            String common = "-h 127.0.0.1 -p %d -t m -q 2 --insecure --cert %s --key %s --cafile %s "
+                    .formatted(portOf(secure.awaitLeader()), certificate, key, authority);
             ChildProcess.run(ExternalProgram.MOSQUITTO_SUB.command((common + "-c -i reader -E").split(" ", -1)));
             ChildProcess.run(ExternalProgram.MOSQUITTO_PUB.command((common + "-m stored").split(" ", -1)));
-            assertThat(ChildProcess.run(ExternalProgram.MOSQUITTO_SUB.command((common + "-c -i reader -C 1").split(" ", -1)))).contains("stored");
+            assertThat(ChildProcess.run(
+                            ExternalProgram.MOSQUITTO_SUB.command((common + "-c -i reader -C 1").split(" ", -1))))
+                    .contains("stored");
         }
     }
 }

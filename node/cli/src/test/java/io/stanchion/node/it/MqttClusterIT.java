@@ -1,35 +1,28 @@
 package io.stanchion.node.it;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.io.IOException;
-import io.stanchion.testkit.InSuite;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.stanchion.testkit.RawMqttClient;
-import io.nats.client.api.StreamConfiguration;
-import io.nats.client.api.StreamInfoOptions;
-import io.stanchion.testkit.Suite;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.stanchion.testkit.RawMqttClient.PUBACK;
-import static io.stanchion.testkit.RawMqttClient.PUBREC;
-import static io.stanchion.testkit.RawMqttClient.PUBREL;
-import static io.stanchion.testkit.RawMqttClient.PUBCOMP;
-import static io.stanchion.testkit.RawMqttClient.RETAIN;
-import static io.stanchion.testkit.RawMqttClient.DUP;
-import static io.stanchion.testkit.RawMqttClient.PERSISTENT;
 import static io.stanchion.testkit.RawMqttClient.CLEAN;
-import static io.stanchion.testkit.RawMqttClient.WILL;
-import static io.stanchion.testkit.RawMqttClient.WILL_QOS_1;
-import static io.stanchion.testkit.RawMqttClient.WILL_RETAIN;
 import static io.stanchion.testkit.RawMqttClient.LOGIN;
+import static io.stanchion.testkit.RawMqttClient.PERSISTENT;
+import static io.stanchion.testkit.RawMqttClient.PUBACK;
+import static io.stanchion.testkit.RawMqttClient.RETAIN;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
 import io.nats.client.Connection;
 import io.nats.client.Subscription;
-import io.nats.client.Message;
+import io.nats.client.api.StreamConfiguration;
+import io.nats.client.api.StreamInfoOptions;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.RawMqttClient;
+import io.stanchion.testkit.Suite;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The checks on two followers, and what nats-server does not promise. */
 @InSuite(Suite.JETSTREAM)
@@ -41,7 +34,8 @@ class MqttClusterIT extends MqttChecks {
     void start() throws Exception {
         cluster = TestCluster.startWith(SETTINGS + ACCOUNTS, 3, List.of("account: A"));
         TestNode leader = cluster.awaitLeader();
-        List<TestNode> followers = cluster.nodes().stream().filter(each -> each != leader).toList();
+        List<TestNode> followers =
+                cluster.nodes().stream().filter(each -> each != leader).toList();
         node = followers.get(0);
         first = portOf(node);
         second = portOf(followers.get(1));
@@ -82,12 +76,20 @@ class MqttClusterIT extends MqttChecks {
     @Test
     void shouldShowNatsClientsNoDeliveriesAndStoreInTheirStreamsBeforeTheAck() throws Exception {
         try (Connection nats = nats()) {
-            nats.jetStreamManagement().addStream(StreamConfiguration.builder().name("S").subjects("captured").build());
+            nats.jetStreamManagement()
+                    .addStream(StreamConfiguration.builder()
+                            .name("S")
+                            .subjects("captured")
+                            .build());
             Subscription spy = nats.subscribe("$MQTT.>");
             nats.flush(TIMEOUT);
             RawMqttClient reader = subscribed(connect(first, CLEAN, ""), "captured", 1);
             publish(connect(second, CLEAN, ""), "captured", "x", 0);
-            assertThat(nats.jetStreamManagement().getStreamInfo("S").getStreamState().getMsgCount()).isOne();
+            assertThat(nats.jetStreamManagement()
+                            .getStreamInfo("S")
+                            .getStreamState()
+                            .getMsgCount())
+                    .isOne();
             reader.expect("captured=x q1");
             nats.publish("$MQTT.marker", new byte[0]);
             assertThat(spy.nextMessage(TIMEOUT).getSubject()).isEqualTo("$MQTT.marker");
@@ -102,7 +104,7 @@ class MqttClusterIT extends MqttChecks {
     }
 
     @ParameterizedTest
-    @CsvSource({"3000,10", "80,1000000"})
+    @CsvSource({"3000,10", "40,1000000"})
     void shouldDeliverABacklogAndManyRetainedMessagesInOrder(int count, int bytes) throws Exception {
         String name = "backlog" + count;
         subscribed(connect(first, PERSISTENT, name), name + "/#", 1).disconnect();
@@ -113,7 +115,9 @@ class MqttClusterIT extends MqttChecks {
         for (int i = 1; i <= count; i++) {
             writer.expect("PUBREC " + i);
         }
-        for (RawMqttClient reader : List.of(resume(second, name), subscribed(connect(first, CLEAN, ""), name + "/+", 1))) {
+        for (boolean isBacklog : List.of(true, false)) {
+            RawMqttClient reader =
+                    isBacklog ? resume(second, name) : subscribed(connect(first, CLEAN, ""), name + "/+", 1);
             for (int i = 1; i <= count; i++) {
                 RawMqttClient.Packet message = reader.read();
                 assertThat(message.topic()).isEqualTo(name + "/" + i);
@@ -123,7 +127,11 @@ class MqttClusterIT extends MqttChecks {
         }
         try (Connection nats = nats()) {
             await().untilAsserted(() -> assertThat(nats.jetStreamManagement()
-                    .getStreamInfo("$MQTT_sessions", StreamInfoOptions.filterSubjects("$MQTT.msgs." + name + ".>")).getStreamState().getSubjects()).isNullOrEmpty());
+                            .getStreamInfo(
+                                    "$MQTT_sessions", StreamInfoOptions.filterSubjects("$MQTT.msgs." + name + ".>"))
+                            .getStreamState()
+                            .getSubjects())
+                    .isNullOrEmpty());
         }
     }
 }

@@ -1,29 +1,19 @@
 package io.stanchion.node.it;
 
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
+import static io.stanchion.testkit.RawMqttClient.CLEAN;
+import static io.stanchion.testkit.RawMqttClient.PERSISTENT;
+import static io.stanchion.testkit.RawMqttClient.PUBACK;
+import static io.stanchion.testkit.RawMqttClient.WILL;
+import static io.stanchion.testkit.RawMqttClient.WILL_QOS_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.RawMqttClient;
 import io.stanchion.testkit.Suite;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.stanchion.testkit.RawMqttClient.PUBACK;
-import static io.stanchion.testkit.RawMqttClient.PUBREC;
-import static io.stanchion.testkit.RawMqttClient.PUBREL;
-import static io.stanchion.testkit.RawMqttClient.PUBCOMP;
-import static io.stanchion.testkit.RawMqttClient.RETAIN;
-import static io.stanchion.testkit.RawMqttClient.DUP;
-import static io.stanchion.testkit.RawMqttClient.PERSISTENT;
-import static io.stanchion.testkit.RawMqttClient.CLEAN;
-import static io.stanchion.testkit.RawMqttClient.WILL;
-import static io.stanchion.testkit.RawMqttClient.WILL_QOS_1;
-import static io.stanchion.testkit.RawMqttClient.WILL_RETAIN;
-import static io.stanchion.testkit.RawMqttClient.LOGIN;
-import static io.stanchion.testkit.Timeouts.TIMEOUT;
-import static org.awaitility.Awaitility.await;
-import io.nats.client.Connection;
-import io.nats.client.Subscription;
-import io.nats.client.Message;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What happens to sessions whose clients do not come back, or come back much later. */
 @InSuite(Suite.FAILOVER)
@@ -40,14 +30,18 @@ class MqttFailoverIT extends MqttTestBase {
             dead.stopAbruptly();
 
             reader.expect("gone=device q1");
-            await().untilAsserted(() -> assertThat(leader.metrics()).anyMatch(line -> line.matches("stanchion_mqtt_sessions\\S* 1(\\.0)?")));
-            assertThat(leader.page("/jsz").path("consumers").asInt()).as("the reader's, and the one that keeps the sessions").isEqualTo(2);
+            await().untilAsserted(() -> assertThat(leader.metrics())
+                    .anyMatch(line -> line.matches("stanchion_mqtt_sessions\\S* 1(\\.0)?")));
+            assertThat(leader.page("/jsz").path("consumers").asInt())
+                    .as("the reader's, and the one that keeps the sessions")
+                    .isEqualTo(2);
         }
     }
 
     @Test
     void shouldRepeatAfterTheAckWaitAndAfterARestart() throws Exception {
-        try (TestCluster cluster = TestCluster.startWith(SETTINGS.replace("listen", "max_ack_pending: 1, ack_wait: \"1s\", listen"), 1)) {
+        try (TestCluster cluster =
+                TestCluster.startWith(SETTINGS.replace("listen", "max_ack_pending: 1, ack_wait: \"1s\", listen"), 1)) {
             TestNode node = cluster.awaitLeader();
             RawMqttClient reader = subscribed(connect(portOf(node), PERSISTENT, "reader"), "a", 1);
             RawMqttClient writer = connect(portOf(node), CLEAN, "");

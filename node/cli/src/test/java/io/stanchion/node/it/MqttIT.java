@@ -1,26 +1,17 @@
 package io.stanchion.node.it;
 
-import java.util.List;
-import io.stanchion.testkit.RawMqttClient;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.stanchion.testkit.RawMqttClient.CLEAN;
+import static io.stanchion.testkit.RawMqttClient.DUP;
+import static io.stanchion.testkit.RawMqttClient.PERSISTENT;
 import static io.stanchion.testkit.RawMqttClient.PUBACK;
 import static io.stanchion.testkit.RawMqttClient.PUBREC;
 import static io.stanchion.testkit.RawMqttClient.PUBREL;
-import static io.stanchion.testkit.RawMqttClient.PUBCOMP;
 import static io.stanchion.testkit.RawMqttClient.RETAIN;
-import static io.stanchion.testkit.RawMqttClient.DUP;
-import static io.stanchion.testkit.RawMqttClient.PERSISTENT;
-import static io.stanchion.testkit.RawMqttClient.CLEAN;
-import static io.stanchion.testkit.RawMqttClient.WILL;
-import static io.stanchion.testkit.RawMqttClient.WILL_QOS_1;
-import static io.stanchion.testkit.RawMqttClient.WILL_RETAIN;
-import static io.stanchion.testkit.RawMqttClient.LOGIN;
-import static io.stanchion.testkit.Timeouts.TIMEOUT;
-import static org.awaitility.Awaitility.await;
-import io.nats.client.Connection;
-import io.nats.client.Subscription;
-import io.nats.client.Message;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stanchion.testkit.RawMqttClient;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /** The promise of MQTT on a cluster that loses its leader. */
 class MqttIT extends MqttTestBase {
@@ -28,7 +19,10 @@ class MqttIT extends MqttTestBase {
     void shouldResumeEachStepOfQos2OnAnotherNode() throws Exception {
         try (TestCluster cluster = TestCluster.startWith(node -> SETTINGS, 3, List.of())) {
             TestNode leader = cluster.awaitLeader();
-            List<Integer> others = cluster.nodes().stream().filter(node -> node != leader).map(MqttTestBase::portOf).toList();
+            List<Integer> others = cluster.nodes().stream()
+                    .filter(node -> node != leader)
+                    .map(MqttTestBase::portOf)
+                    .toList();
             RawMqttClient reader = subscribed(connect(portOf(leader), PERSISTENT, "reader"), "a/#", 2);
             RawMqttClient bystander = subscribed(connect(others.get(1), CLEAN, "bystander"), "a/+", 1);
             RawMqttClient writer = connect(portOf(leader), PERSISTENT, "writer");

@@ -1,27 +1,12 @@
 package io.stanchion.node.it;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import java.io.IOException;
-import java.util.List;
-import io.stanchion.testkit.RawMqttClient;
-import static io.stanchion.testkit.RawMqttClient.PUBACK;
-import static io.stanchion.testkit.RawMqttClient.PUBREC;
-import static io.stanchion.testkit.RawMqttClient.PUBREL;
-import static io.stanchion.testkit.RawMqttClient.PUBCOMP;
-import static io.stanchion.testkit.RawMqttClient.RETAIN;
-import static io.stanchion.testkit.RawMqttClient.DUP;
 import static io.stanchion.testkit.RawMqttClient.PERSISTENT;
-import static io.stanchion.testkit.RawMqttClient.CLEAN;
-import static io.stanchion.testkit.RawMqttClient.WILL;
-import static io.stanchion.testkit.RawMqttClient.WILL_QOS_1;
-import static io.stanchion.testkit.RawMqttClient.WILL_RETAIN;
-import static io.stanchion.testkit.RawMqttClient.LOGIN;
-import static io.stanchion.testkit.Timeouts.TIMEOUT;
-import static org.awaitility.Awaitility.await;
-import io.nats.client.Connection;
-import io.nats.client.Subscription;
-import io.nats.client.Message;
+
+import io.stanchion.testkit.RawMqttClient;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 
 /** Opens MQTT connections, and closes them after each test. */
 abstract class MqttTestBase {

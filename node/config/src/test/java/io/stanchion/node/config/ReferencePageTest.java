@@ -36,7 +36,7 @@ class ReferencePageTest {
     private static final Map<String, Section> TABLES = Map.ofEntries(
             Map.entry("Top level", Section.TOP),
             Map.entry("`websocket`", Section.WEBSOCKET),
-Map.entry("Keys of `mqtt`", Section.MQTT),
+            Map.entry("Keys of `mqtt`", Section.MQTT),
             Map.entry("Keys of `jetstream`", Section.JETSTREAM),
             Map.entry("Keys of `limits` in `jetstream`", Section.JETSTREAM_LIMITS),
             Map.entry("Keys of `batch` in `limits`", Section.JETSTREAM_BATCH),

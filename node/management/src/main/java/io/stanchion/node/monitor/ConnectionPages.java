@@ -3,7 +3,6 @@ package io.stanchion.node.monitor;
 import io.stanchion.gateway.connection.status.ClientSubscriptionStatus;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
-import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.node.monitor.ConnectionJson.AccountInterest;
 import io.stanchion.node.monitor.ConnectionJson.Connection;
 import io.stanchion.node.monitor.ConnectionJson.Connz;
@@ -69,15 +68,16 @@ final class ConnectionPages {
         boolean withUser = query.flag("auth");
         String user = withUser ? query.text("user") : "";
         String account = query.text("acc");
-String mqttClient = query.text("mqtt_client");
+        String mqttClient = query.text("mqtt_client");
         long wanted = query.number("cid");
         int offset = query.offset();
         int limit = query.limit();
         List<ConnectionStatus> all = found(state, wanted)
                 .filter(connection -> user.isEmpty() || connection.user().equals(user))
                 .filter(connection -> account.isEmpty() || connection.account().equals(account))
-.filter(connection -> mqttClient.isEmpty() || connection.mqttClient().equals(mqttClient))
-.sorted(order)
+                .filter(connection ->
+                        mqttClient.isEmpty() || connection.mqttClient().equals(mqttClient))
+                .sorted(order)
                 .toList();
         List<ConnectionStatus> page =
                 all.stream().skip(wanted > 0 ? 0 : offset).limit(limit).toList();

@@ -29,7 +29,7 @@ final class MetricsPage {
         if (state != FaultToleranceStatus.State.STANDBY || nodeInfo.isClustered()) {
             replica(node); // the zeros of a standby without a replica would set off alerts
             gateway(node);
-mqtt(node);
+            mqtt(node);
             streaming(node);
         }
         faultTolerance(state);
@@ -127,10 +127,16 @@ mqtt(node);
                 () -> node.faultTolerance().hasRival() ? 1 : 0);
     }
 
-private void mqtt(NodeView node) {
-gauge("stanchion_mqtt_connections", "MQTT clients connected now", () -> node.mqtt().connections());
-gauge("stanchion_mqtt_sessions", "MQTT sessions, online or not; only the leader counts them", () -> node.mqtt().sessions());
-}
+    private void mqtt(NodeView node) {
+        gauge(
+                "stanchion_mqtt_connections",
+                "MQTT clients connected now",
+                () -> node.mqtt().connections());
+        gauge(
+                "stanchion_mqtt_sessions",
+                "MQTT sessions, online or not; only the leader counts them",
+                () -> node.mqtt().sessions());
+    }
 
     private void gateway(NodeView node) {
         gauge(

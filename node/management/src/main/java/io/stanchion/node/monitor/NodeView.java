@@ -1,6 +1,5 @@
 package io.stanchion.node.monitor;
 
-import io.stanchion.gateway.net.MqttStatus;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
@@ -10,6 +9,7 @@ import io.stanchion.gateway.link.status.LinkCertificates;
 import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.gateway.net.MqttStatus;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.ServerTls;
@@ -100,7 +100,7 @@ public interface NodeView {
     /** The port for WebSockets. A reload of the configuration can change its settings. */
     WebSocketConfig webSocket();
 
-MqttStatus mqtt();
+    MqttStatus mqtt();
 
     /** The stored channels, sessions and subscriptions. */
     ReplicaView replica();

@@ -1,6 +1,5 @@
 package io.stanchion.node.monitor;
 
-import io.stanchion.gateway.net.MqttConfig;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 
@@ -13,6 +12,7 @@ import io.stanchion.gateway.link.status.LinkTotals;
 import io.stanchion.gateway.link.status.LinkTraffic;
 import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
+import io.stanchion.gateway.net.MqttConfig;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.ServerTls;
@@ -177,8 +177,15 @@ final class ServerJson {
         }
     }
 
-record Mqtt(String host, int port, long ackWait, int maxAckPending) implements Section {
-static Mqtt of(MqttConfig config) { return new Mqtt(config.host(), config.port(), config.options().ackWait().toNanos(), config.options().ackPendingMax()); } }
+    record Mqtt(String host, int port, long ackWait, int maxAckPending) implements Section {
+        static Mqtt of(MqttConfig config) {
+            return new Mqtt(
+                    config.host(),
+                    config.port(),
+                    config.options().ackWait().toNanos(),
+                    config.options().ackPendingMax());
+        }
+    }
 
     record WebSocket(
             String host,

@@ -1,12 +1,12 @@
 package io.stanchion.node.monitor;
 
-import io.stanchion.gateway.net.MqttConfig;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
 import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.gateway.net.MqttConfig;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
@@ -213,7 +213,7 @@ final class ServerPages {
 
     private Features features(ServerLinksStatus network) {
         WebSocketConfig webSocket = node.webSocket();
-MqttConfig mqtt = node.mqtt().config();
+        MqttConfig mqtt = node.mqtt().config();
         ServerTls tls = node.tls();
         TlsSettings settings = tls == null ? TlsSettings.OFF : tls.settings();
         Off off = new Off();
@@ -221,7 +221,7 @@ MqttConfig mqtt = node.mqtt().config();
                 cluster(network),
                 links(network, LinkProtocol.SUPER_CLUSTER),
                 links(network, LinkProtocol.LEAF),
-mqtt.isOn() ? ServerJson.Mqtt.of(mqtt) : off,
+                mqtt.isOn() ? ServerJson.Mqtt.of(mqtt) : off,
                 JetStreamPages.of(nodeInfo, node)
                         .<Section>map(JetStreamPages::section)
                         .orElse(off),

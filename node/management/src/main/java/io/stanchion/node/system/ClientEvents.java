@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.stanchion.gateway.connection.status.ConnectionListener;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.core.account.Accounts;
-import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.wire.Json;
 import io.stanchion.node.monitor.GoStyleJsonPrinter;
 import java.io.IOException;
@@ -90,7 +89,7 @@ final class ClientEvents implements ConnectionListener {
         }
         json.writeStringField("kind", "Client");
         json.writeStringField("client_type", client.type().clientType());
-Json.writeIfSet(json, "client_id", client.mqttClient());
+        Json.writeIfSet(json, "client_id", client.mqttClient());
         json.writeEndObject();
     }
 }

@@ -1,11 +1,11 @@
 package io.stanchion.node.monitor;
 
-import io.stanchion.gateway.net.MqttStatus;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.gateway.net.MqttStatus;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.ServerTls;
@@ -174,10 +174,12 @@ class HealthyNode implements NodeView {
     }
 
     @Override
-    public MqttStatus mqtt() { return MqttStatus.OFF; }
+    public MqttStatus mqtt() {
+        return MqttStatus.OFF;
+    }
 
-@Override
-public WebSocketConfig webSocket() {
+    @Override
+    public WebSocketConfig webSocket() {
         return WebSocketConfig.OFF;
     }
 

@@ -1,12 +1,12 @@
 package io.stanchion.node.monitor;
 
-import io.stanchion.gateway.net.MqttStatus;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.gateway.net.MqttStatus;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
@@ -182,10 +182,12 @@ public final class PopulatedNode implements NodeView {
     }
 
     @Override
-    public MqttStatus mqtt() { return MqttStatus.OFF; }
+    public MqttStatus mqtt() {
+        return MqttStatus.OFF;
+    }
 
-@Override
-public WebSocketConfig webSocket() {
+    @Override
+    public WebSocketConfig webSocket() {
         return gateway.webSocket();
     }
 

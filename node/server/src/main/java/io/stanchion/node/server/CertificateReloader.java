@@ -24,7 +24,7 @@ final class CertificateReloader implements AutoCloseable {
 
     private final WatchedTlsFiles clientFiles;
     private final WatchedTlsFiles webSocketFiles;
-private final WatchedTlsFiles mqttFiles;
+    private final WatchedTlsFiles mqttFiles;
     private final WatchedTlsFiles linkFiles;
     private final WatchedTlsFiles peerFiles;
     private final WatchedTlsFiles resolverFiles;
@@ -40,7 +40,8 @@ private final WatchedTlsFiles mqttFiles;
         this.clientFiles = new WatchedTlsFiles("tls", config.gateway().tls().files());
         this.webSocketFiles = new WatchedTlsFiles(
                 "websocket.tls", config.gateway().webSocket().tls().files());
-this.mqttFiles = new WatchedTlsFiles("mqtt.tls", config.gateway().mqtt().tls().files());
+        this.mqttFiles =
+                new WatchedTlsFiles("mqtt.tls", config.gateway().mqtt().tls().files());
         this.linkFiles = new WatchedTlsFiles("links", config.links().tlsFiles());
         this.peerFiles = new WatchedTlsFiles(
                 "streaming.cluster.tls", config.cluster().security().files());
@@ -57,7 +58,7 @@ this.mqttFiles = new WatchedTlsFiles("mqtt.tls", config.gateway().mqtt().tls().f
         Runnable poll = () -> {
             poll(clientFiles, gateway.clientPort(ConnectionType.STANDARD));
             poll(webSocketFiles, gateway.clientPort(ConnectionType.WEBSOCKET));
-poll(mqttFiles, gateway.clientPort(ConnectionType.MQTT));
+            poll(mqttFiles, gateway.clientPort(ConnectionType.MQTT));
             linkFiles.poll(serverLinks.tlsFiles(), serverLinks::reloadTls);
             pollPeerFiles(links);
             if (resolver != null) {

@@ -1,6 +1,5 @@
 package io.stanchion.node.server;
 
-import io.stanchion.gateway.net.MqttStatus;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
@@ -11,6 +10,7 @@ import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.gateway.net.MqttStatus;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.ServerTls;
@@ -167,10 +167,12 @@ record RunningNodeView(
     }
 
     @Override
-    public MqttStatus mqtt() { return clients.gateway().mqtt(); }
+    public MqttStatus mqtt() {
+        return clients.gateway().mqtt();
+    }
 
-@Override
-public WebSocketConfig webSocket() {
+    @Override
+    public WebSocketConfig webSocket() {
         return clients.gateway().webSocket();
     }
 

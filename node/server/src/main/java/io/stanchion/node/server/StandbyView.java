@@ -1,11 +1,11 @@
 package io.stanchion.node.server;
 
-import io.stanchion.gateway.net.MqttStatus;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.gateway.net.MqttStatus;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
@@ -148,10 +148,12 @@ record StandbyView(StandbyActivation activation, NatsServer server, AdminConfig 
     }
 
     @Override
-    public MqttStatus mqtt() { return server.mqtt(); }
+    public MqttStatus mqtt() {
+        return server.mqtt();
+    }
 
-@Override
-public WebSocketConfig webSocket() {
+    @Override
+    public WebSocketConfig webSocket() {
         return server.webSocket();
     }
 

@@ -40,7 +40,9 @@ final class AdminAuthSettings {
                 || AuthCalloutSettings.service(values) != null
                 || AccountSettings.users(values).findAny().isPresent()
                 || needsCertificate(ServerTlsSettings.build(values))
-                || (WebSocketSettings.areOn(values) && hasLogins(values, WebSocketSettings.AUTHORIZATION, WebSocketSettings.TLS)) || (MqttSettings.areOn(values) && hasLogins(values, MqttSettings.AUTHORIZATION, MqttSettings.TLS))
+                || (WebSocketSettings.areOn(values)
+                        && hasLogins(values, WebSocketSettings.AUTHORIZATION, WebSocketSettings.TLS))
+                || (MqttSettings.areOn(values) && hasLogins(values, MqttSettings.AUTHORIZATION, MqttSettings.TLS))
                 || hasExternalLogin(values);
     }
 
@@ -48,7 +50,9 @@ final class AdminAuthSettings {
         return tls.clientCertificate() != ClientCertificate.NONE;
     }
 
-    private static boolean hasLogins(SettingValues values, Setting<Authorization> block, Setting<TlsSettings> tls) { Authorization own = values.find(block); return (own != null && !own.users().isEmpty()) || needsCertificate(values.get(tls));
+    private static boolean hasLogins(SettingValues values, Setting<Authorization> block, Setting<TlsSettings> tls) {
+        Authorization own = values.find(block);
+        return (own != null && !own.users().isEmpty()) || needsCertificate(values.get(tls));
     }
 
     /** If the node connects without credentials, any other process of its machine can too, and gets the same permissions. */

@@ -36,7 +36,7 @@ final class ConfigValidator {
         values.check(() -> AuthCalloutSettings.check(values, errors));
         values.check(() -> ServerTlsSettings.check(values, errors));
         values.check(() -> WebSocketSettings.check(values, errors));
-values.check(() -> MqttSettings.check(values, errors));
+        values.check(() -> MqttSettings.check(values, errors));
         LinkSettings.check(values, errors);
         values.check(() -> PeerSecuritySettings.checkFiles(values, errors));
         values.check(() -> PeerSecuritySettings.checkSecret(values, errors));

@@ -81,9 +81,17 @@ final class LoginSettings {
         }
         List<User> common = AccountSettings.users(values).toList();
         Authorization web = values.find(WebSocketSettings.AUTHORIZATION);
-Authorization mqtt = values.find(MqttSettings.AUTHORIZATION);
-checkUsers(MqttSettings.AUTHORIZATION, values.get(MqttSettings.TLS).clientCertificate() == ClientCertificate.IS_LOGIN, values, errors);
-checkNoAuthUser(MqttSettings.NO_AUTH_USER, mqtt == null || mqtt.users().isEmpty() ? common : mqtt.users(), values, errors);
+        Authorization mqtt = values.find(MqttSettings.AUTHORIZATION);
+        checkUsers(
+                MqttSettings.AUTHORIZATION,
+                values.get(MqttSettings.TLS).clientCertificate() == ClientCertificate.IS_LOGIN,
+                values,
+                errors);
+        checkNoAuthUser(
+                MqttSettings.NO_AUTH_USER,
+                mqtt == null || mqtt.users().isEmpty() ? common : mqtt.users(),
+                values,
+                errors);
         checkNoAuthUser(SettingDefinitions.NO_AUTH_USER, common, values, errors);
         checkNoAuthUser(
                 WebSocketSettings.NO_AUTH_USER,
@@ -107,7 +115,9 @@ checkNoAuthUser(MqttSettings.NO_AUTH_USER, mqtt == null || mqtt.users().isEmpty(
         if (names.isEmpty()) {
             return;
         }
-        if (names.contains("") || setting.equals(WebSocketSettings.AUTHORIZATION) || setting.equals(MqttSettings.AUTHORIZATION)) {
+        if (names.contains("")
+                || setting.equals(WebSocketSettings.AUTHORIZATION)
+                || setting.equals(MqttSettings.AUTHORIZATION)) {
             errors.add(
                     values.locationOf(setting),
                     setting.path(),
@@ -122,8 +132,10 @@ checkNoAuthUser(MqttSettings.NO_AUTH_USER, mqtt == null || mqtt.users().isEmpty(
 
     /** The {@code no_auth_user} needs none. */
     private static boolean lacksCredentials(User user, SettingValues values) {
-        List<String> guests =
-                List.of(values.get(SettingDefinitions.NO_AUTH_USER), values.get(WebSocketSettings.NO_AUTH_USER), values.get(MqttSettings.NO_AUTH_USER));
+        List<String> guests = List.of(
+                values.get(SettingDefinitions.NO_AUTH_USER),
+                values.get(WebSocketSettings.NO_AUTH_USER),
+                values.get(MqttSettings.NO_AUTH_USER));
         return user.password() == null
                 && user.nkey() == null
                 && (user.name().isEmpty() || !guests.contains(user.name()));

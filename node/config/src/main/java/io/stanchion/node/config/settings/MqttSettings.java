@@ -1,20 +1,20 @@
 package io.stanchion.node.config.settings;
 
-import java.util.ArrayList;
+import io.stanchion.gateway.mqtt.MqttOptions;
+import io.stanchion.gateway.net.MqttConfig;
+import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.node.config.ReloadScope;
 import io.stanchion.node.config.security.Authorization;
 import io.stanchion.node.config.security.AuthorizationType;
-import io.stanchion.node.config.syntax.ConfigErrors;
-import java.time.Duration;
-import io.stanchion.node.config.type.HostPort;
-import java.util.List;
-import io.stanchion.gateway.net.MqttConfig;
-import io.stanchion.gateway.mqtt.MqttOptions;
-import org.jspecify.annotations.Nullable;
-import io.stanchion.node.config.ReloadScope;
-import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.node.config.security.TlsType;
+import io.stanchion.node.config.syntax.ConfigErrors;
+import io.stanchion.node.config.type.HostPort;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The block {@code mqtt}. Without a port, the rest has no effect. */
 final class MqttSettings {
@@ -24,18 +24,41 @@ final class MqttSettings {
 
     static final Setting<HostPort> LISTEN = add("listen", ValueTypes.HOST_PORT, null, "address and port for MQTT");
     static final Setting<String> HOST = add("host net", ValueTypes.TEXT, "0.0.0.0", "address for MQTT");
-    static final Setting<Integer> PORT = add("port", ValueTypes.PORT, 0, "port for MQTT, -1 for any free one, off if not given");
+    static final Setting<Integer> PORT =
+            add("port", ValueTypes.PORT, 0, "port for MQTT, -1 for any free one, off if not given");
     static final Setting<TlsSettings> TLS = add("tls", new TlsType(), TlsSettings.OFF, "certificate for this port");
-    static final Setting<Authorization> AUTHORIZATION = add("authorization authentication", new AuthorizationType(), null, "who may connect here, in place of the others");
-    static final Setting<String> NO_AUTH_USER = add("no_auth_user", ValueTypes.TEXT, "", "user that clients without a login become here");
-    static final Setting<Duration> ACK_WAIT = add("ack_wait ackwait", TIME, DEFAULTS.ackWait(), "until an unacknowledged message is sent again");
-    static final Setting<Integer> MAX_ACK_PENDING = add("max_ack_pending max_pending max_inflight", ValueTypes.count(0, 0xffff), DEFAULTS.ackPendingMax(), "unacknowledged messages of one subscription");
-    static final Setting<Duration> INACTIVE_THRESHOLD = add("consumer_inactive_threshold consumer_auto_cleanup", TIME, Duration.ZERO, "until an offline session loses its messages; 0 for never");
-    static final Setting<Duration> API_TIMEOUT = add("js_api_timeout api_timeout", TIME, DEFAULTS.openTimeout(), "to open a session");
-    static final Setting<String> DOMAIN = add("js_domain", ValueTypes.TEXT, "", "must be the JetStream domain of this cluster");
-    static final Setting<Integer> STREAM_REPLICAS = add("stream_replicas", ValueTypes.count(-1, 5), 0, "selects the tier of an account's limits; every node stores the streams");
-    static final Setting<Boolean> REJECT_QOS2 = add("reject_qos2_publish", ValueTypes.BOOL, false, "disconnect clients that publish with QoS 2");
-    static final Setting<Boolean> DOWNGRADE_QOS2 = add("downgrade_qos2_subscribe", ValueTypes.BOOL, false, "grant subscriptions QoS 1 at most");
+    static final Setting<Authorization> AUTHORIZATION = add(
+            "authorization authentication",
+            new AuthorizationType(),
+            null,
+            "who may connect here, in place of the others");
+    static final Setting<String> NO_AUTH_USER =
+            add("no_auth_user", ValueTypes.TEXT, "", "user that clients without a login become here");
+    static final Setting<Duration> ACK_WAIT =
+            add("ack_wait ackwait", TIME, DEFAULTS.ackWait(), "until an unacknowledged message is sent again");
+    static final Setting<Integer> MAX_ACK_PENDING = add(
+            "max_ack_pending max_pending max_inflight",
+            ValueTypes.count(0, 0xffff),
+            DEFAULTS.ackPendingMax(),
+            "unacknowledged messages of one subscription");
+    static final Setting<Duration> INACTIVE_THRESHOLD = add(
+            "consumer_inactive_threshold consumer_auto_cleanup",
+            TIME,
+            Duration.ZERO,
+            "until an offline session loses its messages; 0 for never");
+    static final Setting<Duration> API_TIMEOUT =
+            add("js_api_timeout api_timeout", TIME, DEFAULTS.openTimeout(), "to open a session");
+    static final Setting<String> DOMAIN =
+            add("js_domain", ValueTypes.TEXT, "", "must be the JetStream domain of this cluster");
+    static final Setting<Integer> STREAM_REPLICAS = add(
+            "stream_replicas",
+            ValueTypes.count(-1, 5),
+            0,
+            "selects the tier of an account's limits; every node stores the streams");
+    static final Setting<Boolean> REJECT_QOS2 =
+            add("reject_qos2_publish", ValueTypes.BOOL, false, "disconnect clients that publish with QoS 2");
+    static final Setting<Boolean> DOWNGRADE_QOS2 =
+            add("downgrade_qos2_subscribe", ValueTypes.BOOL, false, "grant subscriptions QoS 1 at most");
 
     static final List<Setting<?>> ALL = List.copyOf(TABLE);
 
@@ -43,7 +66,8 @@ final class MqttSettings {
 
     private static <T> Setting<T> add(String names, ValueType<T> type, @Nullable T preset, String about) {
         boolean isBound = names.equals("listen") || names.startsWith("host") || names.equals("port");
-        Setting<T> setting = Setting.of(Setting.Section.MQTT, isBound ? ReloadScope.RESTART : ReloadScope.CLIENTS, names, type, preset, about);
+        Setting<T> setting = Setting.of(
+                Setting.Section.MQTT, isBound ? ReloadScope.RESTART : ReloadScope.CLIENTS, names, type, preset, about);
         TABLE.add(setting);
         return setting;
     }
@@ -57,14 +81,19 @@ final class MqttSettings {
         if (!areOn(values)) {
             return MqttConfig.OFF;
         }
-        return new MqttConfig(values.get(HOST), values.get(PORT), values.get(TLS),
+        return new MqttConfig(
+                values.get(HOST),
+                values.get(PORT),
+                values.get(TLS),
                 WebSocketSettings.authenticator(values, AUTHORIZATION, NO_AUTH_USER),
                 new MqttOptions(
                         values.get(ACK_WAIT).isZero() ? DEFAULTS.ackWait() : values.get(ACK_WAIT),
                         values.get(MAX_ACK_PENDING) == 0 ? DEFAULTS.ackPendingMax() : values.get(MAX_ACK_PENDING),
                         values.get(INACTIVE_THRESHOLD),
                         values.get(API_TIMEOUT).isZero() ? DEFAULTS.openTimeout() : values.get(API_TIMEOUT),
-                        values.get(STREAM_REPLICAS), values.get(REJECT_QOS2), values.get(DOWNGRADE_QOS2)));
+                        values.get(STREAM_REPLICAS),
+                        values.get(REJECT_QOS2),
+                        values.get(DOWNGRADE_QOS2)));
     }
 
     static void check(SettingValues values, ConfigErrors errors) {
@@ -73,9 +102,13 @@ final class MqttSettings {
         }
         String domain = values.get(DOMAIN);
         if (!JetStreamBlock.isOn(values)) {
-            errors.add(values.locationOf(PORT), "mqtt", "MQTT clients keep their sessions in the JetStream of this cluster; add jetstream {}");
+            errors.add(
+                    values.locationOf(PORT),
+                    "mqtt",
+                    "MQTT clients keep their sessions in the JetStream of this cluster; add jetstream {}");
         } else if (!domain.isEmpty() && !domain.equals(values.get(JetStreamBlock.DOMAIN))) {
-            errors.add(values.locationOf(DOMAIN), DOMAIN.path(), "sessions cannot be stored in another domain; remove it");
+            errors.add(
+                    values.locationOf(DOMAIN), DOMAIN.path(), "sessions cannot be stored in another domain; remove it");
         }
     }
 }

@@ -101,7 +101,8 @@ final class NodeConfigBuilder {
                 .limits(limits())
                 .authenticator(LoginSettings.build(values))
                 .tls(ServerTlsSettings.build(values))
-                .webSocket(WebSocketSettings.build(values)).mqtt(MqttSettings.build(values))
+                .webSocket(WebSocketSettings.build(values))
+                .mqtt(MqttSettings.build(values))
                 .jetStream(
                         JetStreamBlock.isOn(values)
                                 ? JetStreamBlock.build(values).settings().getDomain()
@@ -335,7 +336,11 @@ final class NodeConfigBuilder {
     private List<String> effective() {
         List<String> lines = new ArrayList<>();
         addSection(Section.TOP, "", lines);
-if (MqttSettings.areOn(values)) { lines.add("mqtt {"); addSection(Section.MQTT, "  ", lines); lines.add("}"); }
+        if (MqttSettings.areOn(values)) {
+            lines.add("mqtt {");
+            addSection(Section.MQTT, "  ", lines);
+            lines.add("}");
+        }
         if (WebSocketSettings.areOn(values)) {
             lines.add("websocket {");
             addSection(Section.WEBSOCKET, "  ", lines);

@@ -169,9 +169,9 @@ final class OperatorSettings {
                 errors);
         refuse(SettingDefinitions.AUTHORIZATION, hasUsers, values, errors);
         refuse(WebSocketSettings.AUTHORIZATION, hasWebUsers, values, errors);
-Authorization mqtt = values.find(MqttSettings.AUTHORIZATION);
-refuse(MqttSettings.AUTHORIZATION, mqtt != null && !mqtt.users().isEmpty(), values, errors);
-refuse(MqttSettings.NO_AUTH_USER, !values.get(MqttSettings.NO_AUTH_USER).isEmpty(), values, errors);
+        Authorization mqtt = values.find(MqttSettings.AUTHORIZATION);
+        refuse(MqttSettings.AUTHORIZATION, mqtt != null && !mqtt.users().isEmpty(), values, errors);
+        refuse(MqttSettings.NO_AUTH_USER, !values.get(MqttSettings.NO_AUTH_USER).isEmpty(), values, errors);
         refuse(
                 SettingDefinitions.NO_AUTH_USER,
                 !values.get(SettingDefinitions.NO_AUTH_USER).isEmpty(),

@@ -27,7 +27,7 @@ public record Setting<T>(
     public enum Section {
         TOP(""),
         WEBSOCKET("websocket"),
-MQTT("mqtt"),
+        MQTT("mqtt"),
         JETSTREAM("jetstream"),
         JETSTREAM_LIMITS("jetstream.limits"),
         JETSTREAM_BATCH("jetstream.limits.batch"),

@@ -188,7 +188,7 @@ public final class SettingDefinitions {
         TABLE.addAll(OperatorSettings.ALL);
         TABLE.addAll(AuthCalloutSettings.ALL);
         TABLE.addAll(WebSocketSettings.ALL);
-TABLE.addAll(MqttSettings.ALL);
+        TABLE.addAll(MqttSettings.ALL);
         TABLE.addAll(JetStreamBlock.ALL);
         TABLE.add(DefaultDomainSettings.DOMAINS);
     }
@@ -341,7 +341,9 @@ TABLE.addAll(MqttSettings.ALL);
                     Section.STREAMING,
                     "websocket",
                     Section.WEBSOCKET,
-                    "mqtt", Section.MQTT, "ws",
+                    "mqtt",
+                    Section.MQTT,
+                    "ws",
                     Section.WEBSOCKET,
                     "jetstream",
                     Section.JETSTREAM,
@@ -408,7 +410,7 @@ TABLE.addAll(MqttSettings.ALL);
         Map<Setting<Integer>, String> ports = new LinkedHashMap<>();
         ports.put(PORT, "clients");
         ports.put(WebSocketSettings.PORT, "WebSockets");
-ports.put(MqttSettings.PORT, "MQTT");
+        ports.put(MqttSettings.PORT, "MQTT");
         ports.put(HTTP_PORT, "monitoring");
         ports.put(HTTPS_PORT, "monitoring");
         ports.putAll(LinkSettings.ports());

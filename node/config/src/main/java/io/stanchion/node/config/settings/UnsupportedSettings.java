@@ -134,7 +134,11 @@ public final class UnsupportedSettings {
     }
 
     private static void otherProtocols() {
-warn(Section.MQTT, "consumer_replicas consumer_memory_storage", ValueTypes.ANYTHING, "no effect here: every node stores every consumer on disk");
+        warn(
+                Section.MQTT,
+                "consumer_replicas consumer_memory_storage",
+                ValueTypes.ANYTHING,
+                "no effect here: every node stores every consumer on disk");
         // Accepted silently: ServerModeValidator validates them together with other settings.
         ALL.add(new UnsupportedSetting<>(ServerModeValidator.NATS_CLUSTER, false, always("")));
         ALL.add(new UnsupportedSetting<>(ServerModeValidator.ROUTES, false, always("")));

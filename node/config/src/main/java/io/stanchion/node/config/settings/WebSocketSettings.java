@@ -94,7 +94,7 @@ final class WebSocketSettings {
                 values.get(PORT),
                 values.get(ADVERTISE),
                 values.get(TLS),
-              authenticator(values, AUTHORIZATION, NO_AUTH_USER),
+                authenticator(values, AUTHORIZATION, NO_AUTH_USER),
                 new HandshakeSettings(
                         values.get(SAME_ORIGIN),
                         values.get(ORIGINS),
@@ -110,7 +110,8 @@ final class WebSocketSettings {
     }
 
     /** The logins of this port, or of the one for MQTT, which sets its own connection type. Null to use the server-wide authenticator. */
-    static @Nullable Authenticator authenticator(SettingValues values, Setting<Authorization> block, Setting<String> guest) {
+    static @Nullable Authenticator authenticator(
+            SettingValues values, Setting<Authorization> block, Setting<String> guest) {
         Authorization own = values.find(block);
         String noAuthUser = values.get(guest);
         if (OperatorSettings.areOn(values) || (own == null && noAuthUser.isEmpty())) {

@@ -1,17 +1,18 @@
 package io.stanchion.node.config.settings;
 
-import io.stanchion.node.config.ConfigFile;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.time.Duration;
-import io.stanchion.gateway.net.MqttConfig;
-import io.stanchion.gateway.mqtt.MqttOptions;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static java.util.Objects.requireNonNull;
+
+import io.stanchion.gateway.mqtt.MqttOptions;
+import io.stanchion.gateway.net.MqttConfig;
+import io.stanchion.node.config.ConfigFile;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The block {@code mqtt}. */
 class MqttSettingsTest {
@@ -29,13 +30,16 @@ class MqttSettingsTest {
                 """).gateway().mqtt();
 
         assertThat(mqtt.host() + ":" + mqtt.port()).isEqualTo("10.0.0.1:1883");
-        assertThat(mqtt.options()).isEqualTo(new MqttOptions(Duration.ofMinutes(1), 1024, Duration.ofHours(1), Duration.ofSeconds(5), 3, true, false));
+        assertThat(mqtt.options())
+                .isEqualTo(new MqttOptions(
+                        Duration.ofMinutes(1), 1024, Duration.ofHours(1), Duration.ofSeconds(5), 3, true, false));
         assertThat(requireNonNull(mqtt.authenticator()).isRequired()).isTrue();
     }
 
     @ParameterizedTest
     @CsvSource({"js_domain: other,another domain", "no_auth_user: nobody,no such user"})
     void shouldRefuse(String setting, String reason) {
-        assertThatThrownBy(() -> ConfigFile.in(directory).load("jetstream {}\nmqtt { port: 1883, " + setting + " }")).hasMessageContaining(reason);
+        assertThatThrownBy(() -> ConfigFile.in(directory).load("jetstream {}\nmqtt { port: 1883, " + setting + " }"))
+                .hasMessageContaining(reason);
     }
 }

@@ -1,10 +1,10 @@
 package io.stanchion.node.server.jetstream;
 
-import io.stanchion.gateway.mqtt.MqttService;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.jetstream.JetStreamContext;
 import io.stanchion.gateway.jetstream.JetStreamResources;
 import io.stanchion.gateway.jetstream.JetStreamService;
+import io.stanchion.gateway.mqtt.MqttService;
 import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.MessageCounters;
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class JetStreamNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(JetStreamNode.class);
     private static final long POLL_MILLIS = 50;
-private static final long MQTT_POLL_MILLIS = 2_000;
+    private static final long MQTT_POLL_MILLIS = 2_000;
 
     private final JetStreamParts parts;
     private final ConfiguredJetStream configured;
@@ -82,9 +82,13 @@ private static final long MQTT_POLL_MILLIS = 2_000;
         this.queries = new LeaderQueryHandler(parts, catalog, group, configured, copier);
         this.server = parts.calls().server();
         this.calls = parts.calls().forwarder();
-String cluster = config.cluster().isStandalone() ? parts.gateway().serverId() : config.gateway().clusterName();
-this.mqtt = new MqttService(new MqttCluster(cluster, parts, catalog, group), parts.calls().context().timers());
-parts.gateway().state().serveMqtt(mqtt);
+        String cluster = config.cluster().isStandalone()
+                ? parts.gateway().serverId()
+                : config.gateway().clusterName();
+        this.mqtt = new MqttService(
+                new MqttCluster(cluster, parts, catalog, group),
+                parts.calls().context().timers());
+        parts.gateway().state().serveMqtt(mqtt);
         server.serveJetStream(queries);
         configured.follow(parts.gateway().authenticator().jwtVerifier());
         parts.leadership()
@@ -145,7 +149,12 @@ parts.gateway().state().serveMqtt(mqtt);
             }
         });
         copier.start(timers);
-FailureLoggingTask.schedule(timers, "watching MQTT sessions", () -> services().keySet().forEach(mqtt::watch), MQTT_POLL_MILLIS, MQTT_POLL_MILLIS);
+        FailureLoggingTask.schedule(
+                timers,
+                "watching MQTT sessions",
+                () -> services().keySet().forEach(mqtt::watch),
+                MQTT_POLL_MILLIS,
+                MQTT_POLL_MILLIS);
         FailureLoggingTask.schedule(timers, "following the settings of JetStream", this::poll, 0, POLL_MILLIS);
     }
 
@@ -244,7 +253,9 @@ FailureLoggingTask.schedule(timers, "watching MQTT sessions", () -> services().k
         if (event instanceof ReplicaEvent.StreamChanged changed) {
             catalog.onStream(changed.account(), changed.name(), changed.config());
             copier.onStreamChanged(changed.account(), changed.id());
-if (changed.config() == null) { mqtt.onStreamDeleted(changed.account()); }
+            if (changed.config() == null) {
+                mqtt.onStreamDeleted(changed.account());
+            }
         } else if (event instanceof ReplicaEvent.CopiesDue due) {
             copier.onDue(due.account(), due.streamIds());
         } else if (event instanceof ReplicaEvent.MessagesToRepublish stored) {
@@ -262,7 +273,8 @@ if (changed.config() == null) { mqtt.onStreamDeleted(changed.account()); }
     /** Whether no ack or query is waiting for the leader, and no response for a reconnecting client. */
     public boolean hasAnsweredAll() {
         return !resources.hasDelayedAcks()
-                && mqtt.hasReleasedAll() && calls.hasOnlyPulls()
+                && mqtt.hasReleasedAll()
+                && calls.hasOnlyPulls()
                 && services().values().stream().allMatch(JetStreamService::hasAnsweredAll);
     }
 

@@ -1,18 +1,23 @@
 package io.stanchion.node.server.jetstream;
 
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.mqtt.MqttService;
-import org.jspecify.annotations.Nullable;
 import io.stanchion.gateway.service.StreamAccess;
+import io.stanchion.raftsm.model.version.FeatureLevel;
+import org.jspecify.annotations.Nullable;
 
 /** The cluster as MQTT sees it. Thread-safe. */
-record MqttCluster(String name, JetStreamParts parts, StreamCatalog catalog, RaftGroupInfo group) implements MqttService.Cluster {
+record MqttCluster(String name, JetStreamParts parts, StreamCatalog catalog, RaftGroupInfo group)
+        implements MqttService.Cluster {
     @Override
-    public int nodeCount() { return group.nodeCount(); }
+    public int nodeCount() {
+        return group.nodeCount();
+    }
 
     @Override
-    public boolean isLeader() { return parts.raft().isLeaderReady(); }
+    public boolean isLeader() {
+        return parts.raft().isLeaderReady();
+    }
 
     @Override
     public @Nullable StreamAccess streamsOf(String account) {
