@@ -21,6 +21,7 @@ public enum ExternalProgram {
     NATS("nats"),
     NATS_SERVER("nats-server"),
     NATS_STREAMING_SERVER("nats-streaming-server"),
+    OPENSSL("openssl"),
     POSTGRES("postgres"),
     PROMTOOL("promtool"),
     /** The programs in {@code .ci/clients}, which only {@code .ci/install -Dsuite=reference} installs. */
