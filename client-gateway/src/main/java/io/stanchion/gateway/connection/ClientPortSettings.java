@@ -3,7 +3,9 @@ package io.stanchion.gateway.connection;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.JwtVerifier;
 import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.ocsp.OcspPeerKind;
 import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.gateway.security.tls.TlsLoader;
 import io.stanchion.gateway.wire.ServerInfo;
 import java.io.IOException;
 import java.time.Instant;
@@ -14,6 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClientPortSettings {
     private final ConnectionType type;
     private final Collection<Connection> connections;
+    private final Supplier<TlsLoader> tlsLoader;
     private final AtomicReference<ServerInfo> info;
     private volatile Authenticator authenticator = Authenticator.OPEN;
     private final AtomicReference<@Nullable ServerTls> tls = new AtomicReference<>();
@@ -33,7 +37,9 @@ public final class ClientPortSettings {
     private volatile long pingIntervalMillis;
 
     /** @param connections the connections of all ports of the gateway */
-    ClientPortSettings(ConnectionType type, ServerInfo info, Collection<Connection> connections) {
+    ClientPortSettings(
+            ConnectionType type, ServerInfo info, Collection<Connection> connections, Supplier<TlsLoader> tlsLoader) {
+        this.tlsLoader = tlsLoader;
         this.type = type;
         this.info = new AtomicReference<>(info);
         this.connections = connections;
@@ -104,7 +110,7 @@ public final class ClientPortSettings {
         ServerTls current = tls.get();
         if (current != null) {
             // Settings that a reload of the configuration has brought meanwhile take precedence.
-            tls.compareAndSet(current, ServerTls.load(current.settings(), tlsBlock()));
+            tls.compareAndSet(current, tlsLoader.get().loadIfOn(current.settings(), tlsBlock(), OcspPeerKind.CLIENT));
         }
     }
 

@@ -15,10 +15,14 @@ import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.security.ClientErrorLogger;
 import io.stanchion.gateway.security.FailedLoginLogger;
 import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.ocsp.OcspService;
+import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.gateway.security.tls.TlsLoader;
 import io.stanchion.gateway.wire.ServerInfo;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.thread.Threads;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Map;
@@ -55,6 +59,7 @@ public final class GatewayContext {
     private final FailedLoginLogger failedLogins = new FailedLoginLogger(log::error);
     private final FairExecutor authExecutor =
             new FairExecutor(Threads.numberedDaemons("nats-login"), ConcurrencyLimits.of(LOGIN_THREADS));
+    private final OcspService ocsp = new OcspService(InstantSource.system());
     private final AtomicLong lastId = new AtomicLong();
     private final Map<Long, Connection> connections = new ConcurrentHashMap<>();
 
@@ -95,9 +100,19 @@ public final class GatewayContext {
         this.nanoTime = nanoTime;
     }
 
+    public OcspService ocsp() {
+        return ocsp;
+    }
+
+    /** With the OCSP settings in force. */
+    public TlsLoader tlsLoader() {
+        return new TlsLoader(ocsp, ocsp.settings());
+    }
+
     /** Adds a port for clients. */
     public ClientPortSettings newPort(ConnectionType type, ServerInfo info) {
-        ClientPortSettings port = new ClientPortSettings(type, info, connections.values());
+        ClientPortSettings port = new ClientPortSettings(type, info, connections.values(), this::tlsLoader);
+        ocsp.watch(() -> ServerTls.staplesOf(port.tls()));
         if (type == ConnectionType.STANDARD) {
             accounts.tracing().describeWith(port::info);
         }

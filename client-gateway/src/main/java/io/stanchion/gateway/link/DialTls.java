@@ -1,6 +1,7 @@
 package io.stanchion.gateway.link;
 
 import io.stanchion.gateway.connection.MeteredSslHandler;
+import io.stanchion.gateway.security.ocsp.OcspPeerCheck;
 import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
@@ -18,18 +19,22 @@ import org.jspecify.annotations.Nullable;
 /** TLS for dialled links. The certificate of the other server must name the dialled host. Immutable. */
 public final class DialTls {
     /** Presents no certificate, and trusts the authorities of the JVM. */
-    static final DialTls DEFAULT = new DialTls(DialTls::newDefaultEngine, TlsSettings.OFF.timeoutMillis(), null, "");
+    static final DialTls DEFAULT =
+            new DialTls(DialTls::newDefaultEngine, TlsSettings.OFF.timeoutMillis(), null, "", null);
 
     private final BiFunction<String, Integer, SSLEngine> engines;
     private final long timeoutMillis;
     private final @Nullable ServerTls listener;
     private final String expectedHost;
+    private final @Nullable OcspPeerCheck peerCheck;
 
     private DialTls(
             BiFunction<String, Integer, SSLEngine> engines,
             long timeoutMillis,
             @Nullable ServerTls listener,
-            String expectedHost) {
+            String expectedHost,
+            @Nullable OcspPeerCheck peerCheck) {
+        this.peerCheck = peerCheck;
         this.expectedHost = expectedHost;
         this.engines = engines;
         this.timeoutMillis = timeoutMillis;
@@ -39,12 +44,13 @@ public final class DialTls {
     /** @throws IOException if a file is unusable, with one line that names the setting */
     public static DialTls of(OutboundTlsSettings files, long timeoutMillis) throws IOException {
         SSLContext context = files.newContext();
-        return new DialTls(context::createSSLEngine, timeoutMillis, null, "");
+        return new DialTls(context::createSSLEngine, timeoutMillis, null, "", null);
     }
 
     /** Mutual TLS with the certificate, the authorities and the pinned certificates of a listener. */
     public static DialTls of(ServerTls listener) {
-        return new DialTls(listener::newClientEngine, listener.settings().timeoutMillis(), listener, "");
+        return new DialTls(
+                listener::newClientEngine, listener.settings().timeoutMillis(), listener, "", listener.peerCheck());
     }
 
     private static SSLEngine newDefaultEngine(String host, int port) {
@@ -62,7 +68,12 @@ public final class DialTls {
                 .map(LinkUrl::host)
                 .findFirst()
                 .orElse("");
-        return new DialTls(engines, timeoutMillis, listener, host);
+        return new DialTls(engines, timeoutMillis, listener, host, peerCheck);
+    }
+
+    /** @param check of the other server's certificate; null for none */
+    public DialTls withPeerCheck(@Nullable OcspPeerCheck check) {
+        return new DialTls(engines, timeoutMillis, listener, expectedHost, check);
     }
 
     /** Empty if the URLs of the dialler decide. */
@@ -80,7 +91,7 @@ public final class DialTls {
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         engine.setSSLParameters(parameters);
-        MeteredSslHandler handler = new MeteredSslHandler(engine, false);
+        MeteredSslHandler handler = new MeteredSslHandler(engine, false, peerCheck);
         handler.setHandshakeTimeoutMillis(timeoutMillis);
         return handler;
     }

@@ -35,6 +35,7 @@ public final class LinkAcceptor implements AutoCloseable {
         this.context = context;
         this.protocol = protocol;
         this.acceptor = new Acceptor(ReservedPort.of(purposeOf(protocol), host, port));
+        context.gateway().ocsp().watch(() -> ServerTls.staplesOf(settings.tls));
     }
 
     private static ReservedPort.Purpose purposeOf(LinkProtocol protocol) {

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.net;
 
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.gateway.security.tls.CertificateChainVerifier;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
@@ -81,6 +82,7 @@ public final class ClientPortWarmUp {
         GatewayConfig config = GatewayConfig.builder()
                 .address(here.getHostAddress(), 0)
                 .threads(1)
+                .ocsp(new OcspSettings(OcspSettings.Stapling.OFF, OcspSettings.Cache.DEFAULTS, null))
                 .tls(tls.isOn() ? withItself(tls) : tls)
                 .build();
         try (NatsServer server = NatsServer.build(config, new Accounts(), () -> false, () -> true)) {

@@ -3,6 +3,7 @@ package io.stanchion.gateway.net;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.wire.ApiLevel;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param tracedBytesMax of a message that a trace of the protocol shows; 0 for all
  * @param threads event loops; 0 for one for each processor
  * @param authenticator who may connect
+ * @param ocsp for all ports, including those of links
  * @param tls how clients connect with TLS
  * @param webSocket the port for clients with WebSockets
  * @param jetStreamDomain null if JetStream is off; empty if it has no domain
@@ -35,6 +37,7 @@ public record GatewayConfig(
         int tracedBytesMax,
         ConnectionLimits limits,
         Authenticator authenticator,
+        OcspSettings ocsp,
         TlsSettings tls,
         WebSocketConfig webSocket,
         @Nullable String jetStreamDomain) {
@@ -53,6 +56,7 @@ public record GatewayConfig(
                 0,
                 ConnectionLimits.defaults(),
                 Authenticator.OPEN,
+                OcspSettings.DEFAULTS,
                 TlsSettings.OFF,
                 WebSocketConfig.OFF,
                 null);
@@ -87,6 +91,7 @@ public record GatewayConfig(
         private int tracedBytesMax;
         private ConnectionLimits limits;
         private Authenticator authenticator;
+        private OcspSettings ocsp;
         private TlsSettings tls;
         private WebSocketConfig webSocket;
         private @Nullable String jetStreamDomain;
@@ -103,6 +108,7 @@ public record GatewayConfig(
             tracedBytesMax = from.tracedBytesMax;
             limits = from.limits;
             authenticator = from.authenticator;
+            ocsp = from.ocsp;
             tls = from.tls;
             webSocket = from.webSocket;
             jetStreamDomain = from.jetStreamDomain;
@@ -150,6 +156,11 @@ public record GatewayConfig(
             return this;
         }
 
+        public Builder ocsp(OcspSettings ocsp) {
+            this.ocsp = ocsp;
+            return this;
+        }
+
         public Builder tls(TlsSettings tls) {
             this.tls = tls;
             return this;
@@ -178,6 +189,7 @@ public record GatewayConfig(
                     tracedBytesMax,
                     limits,
                     authenticator,
+                    ocsp,
                     tls,
                     webSocket,
                     jetStreamDomain);

@@ -21,7 +21,9 @@ import io.stanchion.gateway.security.AddressLimitKey;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.NkeyCodec;
 import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.ocsp.OcspPeerKind;
 import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.gateway.security.tls.TlsLoader;
 import io.stanchion.gateway.websocket.UpgradeClientInfo;
 import io.stanchion.gateway.websocket.WebSocketUpgradeHandler;
 import io.stanchion.gateway.wire.ApiLevel;
@@ -69,6 +71,7 @@ public final class NatsServer implements AutoCloseable {
     private NatsServer(EventLoops loops, GatewayContext state, ClientEndpoint plain, ClientEndpoint web) {
         this.loops = loops;
         this.state = state;
+        var unused = loops.next().scheduleWithFixedDelay(state.ocsp()::poll, 1, 1, TimeUnit.SECONDS);
         this.plain = plain;
         this.web = web;
     }
@@ -112,12 +115,6 @@ public final class NatsServer implements AutoCloseable {
     static NatsServer build(
             GatewayConfig config, Accounts accounts, BooleanSupplier saturated, BooleanSupplier interestComplete)
             throws IOException {
-        ServerTls tls = ServerTls.loadIfOn(config.tls(), "tls");
-        WebSocketConfig webSocket = config.webSocket();
-        ServerTls webTls = ServerTls.loadIfOn(webSocket.tls(), "websocket.tls");
-        ReservedPort reserved = ReservedPort.of(Purpose.CLIENTS, config.host(), Math.max(0, config.port()));
-        Acceptor webAcceptor = new Acceptor(webSocket.isOn() ? reserve(webSocket, reserved) : ReservedPort.none());
-        EventLoops loops = new EventLoops(config.threads());
         GatewayContext state = new GatewayContext(
                 accounts,
                 config.limits(),
@@ -126,6 +123,14 @@ public final class NatsServer implements AutoCloseable {
                 saturated,
                 interestComplete,
                 System::nanoTime);
+        state.ocsp().configure(config.ocsp());
+        TlsLoader loader = state.tlsLoader();
+        ServerTls tls = loader.loadIfOn(config.tls(), "tls", OcspPeerKind.CLIENT);
+        WebSocketConfig webSocket = config.webSocket();
+        ServerTls webTls = loader.loadIfOn(webSocket.tls(), "websocket.tls", OcspPeerKind.CLIENT);
+        ReservedPort reserved = ReservedPort.of(Purpose.CLIENTS, config.host(), Math.max(0, config.port()));
+        Acceptor webAcceptor = new Acceptor(webSocket.isOn() ? reserve(webSocket, reserved) : ReservedPort.none());
+        EventLoops loops = new EventLoops(config.threads());
         ClientEndpoint plain = endpoint(state, config, new Acceptor(reserved));
         ClientEndpoint web = webSocketEndpoint(
                 state, config, webAcceptor, plain.port().info().serverId());
@@ -219,7 +224,8 @@ public final class NatsServer implements AutoCloseable {
                 config,
                 new Acceptor(ReservedPort.none()),
                 plain.port().info().serverId());
-        plain.port().secure(ServerTls.loadIfOn(config.tls(), "tls")); // for monitoring
+        state.ocsp().configure(config.ocsp());
+        plain.port().secure(state.tlsLoader().loadIfOn(config.tls(), "tls", OcspPeerKind.CLIENT)); // for monitoring
         return new NatsServer(new EventLoops(1), state, plain, web);
     }
 
@@ -239,9 +245,11 @@ public final class NatsServer implements AutoCloseable {
      */
     public void reconfigure(GatewayConfig changed) throws IOException {
         // First, because it fails for an unusable certificate, and then nothing must change.
-        ServerTls tls = ServerTls.loadIfOn(changed.tls(), "tls");
+        TlsLoader loader = new TlsLoader(state.ocsp(), changed.ocsp());
+        ServerTls tls = loader.loadIfOn(changed.tls(), "tls", OcspPeerKind.CLIENT);
         WebSocketConfig changedWeb = changed.webSocket();
-        ServerTls webTls = ServerTls.loadIfOn(changedWeb.tls(), "websocket.tls");
+        ServerTls webTls = loader.loadIfOn(changedWeb.tls(), "websocket.tls", OcspPeerKind.CLIENT);
+        state.ocsp().configure(changed.ocsp());
         state.limit(changed.limits(), changed.connectionsMax(), changed.tracedBytesMax());
         configureAccess(changed, tls, webTls);
         warnOfExpiry(Instant.now());
@@ -439,6 +447,7 @@ public final class NatsServer implements AutoCloseable {
         state.connections().forEach(connection -> connection.closeFromServer(CloseReason.SERVER_SHUTDOWN));
         loops.shutDown();
         state.disposeLoopContexts();
+        state.ocsp().close();
     }
 
     /** Closes WebSockets whose handshake is not complete. They are not in the list of connections yet. */

@@ -50,7 +50,7 @@ public final class TlsUpgrade extends ChannelInboundHandlerAdapter {
 
     /** @param isInfoClear whether the first thing that is written, INFO, is not encrypted */
     private static SslHandler handler(ServerTls tls, boolean isInfoClear) {
-        SslHandler handler = new MeteredSslHandler(tls.newEngine(), isInfoClear);
+        SslHandler handler = new MeteredSslHandler(tls.newEngine(), isInfoClear, tls.peerCheck());
         handler.setHandshakeTimeoutMillis(tls.settings().timeoutMillis());
         handler.sslCloseFuture().addListener(TlsUpgrade::onInputEnded);
         return handler;

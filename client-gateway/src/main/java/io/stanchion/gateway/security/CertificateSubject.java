@@ -25,7 +25,7 @@ import org.bouncycastle.asn1.x500.X500Name;
  * The subject of a client certificate, compared with user names by the rules of nats-server. Values are compared exactly. Java's own classes
  * for distinguished names ignore their case, so that {@code CN=ADMIN} would be {@code CN=admin}. Immutable.
  */
-final class CertificateSubject {
+public final class CertificateSubject {
     private static final String DOMAIN_COMPONENT = "DC";
     private static final String UNKNOWN = "";
 
@@ -55,7 +55,7 @@ final class CertificateSubject {
 
     private final List<Set<Attribute>> rdns = new ArrayList<>();
 
-    CertificateSubject(X500Principal subject) {
+    public CertificateSubject(X500Principal subject) {
         for (RDN rdn : X500Name.getInstance(subject.getEncoded()).getRDNs()) {
             List<Attribute> members = Stream.of(rdn.getTypesAndValues())
                     .map(CertificateSubject::attribute)
@@ -116,7 +116,7 @@ final class CertificateSubject {
     }
 
     /** The subject as Go prints it: the common types in a fixed order, without all others, such as an e-mail address. */
-    private String standardForm() {
+    public String standardForm() {
         return STANDARD_ORDER.stream()
                 .map(type -> values(type).stream()
                         .map(value -> type + "=" + escape(value))

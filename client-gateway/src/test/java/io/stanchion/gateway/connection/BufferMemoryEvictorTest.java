@@ -114,7 +114,8 @@ class BufferMemoryEvictorTest {
         SSLEngine engine = SSLContext.getDefault().createSSLEngine();
         engine.setUseClientMode(false);
         EmbeddedChannel tls = new EmbeddedChannel(
-                new MeteredSslHandler(engine, true), new NatsSocketHandler(gateway, port, UpgradeClientInfo.UNKNOWN));
+                new MeteredSslHandler(engine, true, null),
+                new NatsSocketHandler(gateway, port, UpgradeClientInfo.UNKNOWN));
         tls.writeInbound(Unpooled.buffer(40_000).writeBytes(recordHeader));
         EmbeddedChannel plain = new EmbeddedChannel(new NatsSocketHandler(gateway, port, UpgradeClientInfo.UNKNOWN));
         plain.writeInbound(Unpooled.copiedBuffer("PING", StandardCharsets.US_ASCII));

@@ -8,6 +8,8 @@ import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.link.RetryPolicy;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
+import io.stanchion.gateway.security.ocsp.OcspPeerKind;
+import io.stanchion.gateway.security.tls.TlsLoader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,23 +45,30 @@ final class HubConnector {
     }
 
     /** @throws IOException if a file of any remote is unusable */
-    static List<Settings> loadAll(LeafConfig config) throws IOException {
+    static List<Settings> loadAll(LeafConfig config, TlsLoader loader) throws IOException {
         List<Settings> loaded = new ArrayList<>();
         for (LeafRemoteConfig remote : config.remotes()) {
             RemoteCredentials.read(remote);
-            loaded.add(new Settings(remote, dialSettings(config, remote)));
+            loaded.add(new Settings(remote, dialSettings(config, remote, loader)));
         }
         return loaded;
     }
 
-    private static DialSettings dialSettings(LeafConfig config, LeafRemoteConfig remote) throws IOException {
+    private static DialSettings dialSettings(LeafConfig config, LeafRemoteConfig remote, TlsLoader loader)
+            throws IOException {
         LeafRemoteConfig.Tls tls = remote.tls();
         return new DialSettings(
                 LinkProtocol.LEAF,
                 remote.toString(),
                 remote.urls(),
                 !remote.noRandomize(),
-                tls == null ? null : DialTls.of(tls.files(), tls.timeoutMillis()),
+                tls == null
+                        ? null
+                        : DialTls.of(tls.files(), tls.timeoutMillis())
+                                .withPeerCheck(loader.newPeerCheck(
+                                        tls.ocspPeer(),
+                                        OcspPeerKind.HUB,
+                                        tls.files().authority())),
                 tls != null && tls.isFirst(),
                 config.timeouts(LOGIN_MILLIS + remote.firstInfoTimeoutMillis()),
                 remote.dialTimeoutMillis(),
@@ -101,8 +110,12 @@ final class HubConnector {
     }
 
     LinkServiceStatus.Remote status() {
+        LeafRemoteConfig.Tls tls = remote.tls();
         return new LinkServiceStatus.Remote(
-                remote.account(), remote.urls().stream().map(LinkUrl::address).toList(), establishedLinks.get() > 0);
+                remote.account(),
+                remote.urls().stream().map(LinkUrl::address).toList(),
+                establishedLinks.get() > 0,
+                tls != null && tls.ocspPeer().isOn());
     }
 
     synchronized void close() {

@@ -33,8 +33,10 @@ public final class LeafNodeService implements LinkService {
     public LeafNodeService(LinkContext context, LeafConfig config) throws IOException {
         this.context = context;
         this.config = config;
-        HubConnector.loadAll(config).forEach(this::configure);
-        this.port = config.listener().isOn() ? new LeafPort(context, LeafPort.load(config), this::loopDetector) : null;
+        HubConnector.loadAll(config, context.gateway().tlsLoader()).forEach(this::configure);
+        this.port = config.listener().isOn()
+                ? new LeafPort(context, LeafPort.load(config, context.gateway().tlsLoader()), this::loopDetector)
+                : null;
     }
 
     private LoopDetector loopDetector(String account) {
@@ -56,9 +58,10 @@ public final class LeafNodeService implements LinkService {
      * @throws IOException if a file is unusable; then nothing changes
      */
     public synchronized void reconfigure(LeafConfig changed) throws IOException {
-        List<HubConnector.Settings> remotes = HubConnector.loadAll(changed);
+        List<HubConnector.Settings> remotes =
+                HubConnector.loadAll(changed, context.gateway().tlsLoader());
         if (port != null) {
-            port.reconfigure(LeafPort.load(changed));
+            port.reconfigure(LeafPort.load(changed, context.gateway().tlsLoader()));
         }
         config = changed;
         for (LeafRemoteConfig remote : new ArrayList<>(hubs.keySet())) {

@@ -7,7 +7,9 @@ import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.ocsp.OcspPeerKind;
 import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.gateway.security.tls.TlsLoader;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import java.io.IOException;
 import java.util.List;
@@ -55,12 +57,12 @@ final class LeafPort {
         }
     }
 
-    static Settings load(LeafConfig config) throws IOException {
+    static Settings load(LeafConfig config, TlsLoader loader) throws IOException {
         TlsSettings tls = config.listener().tls();
         LeafConfig.Authorization own = config.listener().authorization();
         return new Settings(
                 config,
-                ServerTls.loadIfOn(tls, "leafnodes.tls"),
+                loader.loadIfOn(tls, "leafnodes.tls", OcspPeerKind.SPOKE),
                 own.users().isEmpty()
                         ? null
                         : new Authenticator(own.users(), "", own.timeoutMillis(), ConnectionType.LEAFNODE));

@@ -2,6 +2,7 @@ package io.stanchion.gateway.link.leaf;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.link.LinkUrl;
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -34,7 +35,7 @@ public record LeafRemoteConfig(
     public static final long DIAL_TIMEOUT_MILLIS = 1_000;
 
     /** @param isFirst whether the TLS handshake precedes the hub's INFO ({@code handshake_first}) */
-    public record Tls(OutboundTlsSettings files, long timeoutMillis, boolean isFirst) {}
+    public record Tls(OutboundTlsSettings files, long timeoutMillis, boolean isFirst, OcspPeerSettings ocspPeer) {}
 
     /** Whether a hub without TLS must be refused. */
     boolean requiresTls() {

@@ -88,6 +88,7 @@ public final class ServerLinks implements AutoCloseable {
      */
     public void reconfigure(LinksConfig changed) throws IOException {
         LinkCertificates read = changed.readFiles();
+        changed.checkStaples(context.gateway().tlsLoader());
         setMemoryAside(changed);
         leafNodes.reconfigure(changed.leaf());
         if (superCluster != null) {

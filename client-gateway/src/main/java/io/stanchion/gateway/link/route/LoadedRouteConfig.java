@@ -9,7 +9,9 @@ import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
+import io.stanchion.gateway.security.ocsp.OcspPeerKind;
 import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.gateway.security.tls.TlsLoader;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +28,7 @@ record LoadedRouteConfig(
      * @param serverPingMillis the ping interval of clients
      * @throws IOException with one line that names the setting
      */
-    static LoadedRouteConfig load(RouteConfig config, long serverPingMillis) throws IOException {
+    static LoadedRouteConfig load(RouteConfig config, long serverPingMillis, TlsLoader loader) throws IOException {
         LinkTimeouts timeouts =
                 config.timeouts().withPingAtMost(RouteConfig.PING_INTERVAL_MAX_MILLIS, serverPingMillis);
         Authenticator authenticator = config.user().isEmpty()
@@ -35,7 +37,8 @@ record LoadedRouteConfig(
                         List.of(User.withPassword(config.user(), Password.of(config.password()))),
                         "",
                         timeouts.loginMillis());
-        return new LoadedRouteConfig(config, timeouts, authenticator, ServerTls.loadIfOn(config.tls(), "cluster.tls"));
+        return new LoadedRouteConfig(
+                config, timeouts, authenticator, loader.loadIfOn(config.tls(), "cluster.tls", OcspPeerKind.SERVER));
     }
 
     DialSettings dialConfigured(LinkUrl url, RetryPolicy retries) {

@@ -25,8 +25,8 @@ public final class RouteLinkService implements LinkService {
 
     /** @throws IOException if a certificate is unusable, or the port is in use */
     public RouteLinkService(LinkContext context, RouteConfig config) throws IOException {
-        LoadedRouteConfig settings =
-                LoadedRouteConfig.load(config, context.limits().pingIntervalMillis());
+        LoadedRouteConfig settings = LoadedRouteConfig.load(
+                config, context.limits().pingIntervalMillis(), context.gateway().tlsLoader());
         this.context = context;
         this.listener = context.reserve(LinkProtocol.ROUTE, config.host(), config.port());
         this.greeting = new RouteHandshake(context, settings, listener.port(), false);
@@ -50,8 +50,10 @@ public final class RouteLinkService implements LinkService {
 
     /** Applies all settings but the address of the listener, and reads the certificates again. Nothing changes if that fails. */
     public void reconfigure(RouteConfig changed) throws IOException {
-        LoadedRouteConfig settings =
-                LoadedRouteConfig.load(changed, context.limits().pingIntervalMillis());
+        LoadedRouteConfig settings = LoadedRouteConfig.load(
+                changed,
+                context.limits().pingIntervalMillis(),
+                context.gateway().tlsLoader());
         synchronized (this) {
             greeting = greeting.with(settings);
         }

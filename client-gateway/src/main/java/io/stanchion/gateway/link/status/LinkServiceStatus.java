@@ -30,5 +30,9 @@ public record LinkServiceStatus(
      * @param name the other cluster of a super-cluster, or this node's account on a leaf link; empty for a route
      * @param urls {@code host:port}, without logins
      */
-    public record Remote(String name, List<String> urls, boolean isConnected) {}
+    public record Remote(String name, List<String> urls, boolean isConnected, boolean hasOcspPeer) {
+        public Remote(String name, List<String> urls, boolean isConnected) {
+            this(name, urls, isConnected, false);
+        }
+    }
 }

@@ -9,7 +9,10 @@ import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
+import io.stanchion.gateway.security.ocsp.OcspPeerKind;
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.gateway.security.tls.TlsLoader;
 import io.stanchion.gateway.wire.Credentials;
 import java.io.IOException;
 import java.util.Collections;
@@ -37,7 +40,7 @@ final class LoadedSuperClusterConfig {
      * @param serverPingMillis the ping interval of clients
      * @throws IOException with one line that names the setting
      */
-    LoadedSuperClusterConfig(SuperClusterConfig config, long serverPingMillis) throws IOException {
+    LoadedSuperClusterConfig(SuperClusterConfig config, long serverPingMillis, TlsLoader loader) throws IOException {
         this.config = config;
         this.timeouts = config.timeouts().withPingAtMost(SuperClusterConfig.PING_INTERVAL_MAX_MILLIS, serverPingMillis);
         Password password = Password.of(config.password());
@@ -46,12 +49,17 @@ final class LoadedSuperClusterConfig {
                 : new Authenticator(List.of(User.withPassword(config.user(), password)), "", timeouts.loginMillis());
         this.ownLogin =
                 password.isHash() ? Credentials.NONE : new Credentials(config.user(), config.password(), "", "", "");
-        this.tls = ServerTls.loadIfOn(config.tls(), "gateway.tls");
+        this.tls = loader.loadIfOn(config.tls(), "gateway.tls", OcspPeerKind.SERVER);
         this.dialTls = tls == null ? null : DialTls.of(tls);
+        OcspPeerSettings rules = TlsLoader.rulesForServers(ServerTls.staplesOf(tls));
         for (RemoteClusterConfig remote : config.remotes()) {
             if (!remote.name().equals(config.name())) {
                 RemoteClusterConfig.Tls own = remote.tls();
-                DialTls chosen = own == null ? dialTls : DialTls.of(own.files(), own.timeoutMillis());
+                DialTls chosen = own == null
+                        ? dialTls
+                        : DialTls.of(own.files(), own.timeoutMillis())
+                                .withPeerCheck(loader.newPeerCheck(
+                                        rules, OcspPeerKind.SERVER, own.files().authority()));
                 remotes.put(remote.name(), new Remote(remote.urls(), chosen));
             }
         }

@@ -29,8 +29,8 @@ public final class SuperCluster implements LinkService {
      * @throws IOException with one line that names the setting
      */
     public SuperCluster(LinkContext context, SuperClusterConfig config) throws IOException {
-        LoadedSuperClusterConfig loaded =
-                new LoadedSuperClusterConfig(config, context.limits().pingIntervalMillis());
+        LoadedSuperClusterConfig loaded = new LoadedSuperClusterConfig(
+                config, context.limits().pingIntervalMillis(), context.gateway().tlsLoader());
         this.context = context;
         this.listener = context.reserve(LinkProtocol.SUPER_CLUSTER, config.host(), config.port());
         this.local = new LocalCluster(context, loaded, listener.port());
@@ -69,8 +69,8 @@ public final class SuperCluster implements LinkService {
      * @throws IOException if a certificate cannot be read; then nothing has changed
      */
     public synchronized void reconfigure(SuperClusterConfig config) throws IOException {
-        LoadedSuperClusterConfig loaded =
-                new LoadedSuperClusterConfig(config, context.limits().pingIntervalMillis());
+        LoadedSuperClusterConfig loaded = new LoadedSuperClusterConfig(
+                config, context.limits().pingIntervalMillis(), context.gateway().tlsLoader());
         local.reconfigure(loaded);
         listener.configure(loaded.timeouts(), loaded.tls());
         if (!registrations.isEmpty()) {

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.ExtendedSSLSession;
@@ -30,6 +31,7 @@ public final class CertificateSelector extends X509ExtendedKeyManager {
     private static final AtomicLong ALIASES = new AtomicLong();
 
     private final Map<String, Entry> entries = new LinkedHashMap<>();
+    private final Predicate<X509Certificate> isServable;
 
     /** @param hosts the DNS names of the certificate, in lower case */
     private record Entry(String alias, CertifiedKey key, Set<String> hosts) {
@@ -41,6 +43,12 @@ public final class CertificateSelector extends X509ExtendedKeyManager {
 
     /** @param keys at least one */
     public CertificateSelector(List<CertifiedKey> keys) {
+        this(keys, certificate -> true);
+    }
+
+    /** @param isServable whether a server may present a certificate now */
+    CertificateSelector(List<CertifiedKey> keys, Predicate<X509Certificate> isServable) {
+        this.isServable = isServable;
         for (CertifiedKey key : keys) {
             String alias = "key-" + ALIASES.incrementAndGet();
             Set<String> hosts = AlternativeNames.hosts(key.certificate()).stream()
@@ -63,6 +71,12 @@ public final class CertificateSelector extends X509ExtendedKeyManager {
         Entry first = entries.values().iterator().next();
         return entries.values().stream()
                 .filter(entry -> entry.hosts().equals(first.hosts()))
+                .toList();
+    }
+
+    private List<Entry> servable(@Nullable SSLSession handshake) {
+        return candidates(handshake).stream()
+                .filter(entry -> isServable.test(entry.key().certificate()))
                 .toList();
     }
 
@@ -91,12 +105,12 @@ public final class CertificateSelector extends X509ExtendedKeyManager {
     @Override
     public @Nullable String chooseEngineServerAlias(
             String keyType, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
-        return firstAlias(candidates(engine == null ? null : engine.getHandshakeSession()), keyType);
+        return firstAlias(servable(engine == null ? null : engine.getHandshakeSession()), keyType);
     }
 
     @Override
     public @Nullable String chooseServerAlias(String keyType, Principal @Nullable [] issuers, @Nullable Socket socket) {
-        return firstAlias(candidates(socket instanceof SSLSocket tls ? tls.getHandshakeSession() : null), keyType);
+        return firstAlias(servable(socket instanceof SSLSocket tls ? tls.getHandshakeSession() : null), keyType);
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.stanchion.gateway.security.tls;
 
+import io.stanchion.gateway.security.ocsp.JsseStapling;
+import io.stanchion.gateway.security.ocsp.OcspPeerCheck;
+import io.stanchion.gateway.security.ocsp.OcspStaple;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
 import io.stanchion.platform.Platform;
 import java.io.IOException;
@@ -43,12 +46,27 @@ public final class ServerTls {
     /** Null for the JVM's default trust store. */
     private final @Nullable CertificateChainVerifier authorities;
 
+    private final Ocsp ocsp;
+
+    record Ocsp(List<OcspStaple> staples, @Nullable OcspPeerCheck peerCheck) {
+        boolean permits(X509Certificate own) {
+            for (OcspStaple staple : staples) {
+                if (staple.isFor(own)) {
+                    return staple.permitsHandshakes();
+                }
+            }
+            return true;
+        }
+    }
+
     private ServerTls(
             TlsSettings settings,
             SSLContext context,
             SSLParameters parameters,
             List<CertifiedKey> own,
-            @Nullable CertificateChainVerifier authorities) {
+            @Nullable CertificateChainVerifier authorities,
+            Ocsp ocsp) {
+        this.ocsp = ocsp;
         this.authorities = authorities;
         this.settings = settings;
         this.context = context;
@@ -63,30 +81,35 @@ public final class ServerTls {
                 .orElseThrow();
     }
 
-    /** Like {@link #load}, but returns null if TLS is off. */
-    public static @Nullable ServerTls loadIfOn(TlsSettings settings, String block) throws IOException {
-        return settings.isOn() ? load(settings, block) : null;
-    }
-
     /**
+     * Only reads the files, to check them. A port gets its TLS from {@link TlsLoader}, which adds OCSP.
+     *
      * @param block the name of the configuration block, for error messages
      * @throws IOException with one line that names the setting
      */
     public static ServerTls load(TlsSettings settings, String block) throws IOException {
+        return load(settings, block, readKeys(settings, block), new Ocsp(List.of(), null));
+    }
+
+    static List<CertifiedKey> readKeys(TlsSettings settings, String block) throws IOException {
         NativeCryptography.begin();
         List<CertifiedKey> own = new ArrayList<>();
         for (TlsSettings.Files files : settings.certificates()) {
             own.add(CertifiedKey.read(
                     new Named(block + ".cert_file", files.certificate()), new Named(block + ".key_file", files.key())));
         }
+        return own;
+    }
+
+    static ServerTls load(TlsSettings settings, String block, List<CertifiedKey> own, Ocsp ocsp) throws IOException {
         String authorityFile = settings.authorityFile();
         CertificateChainVerifier authorities =
                 authorityFile.isEmpty() ? null : CertificateChainVerifier.read(block + ".ca_file", authorityFile);
         SSLContext context;
         try {
-            context = SSLContext.getInstance("TLS");
+            context = ocsp.staples().isEmpty() ? SSLContext.getInstance("TLS") : JsseStapling.newContext();
             context.init(
-                    new KeyManager[] {new CertificateSelector(own)},
+                    new KeyManager[] {new CertificateSelector(own, ocsp::permits)},
                     authorities == null ? null : new TrustManager[] {authorities},
                     null);
         } catch (GeneralSecurityException e) {
@@ -100,7 +123,7 @@ public final class ServerTls {
         if (!settings.curves().isEmpty()) {
             parameters.setAlgorithmConstraints(groups(settings, own));
         }
-        return new ServerTls(settings, context, parameters, own, authorities);
+        return new ServerTls(settings, context, parameters, own, authorities, ocsp);
     }
 
     /** As in nats-server, the setting is for TLS 1.2 only, and its default has only suites with ECDHE. */
@@ -135,6 +158,16 @@ public final class ServerTls {
 
     public TlsSettings settings() {
         return settings;
+    }
+
+    /** The staples of a port; none without TLS. */
+    public static List<OcspStaple> staplesOf(@Nullable ServerTls tls) {
+        return tls == null ? List.of() : tls.ocsp.staples();
+    }
+
+    /** Null if the status of the other side's certificate is not checked. */
+    public @Nullable OcspPeerCheck peerCheck() {
+        return ocsp.peerCheck();
     }
 
     /** The server certificate that expires first. */

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.security.tls;
 
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
  * @param firstMillis how long the server waits for the handshake before it sends INFO in plain text: 0 for no wait, {@link #ALWAYS} to
  *     never send INFO in plain text
  * @param allowsPlaintext whether clients may also connect without TLS
+ * @param ocspPeer how the status of client certificates is checked
  */
 public record TlsSettings(
         List<Files> certificates,
@@ -28,12 +30,39 @@ public record TlsSettings(
         Set<String> pinnedKeys,
         long timeoutMillis,
         long firstMillis,
-        boolean allowsPlaintext) {
+        boolean allowsPlaintext,
+        OcspPeerSettings ocspPeer) {
     public static final long ALWAYS = Long.MAX_VALUE;
 
     /** No TLS. */
     public static final TlsSettings OFF = new TlsSettings(
             List.of(), "", ClientCertificate.NONE, "TLSv1.2", List.of(), List.of(), Set.of(), 2_000, 0, false);
+
+    /** Without {@code ocsp_peer}. */
+    public TlsSettings(
+            List<Files> certificates,
+            String authorityFile,
+            ClientCertificate clientCertificate,
+            String minVersion,
+            List<String> cipherSuites,
+            List<String> curves,
+            Set<String> pinnedKeys,
+            long timeoutMillis,
+            long firstMillis,
+            boolean allowsPlaintext) {
+        this(
+                certificates,
+                authorityFile,
+                clientCertificate,
+                minVersion,
+                cipherSuites,
+                curves,
+                pinnedKeys,
+                timeoutMillis,
+                firstMillis,
+                allowsPlaintext,
+                OcspPeerSettings.OFF);
+    }
 
     /** PEM files with a certificate chain and its private key. */
     public record Files(String certificate, String key) {}

@@ -25,6 +25,7 @@ import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.TestKeys;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.jwt.Issuer;
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
 import io.stanchion.gateway.security.tls.TlsSettings;
@@ -224,7 +225,8 @@ class ReferenceAccessTest {
                 new Named("key_file", spokeKeys.keyFile()),
                 new Named("ca_file", trusted.certificateFile()),
                 false);
-        return remote("localhost:" + port).tls(new LeafRemoteConfig.Tls(files, TIMEOUT_MILLIS, isFirst));
+        return remote("localhost:" + port)
+                .tls(new LeafRemoteConfig.Tls(files, TIMEOUT_MILLIS, isFirst, OcspPeerSettings.OFF));
     }
 
     @ParameterizedTest

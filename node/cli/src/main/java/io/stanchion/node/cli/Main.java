@@ -1,5 +1,6 @@
 package io.stanchion.node.cli;
 
+import io.stanchion.gateway.security.ocsp.JsseStapling;
 import io.stanchion.node.cli.command.CommandTree;
 import io.stanchion.node.cli.logging.LogSetup;
 import io.stanchion.node.cli.process.SignalSender;
@@ -23,6 +24,7 @@ public final class Main {
         // Java reads this once, before the first TLS connection. A client that begins TLS 1.2 anew again and again
         // would take all processor time.
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
+        System.setProperty(JsseStapling.PERMISSION, "true");
         ProgramName program = ProgramName.of(System.getProperty(NAME_PROPERTY, ""));
         if (program == ProgramName.STANCHION && arguments.length > 0 && isCommand(arguments[0])) {
             System.exit(CommandTree.execute(arguments));

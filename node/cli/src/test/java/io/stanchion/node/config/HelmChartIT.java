@@ -9,6 +9,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.link.leaf.LeafConfig;
 import io.stanchion.gateway.link.network.LinksConfig;
+import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.node.server.NodeSqlDatabase;
 import io.stanchion.testkit.ChildProcess;
@@ -78,6 +79,19 @@ class HelmChartIT {
         if (values.contains(SQL) || values.contains(MIRROR)) {
             assertThat(NodeSqlDatabase.sourceOf(config).toString()).contains("db:");
         }
+    }
+
+    @Test
+    void shouldPassTheOcspSettings() throws Exception {
+        NodeConfig config = render(
+                        TLS + ",nats.tls.ocspPeer.verify=true,nats.ocsp.mode=always,nats.ocspCache=false,"
+                                + "leafnodes.enabled=true,leafnodes.tls.secret.name=tls,leafnodes.tls.ca=ca.crt,leafnodes.tls.ocspPeer=true")
+                .node();
+
+        assertThat(config.gateway().ocsp().stapling().mode()).isEqualTo(OcspSettings.Mode.ALWAYS);
+        assertThat(config.gateway().ocsp().cache().isOn()).isFalse();
+        assertThat(config.gateway().tls().ocspPeer().isOn()).isTrue();
+        assertThat(config.links().leaf().listener().tls().ocspPeer().isOn()).isTrue();
     }
 
     @Test

@@ -20,6 +20,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.stanchion.gateway.security.ocsp.JsseStapling;
 import io.stanchion.gateway.security.tls.NativeCryptography;
 import io.stanchion.gateway.wire.Json;
 import io.stanchion.memory.MemoryPlan;
@@ -347,7 +348,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule junitIsConfined = onlyIn("org.junit..", "io.stanchion.embedded.junit..");
 
-    /** {@link NativeCryptography} installs its provider only after {@code allow}. */
+    /** {@link NativeCryptography} installs its provider only after {@code allow}, and {@link JsseStapling} needs a system property. */
     private static boolean isJvmWide(JavaAccess<?> access) {
         Map<Class<?>, Set<String>> methods = Map.of(
                 System.class, Set.of("exit", "setProperty", "setProperties", "clearProperty", "setOut", "setErr"),
@@ -356,6 +357,7 @@ class ArchitectureTest {
                 Security.class, Set.of("addProvider", "insertProviderAt", "removeProvider", "setProperty"),
                 NativeCryptography.class, Set.of("allow"));
         return !access.getOriginOwner().isEquivalentTo(NativeCryptography.class)
+                && !access.getOriginOwner().isEquivalentTo(JsseStapling.class)
                 && methods.entrySet().stream()
                         .anyMatch(entry -> access.getTargetOwner().isEquivalentTo(entry.getKey())
                                 && entry.getValue().contains(access.getName()));

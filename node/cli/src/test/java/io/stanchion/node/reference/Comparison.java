@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
+import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
@@ -59,9 +60,11 @@ record Comparison(List<String> reference, List<String> ours, String details) {
         try {
             var order = (ConfigLoader.Run)
                     new ConfigLoader(ProgramName.STANCHION, name -> null).load("-c", file.toString());
+            OcspSettings ocsp = order.config().gateway().ocsp();
             GatewayConfig config = order.config().gateway().toBuilder()
                     .address("127.0.0.1", 0)
                     .threads(1)
+                    .ocsp(new OcspSettings(ocsp.stapling(), ocsp.cache(), null))
                     .build();
             server = NatsServer.start(config, new Accounts(), () -> false, () -> true);
         } catch (InvalidConfigException | IOException e) {

@@ -128,7 +128,7 @@ class TlsComparisonIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"verify: optional", "connection_rate_limit: 100", "ocsp_peer: true, verify: true"})
+    @ValueSource(strings = {"verify: optional", "connection_rate_limit: 100"})
     void shouldRefuseTheKeysThatTheReferencePageLists(String entry) throws Exception {
         String config = tls(pair(server) + ", ca_file: " + file(root.pem()) + ", " + entry);
 

@@ -1,5 +1,6 @@
 package io.stanchion.node.storage;
 
+import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.node.config.io.OldFileStoreDetector;
 import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.cipher.Encryption;
@@ -47,6 +48,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
             NodeIdentityFile.FILE + AtomicFileWriter.NEXT,
             EncryptionKeyCheckFile.NAME,
             ACCOUNTS,
+            OcspSettings.SUBDIRECTORY,
             DirectoryLock.FILE,
             "raft",
             "db",

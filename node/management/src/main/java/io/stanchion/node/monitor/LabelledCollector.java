@@ -51,6 +51,11 @@ final class LabelledCollector implements MultiCollector {
                 "When the next authority in tls.ca_file expires, Unix time",
                 clientAuthorityEnd(),
                 Instant::getEpochSecond);
+        families.gauge(
+                "stanchion_ocsp_staple_expiry_timestamp_seconds",
+                "When the OCSP staple of a TLS block expires, Unix time",
+                stapleEnds(),
+                Instant::getEpochSecond);
         largeMessages(families);
         new LinkMetrics(node.network(), families).collect();
         boolean isOn = nodeInfo.metricsMax() > 0 && node.outdatedReason().isEmpty();
@@ -116,5 +121,13 @@ final class LabelledCollector implements MultiCollector {
         ServerTls tls = node.tls();
         Instant end = tls == null ? null : tls.authorityExpiry(Instant.now());
         return end == null ? List.of() : List.of(new Labelled<>(Labels.EMPTY, end));
+    }
+
+    private List<Labelled<Instant>> stapleEnds() {
+        List<Labelled<Instant>> ends = new ArrayList<>();
+        node.ocsp()
+                .stapleExpiries()
+                .forEach((block, end) -> ends.add(new Labelled<>(MetricFamilies.labels("block", block), end)));
+        return ends;
     }
 }

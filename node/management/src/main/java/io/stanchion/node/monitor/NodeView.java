@@ -11,6 +11,7 @@ import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.ocsp.OcspStatistics;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.node.admin.ChannelInventory;
@@ -140,6 +141,10 @@ public interface NodeView {
 
     default LinkCertificates linkCertificates() {
         return LinkCertificates.NONE;
+    }
+
+    default OcspStatistics ocsp() {
+        return OcspStatistics.NONE;
     }
 
     /** Closes the leaf link with this ID. Returns its last status; empty if there is no such link. */

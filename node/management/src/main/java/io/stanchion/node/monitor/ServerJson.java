@@ -14,6 +14,7 @@ import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.ocsp.OcspStatistics;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.websocket.HandshakeSettings;
@@ -41,8 +42,32 @@ final class ServerJson {
             Map<String, Long> httpReqStats,
             Instant configLoadTime,
             String systemAccount,
+            @Nullable OcspCache ocspPeerCache,
             ByKind slowConsumerStats,
             ByKind staleConnectionStats) {}
+
+    record OcspCache(
+            String cacheType,
+            @JsonInclude(NON_DEFAULT) long cacheHits,
+            @JsonInclude(NON_DEFAULT) long cacheMisses,
+            @JsonInclude(NON_DEFAULT) long cachedResponses,
+            @JsonInclude(NON_DEFAULT) long cachedRevokedResponses,
+            @JsonInclude(NON_DEFAULT) long cachedGoodResponses,
+            @JsonInclude(NON_DEFAULT) long cachedUnknownResponses) {
+        static @Nullable OcspCache of(OcspStatistics ocsp) {
+            OcspStatistics.Cache cache = ocsp.cache();
+            return cache == null
+                    ? null
+                    : new OcspCache(
+                            "local",
+                            cache.hits(),
+                            cache.misses(),
+                            cache.revoked() + cache.good() + cache.unknown(),
+                            cache.revoked(),
+                            cache.good(),
+                            cache.unknown());
+        }
+    }
 
     record Identity(
             String serverId,
@@ -60,11 +85,13 @@ final class ServerJson {
     record Tls(
             @JsonInclude(NON_DEFAULT) boolean tlsRequired,
             @JsonInclude(NON_DEFAULT) boolean tlsVerify,
+            @JsonInclude(NON_DEFAULT) boolean tlsOcspPeerVerify,
             Instant tlsCertNotAfter) {
         static Tls of(ServerTls tls) {
             return new Tls(
                     !tls.settings().allowsPlaintext(),
                     tls.settings().clientCertificate() != TlsSettings.ClientCertificate.NONE,
+                    tls.settings().ocspPeer().isOn(),
                     tls.certificate().getNotAfter().toInstant());
         }
     }
@@ -144,6 +171,7 @@ final class ServerJson {
             double tlsTimeout,
             @JsonInclude(NON_DEFAULT) boolean tlsRequired,
             @JsonInclude(NON_DEFAULT) boolean tlsVerify,
+            @JsonInclude(NON_DEFAULT) boolean tlsOcspPeerVerify,
             @Nullable Instant tlsCertNotAfter) {
         static LinkSecurity of(LinkServiceStatus service, LinkCertificates certificates) {
             TlsSettings tls = Objects.requireNonNullElse(service.tls(), TlsSettings.OFF);
@@ -153,6 +181,7 @@ final class ServerJson {
                     tls.timeoutMillis() / 1000.0,
                     tls.isOn(),
                     tls.isOn() && tls.clientCertificate() != TlsSettings.ClientCertificate.NONE,
+                    tls.ocspPeer().isOn(),
                     certificates.ports().stream()
                             .filter(port -> port.protocol() == service.protocol())
                             .map(port -> port.tls().certificate().getNotAfter().toInstant())
@@ -163,7 +192,12 @@ final class ServerJson {
 
     /** @param connected not in nats-server */
     @JsonInclude(NON_EMPTY)
-    record Remote(String name, String localAccount, List<String> urls, boolean connected) {
+    record Remote(
+            String name,
+            String localAccount,
+            List<String> urls,
+            @JsonInclude(NON_DEFAULT) boolean tlsOcspPeerVerify,
+            boolean connected) {
         static List<Remote> of(LinkServiceStatus service) {
             boolean isLeaf = service.protocol() == LinkProtocol.LEAF;
             return service.remotes().stream()
@@ -171,6 +205,7 @@ final class ServerJson {
                             isLeaf ? "" : remote.name(),
                             isLeaf ? remote.name() : "",
                             remote.urls(),
+                            remote.hasOcspPeer(),
                             remote.isConnected()))
                     .toList();
         }
@@ -184,7 +219,8 @@ final class ServerJson {
             boolean noTls,
             boolean sameOrigin,
             List<String> allowedOrigins,
-            boolean compression)
+            boolean compression,
+            @JsonInclude(NON_DEFAULT) boolean tlsOcspPeerVerify)
             implements Section {
         static WebSocket of(WebSocketConfig config) {
             HandshakeSettings rules = config.handshake();
@@ -196,7 +232,8 @@ final class ServerJson {
                     !config.tls().isOn(),
                     rules.sameOrigin(),
                     rules.origins().stream().map(Object::toString).toList(),
-                    rules.compression());
+                    rules.compression(),
+                    config.tls().ocspPeer().isOn());
         }
     }
 

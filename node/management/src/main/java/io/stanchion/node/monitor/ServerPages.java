@@ -172,6 +172,7 @@ final class ServerPages {
                         requests.get(),
                         node.configLoadTime(),
                         node.accounts().system().name(),
+                        ServerJson.OcspCache.of(node.ocsp()),
                         ByKind.slowConsumers(gateway, network),
                         ByKind.staleConnections(gateway, network)));
     }

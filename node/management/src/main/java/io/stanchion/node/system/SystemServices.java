@@ -4,6 +4,7 @@ import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.status.ConnectionListener;
 import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.security.ocsp.OcspRejection;
 import io.stanchion.node.lifecycle.FailureLoggingTask;
 import io.stanchion.node.monitor.MonitorEndpoints;
 import io.stanchion.node.monitor.NodeInfo;
@@ -123,6 +124,11 @@ public final class SystemServices implements AutoCloseable {
     /** The listener to notify about this node's clients. */
     public ConnectionListener clientEvents() {
         return new ClientEvents(envelope, events, nodeInfo.names().serverId(), accountEvents);
+    }
+
+    /** Any thread. */
+    public void onOcspRejection(OcspRejection rejection) {
+        new OcspEvents(envelope, events, nodeInfo.names().serverId()).publish(rejection);
     }
 
     /** The node is about to stop, and sends its clients to other nodes. */

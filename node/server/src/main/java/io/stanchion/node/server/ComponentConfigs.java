@@ -4,6 +4,7 @@ import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.net.WebSocketConfig;
+import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.node.cluster.ConfiguredMembers;
 import io.stanchion.node.config.ClusterConfig;
@@ -87,6 +88,10 @@ final class ComponentConfigs {
         return running.toBuilder()
                 .clientAdvertise(next.clientAdvertise())
                 .authenticator(next.authenticator())
+                .ocsp(new OcspSettings(
+                        next.ocsp().stapling(),
+                        next.ocsp().cache(),
+                        running.ocsp().directory()))
                 .tls(next.tls())
                 .webSocket(reloaded(running.webSocket(), next.webSocket()))
                 .connectionsMax(next.connectionsMax())

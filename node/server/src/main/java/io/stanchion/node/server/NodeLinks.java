@@ -9,6 +9,8 @@ import io.stanchion.gateway.link.status.LinkCertificates;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
 import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.net.NatsServer;
+import io.stanchion.gateway.security.ocsp.OcspSettings;
+import io.stanchion.gateway.security.tls.TlsLoader;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.lifecycle.FailureLoggingTask;
@@ -112,9 +114,10 @@ final class NodeLinks implements AutoCloseable {
      *
      * @throws IOException if {@link #reconfigure} would refuse these settings
      */
-    void check(LinksConfig changed) throws IOException {
+    void check(LinksConfig changed, OcspSettings ocsp) throws IOException {
         checkPrecondition(changed);
         changed.readFiles();
+        changed.checkStaples(new TlsLoader(context.gateway().ocsp(), ocsp));
     }
 
     private void checkPrecondition(LinksConfig changed) throws IOException {

@@ -12,6 +12,7 @@ import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.ocsp.OcspStatistics;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.node.admin.ChannelInventory;
@@ -235,6 +236,11 @@ record RunningNodeView(
     @Override
     public ServerLinksStatus network() {
         return serverLinks.status();
+    }
+
+    @Override
+    public OcspStatistics ocsp() {
+        return clients.gateway().state().ocsp().statistics();
     }
 
     @Override

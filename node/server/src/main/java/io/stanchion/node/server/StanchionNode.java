@@ -202,6 +202,10 @@ public final class StanchionNode implements AutoCloseable {
         closeStack.add("links", serverLinks); // once more, so that the links close before the gateway
         certificates.start(clients.gateway(), links, serverLinks, clients.resolver());
         serverLinks.watchExpiry(timers);
+        clients.gateway()
+                .state()
+                .ocsp()
+                .setStopListener(reason -> events.onFault("OCSP stapling", new ExternalFailureException(reason)));
         serveOperators();
         closeStack.add(LEADERSHIP_TRANSFER, this::transferLeadership);
 
@@ -242,6 +246,7 @@ public final class StanchionNode implements AutoCloseable {
         if (!config.streaming().external().isOn()) {
             closeStack.add("system account", system).start(events::reload, timers);
             clients.gateway().setConnectionListener(system.clientEvents());
+            clients.gateway().state().ocsp().setRejectionListener(system::onOcspRejection);
         }
     }
 
@@ -310,7 +315,7 @@ public final class StanchionNode implements AutoCloseable {
 
     /** Throws if {@link #reconfigureLinks} would, and changes nothing. Any thread. */
     public void checkLinks(NodeConfig changed) throws IOException {
-        serverLinks.check(changed.links());
+        serverLinks.check(changed.links(), changed.gateway().ocsp());
     }
 
     /** Applies the settings of the links to other servers. Their addresses and names must be unchanged. Any thread. */

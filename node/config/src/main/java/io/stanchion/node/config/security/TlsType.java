@@ -34,8 +34,16 @@ public final class TlsType extends NestedType<TlsSettings> {
     private static final Set<String> HYBRID_GROUPS =
             Set.of("X25519MLKEM768", "SecP256r1MLKEM768", "SecP384r1MLKEM1024");
 
+    private final boolean alwaysVerifies;
+
     public TlsType() {
+        this(false);
+    }
+
+    /** @param alwaysVerifies whether the port demands a certificate even without {@code verify} */
+    public TlsType(boolean alwaysVerifies) {
         super("a block in { }");
+        this.alwaysVerifies = alwaysVerifies;
     }
 
     @Override
@@ -56,7 +64,11 @@ public final class TlsType extends NestedType<TlsSettings> {
                 pins(block, faults),
                 timeout == null ? off.timeoutMillis() : timeout.toMillis(),
                 firstMillis(block),
-                false);
+                false,
+                OcspPeerBlock.takeFrom(block, faults));
+        if (settings.ocspPeer().isOn() && !verify && !map && !alwaysVerifies) {
+            block.fault("ocsp_peer: needs the certificates of clients; add verify: true");
+        }
         readUnsupportedKeys(block);
         block.finish();
         boolean asksForTls = settings.clientCertificate() != ClientCertificate.NONE
@@ -72,7 +84,7 @@ public final class TlsType extends NestedType<TlsSettings> {
     private static void readUnsupportedKeys(BlockReader block) {
         block.take("insecure", ValueTypes.BOOL);
         block.take("allow_insecure_cipher_suites", ValueTypes.BOOL);
-        for (String key : List.of("connection_rate_limit", "ocsp_peer", "verify_cert_and_check_known_urls")) {
+        for (String key : List.of("connection_rate_limit", "verify_cert_and_check_known_urls")) {
             ConfigValue value = block.take(key);
             if (value != null && !FeaturePredicate.isOff(value)) {
                 block.fault(value, key + ": is not supported; remove it");
@@ -218,6 +230,9 @@ public final class TlsType extends NestedType<TlsSettings> {
         }
         if (!value.pinnedKeys().isEmpty()) {
             parts.add("pinned_certs: " + value.pinnedKeys());
+        }
+        if (value.ocspPeer().isOn()) {
+            parts.add("ocsp_peer: " + OcspPeerBlock.show(value.ocspPeer()));
         }
         if (value.firstMillis() > 0) {
             parts.add("handshake_first: "

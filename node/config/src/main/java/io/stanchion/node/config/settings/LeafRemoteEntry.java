@@ -38,7 +38,8 @@ record LeafRemoteEntry(
                 seed.value(),
                 tls == null
                         ? null
-                        : new LeafRemoteConfig.Tls(tls.files(), tls.timeout().toMillis(), tls.isFirst()),
+                        : new LeafRemoteConfig.Tls(
+                                tls.files(), tls.timeout().toMillis(), tls.isFirst(), tls.ocspPeer()),
                 denyImports,
                 denyExports,
                 noRandomize,

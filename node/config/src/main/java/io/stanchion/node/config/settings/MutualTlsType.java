@@ -12,7 +12,7 @@ import java.util.List;
 
 /** The block {@code tls} of a port for routes or gateways. Both sides always present a certificate, and TLS begins at the first byte. */
 final class MutualTlsType extends NestedType<TlsSettings> {
-    private final TlsType common = new TlsType();
+    private final TlsType common = new TlsType(true);
 
     MutualTlsType() {
         super("a block in { }");

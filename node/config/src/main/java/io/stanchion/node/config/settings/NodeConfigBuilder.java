@@ -2,6 +2,7 @@ package io.stanchion.node.config.settings;
 
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.net.GatewayConfig;
+import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.ClusterConfig.Member;
@@ -100,6 +101,10 @@ final class NodeConfigBuilder {
                 .tracedBytesMax(values.get(SettingDefinitions.MAX_TRACED_MSG_LEN))
                 .limits(limits())
                 .authenticator(LoginSettings.build(values))
+                .ocsp(new OcspSettings(
+                        values.get(SettingDefinitions.OCSP),
+                        values.get(SettingDefinitions.OCSP_CACHE),
+                        store() == Store.FILE ? directory.resolve(OcspSettings.SUBDIRECTORY) : null))
                 .tls(ServerTlsSettings.build(values))
                 .webSocket(WebSocketSettings.build(values))
                 .jetStream(

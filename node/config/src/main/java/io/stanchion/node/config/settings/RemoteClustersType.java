@@ -3,6 +3,7 @@ package io.stanchion.node.config.settings;
 import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.link.supercluster.RemoteClusterConfig;
 import io.stanchion.gateway.link.supercluster.SuperClusterConfig;
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
@@ -53,8 +54,9 @@ final class RemoteClustersType extends NestedType<List<RemoteClusterConfig>> {
 
     private static String show(RemoteClusterConfig cluster) {
         RemoteClusterConfig.Tls tls = cluster.tls();
-        RemoteTls shown =
-                tls == null ? null : new RemoteTls(tls.files(), Duration.ofMillis(tls.timeoutMillis()), false);
+        RemoteTls shown = tls == null
+                ? null
+                : new RemoteTls(tls.files(), Duration.ofMillis(tls.timeoutMillis()), false, OcspPeerSettings.OFF);
         return new Shown()
                 .text("name", cluster.name())
                 .add("urls", URLS.show(cluster.urls()))

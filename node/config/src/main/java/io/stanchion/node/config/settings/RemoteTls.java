@@ -1,8 +1,10 @@
 package io.stanchion.node.config.settings;
 
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.node.config.security.OcspPeerBlock;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isFirst whether the handshake comes before INFO
  */
-record RemoteTls(OutboundTlsSettings files, Duration timeout, boolean isFirst) {
+record RemoteTls(OutboundTlsSettings files, Duration timeout, boolean isFirst, OcspPeerSettings ocspPeer) {
     private static final Duration TIMEOUT = Duration.ofMillis(TlsSettings.OFF.timeoutMillis());
 
     /**
@@ -42,7 +44,11 @@ record RemoteTls(OutboundTlsSettings files, Duration timeout, boolean isFirst) {
         RemoteTls tls = new RemoteTls(
                 files,
                 NestedType.seconds(block, "timeout", TIMEOUT),
-                block.takeFlag("handshake_first first immediate"));
+                block.takeFlag("handshake_first first immediate"),
+                OcspPeerBlock.takeFrom(block, faults));
+        if (tls.ocspPeer.isOn() && files.skipsVerification()) {
+            block.fault("ocsp_peer: needs a verified certificate; remove insecure");
+        }
         block.finish();
         return tls;
     }
@@ -61,6 +67,7 @@ record RemoteTls(OutboundTlsSettings files, Duration timeout, boolean isFirst) {
                         .text("ca_file", tls.files.authority().file())
                         .flag("insecure", tls.files.skipsVerification())
                         .flag("handshake_first", tls.isFirst)
+                        .add("ocsp_peer", OcspPeerBlock.show(tls.ocspPeer))
                         .time("timeout", tls.timeout)
                         .toString();
     }

@@ -28,7 +28,8 @@ final class ServerTlsSettings {
                 block.pinnedKeys(),
                 block.timeoutMillis(),
                 block.firstMillis(),
-                values.get(SettingDefinitions.ALLOW_NON_TLS));
+                values.get(SettingDefinitions.ALLOW_NON_TLS),
+                block.ocspPeer());
     }
 
     static void check(SettingValues values, ConfigErrors errors) {

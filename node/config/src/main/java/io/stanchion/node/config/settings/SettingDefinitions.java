@@ -1,10 +1,13 @@
 package io.stanchion.node.config.settings;
 
+import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.node.config.ReloadScope;
 import io.stanchion.node.config.StreamingConfig.DeadLetterRule;
 import io.stanchion.node.config.security.Authorization;
 import io.stanchion.node.config.security.AuthorizationType;
+import io.stanchion.node.config.security.OcspCacheType;
+import io.stanchion.node.config.security.OcspStaplingType;
 import io.stanchion.node.config.security.TlsType;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.type.HostPort;
@@ -118,6 +121,18 @@ public final class SettingDefinitions {
             new TlsType(),
             TlsSettings.OFF,
             "certificate of this server, and of its clients");
+    static final Setting<OcspSettings.Stapling> OCSP = top(
+            ReloadScope.CLIENTS,
+            "ocsp",
+            new OcspStaplingType(),
+            OcspSettings.Stapling.DEFAULTS,
+            "OCSP stapling for the certificates of this server");
+    static final Setting<OcspSettings.Cache> OCSP_CACHE = top(
+            ReloadScope.CLIENTS,
+            "ocsp_cache",
+            new OcspCacheType(),
+            OcspSettings.Cache.DEFAULTS,
+            "cache for the responses of ocsp_peer");
     static final Setting<Boolean> ALLOW_NON_TLS = top(
             ReloadScope.CLIENTS,
             "allow_non_tls",

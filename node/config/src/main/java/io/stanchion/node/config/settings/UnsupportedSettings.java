@@ -94,11 +94,6 @@ public final class UnsupportedSettings {
     }
 
     private static void security() {
-        warn(
-                Section.TOP,
-                "ocsp ocsp_cache",
-                ValueTypes.ANYTHING,
-                asked("no effect here: certificates are not checked with their authority while clients connect"));
         refuse(
                 Section.TOP,
                 "trusted_keys trusted",

@@ -30,7 +30,11 @@ public final class ValueTypes {
     public static final ValueType<Long> NUMBER = new LongType(Long.MIN_VALUE, Long.MAX_VALUE, "a number");
     public static final ValueType<Long> SIZE = new LongType(Long.MIN_VALUE, Long.MAX_VALUE, "a size");
     public static final ValueType<Duration> TIME = new DurationType(Duration.ofNanos(Long.MIN_VALUE));
-    public static final ValueType<Duration> SECONDS = new SecondsType();
+    public static final ValueType<Duration> SECONDS = new SecondsType(true);
+
+    /** Like {@link #SECONDS}, but also 0 or less. */
+    public static final ValueType<Duration> ANY_SECONDS = new SecondsType(false);
+
     public static final ValueType<ConfigValue> ANYTHING = new AnyType();
 
     private ValueTypes() {}
@@ -332,7 +336,7 @@ public final class ValueTypes {
     }
 
     /** A number of seconds, also with a fraction, or a duration. */
-    private static final class SecondsType implements ValueType<Duration> {
+    private record SecondsType(boolean isPositive) implements ValueType<Duration> {
         @Override
         public Duration parse(String text) throws InvalidValueException {
             Duration duration;
@@ -341,7 +345,7 @@ public final class ValueTypes {
             } catch (NumberFormatException e) {
                 duration = TIME.parse(text);
             }
-            if (duration.compareTo(Duration.ofMillis(1)) < 0) {
+            if (isPositive && duration.compareTo(Duration.ofMillis(1)) < 0) {
                 throw new InvalidValueException("must be at least 1ms");
             }
             return duration;
@@ -354,7 +358,7 @@ public final class ValueTypes {
 
         @Override
         public String expected() {
-            return "a number of seconds, or a duration like 500ms, and at least 1ms";
+            return "a number of seconds, or a duration like 500ms" + (isPositive ? ", and at least 1ms" : "");
         }
     }
 }
