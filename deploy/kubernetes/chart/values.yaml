@@ -130,6 +130,9 @@ nats:
     maxFileStore: ""
   config: "" # more lines for the top level of the configuration
   tls: {} # secret: {name: nats-client-tls}, cert: tls.crt, key: tls.key; and ca: ca.crt if clients must present certificates
+  # OCSP. Each of these, and ocspPeer in tls, is true, false, or has the keys of the setting ocsp, ocsp_cache or ocsp_peer.
+  ocsp: null # like {mode: always}
+  ocspCache: null # like {preserve_revoked: true}
 
 # Users. The secret has the block "authorization { ... }" of the configuration.
 # Limit a user to channels with: permissions { channels { publish: "orders.*", subscribe: "orders.*" } }

@@ -72,7 +72,16 @@ tls {
   ca_file: "/etc/stanchion/tls/{{ . }}"
   verify: true
   {{- end }}
+  {{- if not (kindIs "invalid" .ocspPeer) }}
+  ocsp_peer: {{ toRawJson .ocspPeer }}
+  {{- end }}
 }
+{{- end }}
+{{- if not (kindIs "invalid" .Values.nats.ocsp) }}
+ocsp: {{ toRawJson .Values.nats.ocsp }}
+{{- end }}
+{{- if not (kindIs "invalid" .Values.nats.ocspCache) }}
+ocsp_cache: {{ toRawJson .Values.nats.ocspCache }}
 {{- end }}
 {{- if .Values.auth.enabled }}
 include "../auth/{{ .Values.auth.secret.key }}"

@@ -99,6 +99,9 @@ tls {
   ca_file: "/etc/stanchion/{{ $name }}-tls/{{ . }}"
   verify: true
   {{- end }}
+  {{- if not (kindIs "invalid" .ocspPeer) }}
+  ocsp_peer: {{ toRawJson .ocspPeer }}
+  {{- end }}
 }
 {{- end }}
 {{- end -}}
@@ -120,6 +123,9 @@ remotes: [
       {{- if $file }}
       {{ $key }}: "/etc/stanchion/remote-{{ $i }}-tls/{{ $file }}"
       {{- end }}
+      {{- end }}
+      {{- if not (kindIs "invalid" .ocspPeer) }}
+      ocsp_peer: {{ toRawJson .ocspPeer }}
       {{- end }}
     }
     {{- end }}
