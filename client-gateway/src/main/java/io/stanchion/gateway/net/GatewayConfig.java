@@ -3,6 +3,7 @@ package io.stanchion.gateway.net;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.wire.ApiLevel;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param tracedBytesMax of a message that a trace of the protocol shows; 0 for all
  * @param threads event loops; 0 for one for each processor
  * @param authenticator who may connect
+ * @param ocsp for all ports, including those of links
  * @param tls how clients connect with TLS
  * @param webSocket the port for clients with WebSockets
  * @param mqtt the port for MQTT clients
@@ -36,6 +38,7 @@ public record GatewayConfig(
         int tracedBytesMax,
         ConnectionLimits limits,
         Authenticator authenticator,
+        OcspSettings ocsp,
         TlsSettings tls,
         WebSocketConfig webSocket,
         MqttConfig mqtt,
@@ -55,6 +58,7 @@ public record GatewayConfig(
                 0,
                 ConnectionLimits.defaults(),
                 Authenticator.OPEN,
+                OcspSettings.DEFAULTS,
                 TlsSettings.OFF,
                 WebSocketConfig.OFF,
                 MqttConfig.OFF,
@@ -90,6 +94,7 @@ public record GatewayConfig(
         private int tracedBytesMax;
         private ConnectionLimits limits;
         private Authenticator authenticator;
+        private OcspSettings ocsp;
         private TlsSettings tls;
         private WebSocketConfig webSocket;
         private MqttConfig mqtt;
@@ -107,6 +112,7 @@ public record GatewayConfig(
             tracedBytesMax = from.tracedBytesMax;
             limits = from.limits;
             authenticator = from.authenticator;
+            ocsp = from.ocsp;
             tls = from.tls;
             webSocket = from.webSocket;
             mqtt = from.mqtt;
@@ -155,6 +161,11 @@ public record GatewayConfig(
             return this;
         }
 
+        public Builder ocsp(OcspSettings ocsp) {
+            this.ocsp = ocsp;
+            return this;
+        }
+
         public Builder tls(TlsSettings tls) {
             this.tls = tls;
             return this;
@@ -188,6 +199,7 @@ public record GatewayConfig(
                     tracedBytesMax,
                     limits,
                     authenticator,
+                    ocsp,
                     tls,
                     webSocket,
                     mqtt,

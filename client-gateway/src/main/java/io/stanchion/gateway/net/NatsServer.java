@@ -25,7 +25,9 @@ import io.stanchion.gateway.security.EphemeralKey;
 import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.NkeyCodec;
 import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.ocsp.OcspPeerKind;
 import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.gateway.security.tls.TlsLoader;
 import io.stanchion.gateway.websocket.UpgradeClientInfo;
 import io.stanchion.gateway.websocket.WebSocketUpgradeHandler;
 import io.stanchion.gateway.wire.ApiLevel;
@@ -80,6 +82,7 @@ public final class NatsServer implements AutoCloseable {
         this.mqtt = new MqttEndpoint(state, forMqtt, plain.port().info());
         this.loops = loops;
         this.state = state;
+        var unused = loops.next().scheduleWithFixedDelay(state.ocsp()::poll, 1, 1, TimeUnit.SECONDS);
         this.plain = plain;
         this.web = web;
         this.tlsRate = new TlsRateLimiter(state, plain.port());
@@ -124,14 +127,6 @@ public final class NatsServer implements AutoCloseable {
     static NatsServer build(
             GatewayConfig config, Accounts accounts, BooleanSupplier saturated, BooleanSupplier interestComplete)
             throws IOException {
-        ServerTls tls = ServerTls.loadIfOn(config.tls(), "tls");
-        WebSocketConfig webSocket = config.webSocket();
-        ServerTls webTls = ServerTls.loadIfOn(webSocket.tls(), "websocket.tls");
-        ServerTls mqttTls = ServerTls.loadIfOn(config.mqtt().tls(), "mqtt.tls");
-        ReservedPort reserved = ReservedPort.of(Purpose.CLIENTS, config.host(), Math.max(0, config.port()));
-        Acceptor webAcceptor = new Acceptor(webSocket.isOn() ? reserve(webSocket, reserved) : ReservedPort.none());
-        ReservedPort forMqtt = MqttEndpoint.reserve(config.mqtt(), reserved, webAcceptor);
-        EventLoops loops = new EventLoops(config.threads());
         GatewayContext state = new GatewayContext(
                 accounts,
                 config.limits(),
@@ -140,6 +135,16 @@ public final class NatsServer implements AutoCloseable {
                 saturated,
                 interestComplete,
                 System::nanoTime);
+        state.ocsp().configure(config.ocsp());
+        TlsLoader loader = state.tlsLoader();
+        ServerTls tls = loader.loadIfOn(config.tls(), "tls", OcspPeerKind.CLIENT);
+        WebSocketConfig webSocket = config.webSocket();
+        ServerTls webTls = loader.loadIfOn(webSocket.tls(), "websocket.tls", OcspPeerKind.CLIENT);
+        ServerTls mqttTls = loader.loadIfOn(config.mqtt().tls(), "mqtt.tls", OcspPeerKind.CLIENT);
+        ReservedPort reserved = ReservedPort.of(Purpose.CLIENTS, config.host(), Math.max(0, config.port()));
+        Acceptor webAcceptor = new Acceptor(webSocket.isOn() ? reserve(webSocket, reserved) : ReservedPort.none());
+        ReservedPort forMqtt = MqttEndpoint.reserve(config.mqtt(), reserved, webAcceptor);
+        EventLoops loops = new EventLoops(config.threads());
         ClientEndpoint plain = endpoint(state, config, new Acceptor(reserved));
         ClientEndpoint web = webSocketEndpoint(
                 state, config, webAcceptor, plain.port().info().serverId());
@@ -240,7 +245,8 @@ public final class NatsServer implements AutoCloseable {
                 config,
                 new Acceptor(ReservedPort.none()),
                 plain.port().info().serverId());
-        plain.port().secure(ServerTls.loadIfOn(config.tls(), "tls")); // for monitoring
+        state.ocsp().configure(config.ocsp());
+        plain.port().secure(state.tlsLoader().loadIfOn(config.tls(), "tls", OcspPeerKind.CLIENT)); // for monitoring
         return new NatsServer(new EventLoops(1), state, plain, web, ReservedPort.none());
     }
 
@@ -263,10 +269,12 @@ public final class NatsServer implements AutoCloseable {
             throw new IOException("authorization.auth_callout cannot be added by a reload; restart the node");
         }
         // First, because it fails for an unusable certificate, and then nothing must change.
-        ServerTls tls = ServerTls.loadIfOn(changed.tls(), "tls");
+        TlsLoader loader = new TlsLoader(state.ocsp(), changed.ocsp());
+        ServerTls tls = loader.loadIfOn(changed.tls(), "tls", OcspPeerKind.CLIENT);
         WebSocketConfig changedWeb = changed.webSocket();
-        ServerTls webTls = ServerTls.loadIfOn(changedWeb.tls(), "websocket.tls");
-        ServerTls mqttTls = ServerTls.loadIfOn(changed.mqtt().tls(), "mqtt.tls");
+        ServerTls webTls = loader.loadIfOn(changedWeb.tls(), "websocket.tls", OcspPeerKind.CLIENT);
+        ServerTls mqttTls = loader.loadIfOn(changed.mqtt().tls(), "mqtt.tls", OcspPeerKind.CLIENT);
+        state.ocsp().configure(changed.ocsp());
         state.limit(changed.limits(), changed.connectionsMax(), changed.tracedBytesMax());
         configureAccess(changed, tls, webTls);
         mqtt.configure(changed, mqttTls);
@@ -476,6 +484,7 @@ public final class NatsServer implements AutoCloseable {
         state.connections().forEach(connection -> connection.closeFromServer(CloseReason.SERVER_SHUTDOWN));
         loops.shutDown();
         state.disposeLoopContexts();
+        state.ocsp().close();
     }
 
     /** Closes WebSockets whose handshake is not complete. They are not in the list of connections yet. */

@@ -16,6 +16,7 @@ import io.stanchion.gateway.security.jwt.AccountJwtCache;
 import io.stanchion.gateway.security.jwt.Issuer;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import io.stanchion.gateway.security.jwt.TrustedOperators;
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.wire.ConnectOptions;
 import io.stanchion.gateway.wire.Credentials;
@@ -80,7 +81,9 @@ class ConnectionHeapCostTest {
                 Set.of(),
                 Timeouts.TIMEOUT_MILLIS,
                 TlsSettings.ALWAYS,
-                false);
+                false,
+                0,
+                OcspPeerSettings.OFF);
         GatewayConfig config =
                 GatewayConfig.builder().address("127.0.0.1", 0).threads(1).build();
         SocketFactory sockets = isTls ? keys.serverFor(keys).getSocketFactory() : SocketFactory.getDefault();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.security.IssuedKey;
 import io.stanchion.gateway.security.TestKeys;
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
 import java.io.IOException;
@@ -41,7 +42,9 @@ class ClientPortWarmUpTest {
                 Set.of("the sum of another key"),
                 2_000,
                 0,
-                false);
+                false,
+                0,
+                OcspPeerSettings.OFF);
 
         assertComplete(ClientPortWarmUp.runSession(tls));
     }
@@ -78,7 +81,9 @@ class ClientPortWarmUpTest {
                 Set.of(),
                 2_000,
                 0,
-                false);
+                false,
+                0,
+                OcspPeerSettings.OFF);
     }
 
     private static void assertComplete(List<String> said) {

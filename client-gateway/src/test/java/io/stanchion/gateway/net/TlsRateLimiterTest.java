@@ -10,6 +10,7 @@ import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.GatewayContext;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import java.util.List;
 import java.util.Set;
@@ -44,7 +45,8 @@ class TlsRateLimiterTest {
                         1,
                         0,
                         allowsPlaintext,
-                        2));
+                        2,
+                        OcspPeerSettings.OFF));
         socket.pipeline().fireChannelActive();
         boolean hasPassed =
                 socket.isOpen() && socket.writeInbound(Unpooled.wrappedBuffer(new byte[] {(byte) firstByte}));

@@ -2,6 +2,7 @@ package io.stanchion.gateway.link.leaf;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.link.LinkUrl;
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import io.stanchion.gateway.websocket.WebSocketOffer;
 import java.util.List;
@@ -36,7 +37,7 @@ public record LeafRemoteConfig(
     public static final long DIAL_TIMEOUT_MILLIS = 1_000;
 
     /** @param isFirst whether the TLS handshake precedes the hub's INFO ({@code handshake_first}) */
-    public record Tls(OutboundTlsSettings files, long timeoutMillis, boolean isFirst) {}
+    public record Tls(OutboundTlsSettings files, long timeoutMillis, boolean isFirst, OcspPeerSettings ocspPeer) {}
 
     /** Either all URLs are for WebSockets, or none. */
     boolean isWebSocket() {

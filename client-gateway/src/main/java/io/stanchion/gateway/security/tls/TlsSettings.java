@@ -1,5 +1,6 @@
 package io.stanchion.gateway.security.tls;
 
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
  *     never send INFO in plain text
  * @param allowsPlaintext whether clients may also connect without TLS
  * @param connectionsPerSecondMax new TLS connections, 0 for no limit; as in nats-server, only the plain client port applies it
+ * @param ocspPeer how the status of client certificates is checked
  */
 public record TlsSettings(
         List<Files> certificates,
@@ -30,38 +32,24 @@ public record TlsSettings(
         long timeoutMillis,
         long firstMillis,
         boolean allowsPlaintext,
-        long connectionsPerSecondMax) {
+        long connectionsPerSecondMax,
+        OcspPeerSettings ocspPeer) {
     public static final long ALWAYS = Long.MAX_VALUE;
 
     /** No TLS. */
     public static final TlsSettings OFF = new TlsSettings(
-            List.of(), "", ClientCertificate.NONE, "TLSv1.2", List.of(), List.of(), Set.of(), 2_000, 0, false);
-
-    /** Without a rate limit. */
-    public TlsSettings(
-            List<Files> certificates,
-            String authorityFile,
-            ClientCertificate clientCertificate,
-            String minVersion,
-            List<String> cipherSuites,
-            List<String> curves,
-            Set<String> pinnedKeys,
-            long timeoutMillis,
-            long firstMillis,
-            boolean allowsPlaintext) {
-        this(
-                certificates,
-                authorityFile,
-                clientCertificate,
-                minVersion,
-                cipherSuites,
-                curves,
-                pinnedKeys,
-                timeoutMillis,
-                firstMillis,
-                allowsPlaintext,
-                0);
-    }
+            List.of(),
+            "",
+            ClientCertificate.NONE,
+            "TLSv1.2",
+            List.of(),
+            List.of(),
+            Set.of(),
+            2_000,
+            0,
+            false,
+            0,
+            OcspPeerSettings.OFF);
 
     /** PEM files with a certificate chain and its private key. */
     public record Files(String certificate, String key) {}

@@ -14,6 +14,7 @@ import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.TestKeys;
 import io.stanchion.gateway.security.User;
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
 import io.stanchion.gateway.security.tls.TlsSettings;
@@ -117,7 +118,9 @@ final class LeafNetwork implements AutoCloseable {
                 Set.of(),
                 TIMEOUT_MILLIS,
                 0,
-                false);
+                false,
+                0,
+                OcspPeerSettings.OFF);
     }
 
     static LeafRemoteConfig.Tls remoteTls(TestKeys keys) throws Exception {
@@ -128,7 +131,8 @@ final class LeafNetwork implements AutoCloseable {
                         new Named("ca_file", keys.certificateFile()),
                         false),
                 TIMEOUT_MILLIS,
-                false);
+                false,
+                OcspPeerSettings.OFF);
     }
 
     TestLeafNode spoke(LeafRemoteBuilder remote) throws IOException {

@@ -25,6 +25,7 @@ import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.TestKeys;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.jwt.Issuer;
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
 import io.stanchion.gateway.security.tls.TlsSettings;
@@ -183,7 +184,9 @@ class ReferenceAccessTest {
                 Set.of(),
                 TIMEOUT_MILLIS,
                 isTlsFirst ? TlsSettings.ALWAYS : 0,
-                false);
+                false,
+                0,
+                OcspPeerSettings.OFF);
         User edge = new User("edge.example", null, null, Permissions.ALL, Set.of(), "SHOP");
         TestLeafNode hub = network.node("hub", Authenticator.OPEN, hubConfig(tls, edge));
 
@@ -224,7 +227,8 @@ class ReferenceAccessTest {
                 new Named("key_file", spokeKeys.keyFile()),
                 new Named("ca_file", trusted.certificateFile()),
                 false);
-        return remote("localhost:" + port).tls(new LeafRemoteConfig.Tls(files, TIMEOUT_MILLIS, isFirst));
+        return remote("localhost:" + port)
+                .tls(new LeafRemoteConfig.Tls(files, TIMEOUT_MILLIS, isFirst, OcspPeerSettings.OFF));
     }
 
     @ParameterizedTest

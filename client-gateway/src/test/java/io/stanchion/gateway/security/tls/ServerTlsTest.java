@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.stanchion.gateway.security.IssuedKey;
 import io.stanchion.gateway.security.TestKeys;
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.CertificateAuthority.Names;
 import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
 import java.nio.file.Files;
@@ -79,7 +80,9 @@ class ServerTlsTest {
                         Set.of(),
                         2_000,
                         0,
-                        false),
+                        false,
+                        0,
+                        OcspPeerSettings.OFF),
                 "tls");
 
         assertThat(tls.expiryWarnings("tls", now)).isEmpty();
@@ -172,7 +175,9 @@ class ServerTlsTest {
                         Set.of(),
                         TIMEOUT_MILLIS,
                         0,
-                        false),
+                        false,
+                        0,
+                        OcspPeerSettings.OFF),
                 "tls");
 
         tls.checkClient(PemFiles.certificates("client", ecdsa.certificate()));
@@ -201,7 +206,9 @@ class ServerTlsTest {
                         Set.of(),
                         TIMEOUT_MILLIS,
                         0,
-                        false),
+                        false,
+                        0,
+                        OcspPeerSettings.OFF),
                 "tls");
     }
 

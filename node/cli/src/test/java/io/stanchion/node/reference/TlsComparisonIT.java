@@ -129,7 +129,7 @@ class TlsComparisonIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"verify: optional", "ocsp_peer: true, verify: true"})
+    @ValueSource(strings = "verify: optional")
     void shouldRefuseTheKeysThatTheReferencePageLists(String entry) throws Exception {
         String config = tls(pair(server) + ", ca_file: " + file(root.pem()) + ", " + entry);
 

@@ -34,8 +34,16 @@ public final class TlsType extends NestedType<TlsSettings> {
     private static final Set<String> HYBRID_GROUPS =
             Set.of("X25519MLKEM768", "SecP256r1MLKEM768", "SecP384r1MLKEM1024");
 
+    private final boolean alwaysVerifies;
+
     public TlsType() {
+        this(false);
+    }
+
+    /** @param alwaysVerifies whether the port demands a certificate even without {@code verify} */
+    public TlsType(boolean alwaysVerifies) {
         super("a block in { }");
+        this.alwaysVerifies = alwaysVerifies;
     }
 
     @Override
@@ -58,7 +66,11 @@ public final class TlsType extends NestedType<TlsSettings> {
                 timeout == null ? off.timeoutMillis() : timeout.toMillis(),
                 firstMillis(block),
                 false,
-                rateLimit == null ? 0 : Math.max(0, rateLimit));
+                rateLimit == null ? 0 : Math.max(0, rateLimit),
+                OcspPeerBlock.takeFrom(block, faults));
+        if (settings.ocspPeer().isOn() && !verify && !map && !alwaysVerifies) {
+            block.fault("ocsp_peer: needs the certificates of clients; add verify: true");
+        }
         readUnsupportedKeys(block);
         block.finish();
         boolean asksForTls = settings.clientCertificate() != ClientCertificate.NONE
@@ -74,11 +86,10 @@ public final class TlsType extends NestedType<TlsSettings> {
     private static void readUnsupportedKeys(BlockReader block) {
         block.take("insecure", ValueTypes.BOOL);
         block.take("allow_insecure_cipher_suites", ValueTypes.BOOL);
-        for (String key : List.of("ocsp_peer", "verify_cert_and_check_known_urls")) {
-            ConfigValue value = block.take(key);
-            if (value != null && !FeaturePredicate.isOff(value)) {
-                block.fault(value, key + ": is not supported; remove it");
-            }
+        String key = "verify_cert_and_check_known_urls";
+        ConfigValue value = block.take(key);
+        if (value != null && !FeaturePredicate.isOff(value)) {
+            block.fault(value, key + ": is not supported; remove it");
         }
     }
 
@@ -220,6 +231,9 @@ public final class TlsType extends NestedType<TlsSettings> {
         }
         if (!value.pinnedKeys().isEmpty()) {
             parts.add("pinned_certs: " + value.pinnedKeys());
+        }
+        if (value.ocspPeer().isOn()) {
+            parts.add("ocsp_peer: " + OcspPeerBlock.show(value.ocspPeer()));
         }
         if (value.firstMillis() > 0) {
             parts.add("handshake_first: "

@@ -1,5 +1,6 @@
 package io.stanchion.node.config.settings;
 
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
 import io.stanchion.node.config.security.TlsType;
@@ -10,9 +11,12 @@ import io.stanchion.node.config.type.InvalidValueException.Fault;
 import io.stanchion.node.config.type.NestedType;
 import java.util.List;
 
-/** The block {@code tls} of a port for routes or gateways. Both sides always present a certificate, and TLS begins at the first byte. */
+/**
+ * The block {@code tls} of a port for routes or gateways. Both sides always present a certificate, and TLS begins at the first byte. As in
+ * nats-server, {@code connection_rate_limit} and {@code ocsp_peer} have no effect there.
+ */
 final class MutualTlsType extends NestedType<TlsSettings> {
-    private final TlsType common = new TlsType();
+    private final TlsType common = new TlsType(true);
 
     MutualTlsType() {
         super("a block in { }");
@@ -36,7 +40,9 @@ final class MutualTlsType extends NestedType<TlsSettings> {
                         tls.pinnedKeys(),
                         tls.timeoutMillis(),
                         0,
-                        false);
+                        false,
+                        0,
+                        OcspPeerSettings.OFF);
     }
 
     @Override

@@ -29,7 +29,8 @@ final class ServerTlsSettings {
                 block.timeoutMillis(),
                 block.firstMillis(),
                 values.get(SettingDefinitions.ALLOW_NON_TLS),
-                block.connectionsPerSecondMax());
+                block.connectionsPerSecondMax(),
+                block.ocspPeer());
     }
 
     static void check(SettingValues values, ConfigErrors errors) {
