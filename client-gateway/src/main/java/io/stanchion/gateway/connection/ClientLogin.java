@@ -275,7 +275,7 @@ final class ClientLogin {
             conclude(shown, user, startNanos, onAccepted); // a repeated CONNECT may change only options
             return;
         }
-        anonymous = shown.isEmpty();
+        anonymous = authenticator.isGuest(shown);
         if (!authenticator.isSlow(shown)) {
             onChecked.accept(authenticator.find(shown, nonce));
             return;

@@ -2,6 +2,7 @@ package io.stanchion.gateway.net;
 
 import io.stanchion.gateway.mqtt.MqttOptions;
 import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -18,5 +19,23 @@ public record MqttConfig(
 
     public boolean isOn() {
         return port != 0;
+    }
+
+    /**
+     * Who may connect at the path {@code /mqtt}. It must not be a way around the certificates of this port, or around the logins of the port for
+     * WebSockets.
+     */
+    Authenticator webSocketAuthenticator(Authenticator ofServer, WebSocketConfig web) {
+        Authenticator logins = authenticator == null ? ofServer : authenticator;
+        Authenticator ofWeb = web.authenticator();
+        if (ofWeb != null && !logins.hasUsers() && !logins.hasExternalUsers()) {
+            logins = ofWeb;
+        } else if (ofWeb != null && logins.hasGuestOf(ofServer) && !logins.hasGuestOf(ofWeb)) {
+            logins = logins.withoutGuest();
+        }
+        if (!web.tls().verifiesClientsLike(tls)) {
+            logins = logins.withoutGuest();
+        }
+        return logins.forConnectionType(ConnectionType.MQTT_WS);
     }
 }

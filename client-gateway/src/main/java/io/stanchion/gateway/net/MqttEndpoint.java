@@ -62,7 +62,7 @@ final class MqttEndpoint {
         }
         Authenticator logins = Objects.requireNonNullElse(config.authenticator(), gateway.authenticator());
         plain.setAuthenticator(logins.forConnectionType(ConnectionType.MQTT));
-        web.setAuthenticator(logins.forConnectionType(ConnectionType.MQTT_WS));
+        web.setAuthenticator(config.webSocketAuthenticator(gateway.authenticator(), gateway.webSocket()));
         web.allowCompression(gateway.webSocket().handshake().compression());
     }
 

@@ -20,6 +20,7 @@ public final class Authenticator {
 
     private final List<User> users;
     private final String noAuthUser;
+    private final boolean admitsGuests;
     private final long timeoutMillis;
     private final ConnectionType type;
     private final Map<String, User> byName;
@@ -54,16 +55,18 @@ public final class Authenticator {
         this.jwtVerifier = tokens;
         this.users = List.copyOf(users);
         this.noAuthUser = noAuthUser;
+        this.admitsGuests = true;
         this.timeoutMillis = timeoutMillis;
         this.type = type;
         this.byName = users.stream().collect(Collectors.toUnmodifiableMap(User::name, Function.identity()));
     }
 
-    private Authenticator(Authenticator original, ConnectionType type) {
+    private Authenticator(Authenticator original, ConnectionType type, String noAuthUser, boolean admitsGuests) {
         this.jwtVerifier = original.jwtVerifier;
         this.callout = original.callout;
         this.users = original.users;
-        this.noAuthUser = original.noAuthUser;
+        this.noAuthUser = noAuthUser;
+        this.admitsGuests = admitsGuests;
         this.timeoutMillis = original.timeoutMillis;
         this.type = type;
         this.byName = original.byName;
@@ -96,7 +99,31 @@ public final class Authenticator {
 
     /** A copy for another connection type, which shares the users. */
     public Authenticator forConnectionType(ConnectionType other) {
-        return new Authenticator(this, other);
+        return new Authenticator(this, other, noAuthUser, admitsGuests);
+    }
+
+    /** A copy that has neither a {@code no_auth_user} nor anonymous clients. If it has no users either, it admits nobody. */
+    public Authenticator withoutGuest() {
+        return new Authenticator(this, type, "", false);
+    }
+
+    /** A copy whose clients without a login become the same user as at the other port. If that user is unknown here, they are refused. */
+    public Authenticator withGuestOf(Authenticator port) {
+        Authenticator copy = new Authenticator(this, type, port.noAuthUser, admitsGuests);
+        return copy.hasGuestOf(port) ? copy : withoutGuest();
+    }
+
+    /** Whether clients without a login become the same user at both ports, or no user at either. */
+    public boolean hasGuestOf(Authenticator port) {
+        return Objects.equals(guest(), port.guest());
+    }
+
+    /** The user of clients without a login, before its connection types and auth callout are considered. */
+    private @Nullable User guest() {
+        if (!admitsGuests) {
+            return null;
+        }
+        return areOpen() ? User.ANONYMOUS : byName.get(noAuthUser);
     }
 
     /** Checks the JWTs of clients; null if clients log in as users of the configuration. */
@@ -154,7 +181,7 @@ public final class Authenticator {
 
     /** The user of a client that has not sent CONNECT yet; null if the client must log in first. */
     public @Nullable User beforeConnect() {
-        User assumed = areOpen() ? User.ANONYMOUS : byName.get(noAuthUser);
+        User assumed = guest();
         return assumed != null && admits(assumed) ? assumed : null;
     }
 
@@ -172,14 +199,16 @@ public final class Authenticator {
      * @return null if the client may not connect
      */
     public @Nullable User find(Credentials shown, String nonce) {
-        if (areOpen()) {
-            return User.ANONYMOUS;
-        }
-        if (shown.isEmpty() || namesGuest(shown)) {
+        if (areOpen() || isGuest(shown)) {
             return beforeConnect();
         }
         User claimed = claimed(shown);
         return claimed != null && admits(claimed) && isProven(claimed, shown, nonce) ? claimed : null;
+    }
+
+    /** Whether these credentials prove nothing, so that the client can only become the {@link #beforeConnect guest}. */
+    public boolean isGuest(Credentials shown) {
+        return shown.isEmpty() || namesGuest(shown);
     }
 
     /** Whether the client sends only the name of the {@code no_auth_user}, and that user has no password. */
@@ -196,7 +225,7 @@ public final class Authenticator {
     /** Finds the user that a client's certificate names; null if there is none. The authority that has signed it vouches for the name. */
     public @Nullable User find(X509Certificate certificate) {
         if (areOpen()) {
-            return User.ANONYMOUS;
+            return beforeConnect();
         }
         User named = namedBy(certificate);
         return named != null && admits(named) ? named : null;
@@ -238,7 +267,7 @@ public final class Authenticator {
             User named = namedBy(certificate);
             return named == null ? shown : new Credentials(named.name(), "", "", "", "").or(shown);
         }
-        User guest = shown.isEmpty() ? byName.get(noAuthUser) : null;
+        User guest = shown.isEmpty() ? guest() : null;
         if (guest == null) {
             return shown;
         }
@@ -308,6 +337,7 @@ public final class Authenticator {
         return other instanceof Authenticator that
                 && users.equals(that.users)
                 && noAuthUser.equals(that.noAuthUser)
+                && admitsGuests == that.admitsGuests
                 && timeoutMillis == that.timeoutMillis
                 && type == that.type
                 && Objects.equals(callout, that.callout)

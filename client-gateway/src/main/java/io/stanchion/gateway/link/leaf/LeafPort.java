@@ -112,9 +112,20 @@ final class LeafPort {
         return settings.config.listener();
     }
 
-    Authenticator authenticator(ConnectionType type) {
+    /** The path of a WebSocket must not be a way around the certificates of this port, or around the logins of the port for WebSockets. */
+    Authenticator authenticator(Link link) {
         Authenticator own = settings.users;
-        return (own == null ? context.server().authenticator() : own).forConnectionType(type);
+        Authenticator logins = own == null ? context.server().authenticator() : own;
+        if (!link.isWebSocket()) {
+            return logins.forConnectionType(ConnectionType.LEAFNODE);
+        }
+        Authenticator ofWeb = context.server().webSocket().authenticator();
+        if (!acceptsCertificateOf(link)) {
+            logins = logins.withoutGuest();
+        } else if (own == null && ofWeb != null) {
+            logins = logins.withGuestOf(ofWeb);
+        }
+        return logins.forConnectionType(ConnectionType.LEAFNODE_WS);
     }
 
     /** Whether the certificate of a spoke meets the demands of this port. The port for WebSockets may trust other authorities. */
@@ -123,20 +134,17 @@ final class LeafPort {
         TlsSettings web = context.server().webSocket().tls();
         return !link.isWebSocket()
                 || own.clientCertificate() == TlsSettings.ClientCertificate.NONE
-                || (link.peerCertificate() != null
-                        && own.authorityFile().equals(web.authorityFile())
-                        && (own.pinnedKeys().isEmpty() || own.pinnedKeys().equals(web.pinnedKeys())));
+                || (link.peerCertificate() != null && web.verifiesClientsLike(own));
     }
 
-    /** The path of a WebSocket must not be a way around the certificates of this port, or around the logins of the port for WebSockets. */
-    boolean admitsWithoutLogin(Link link) {
-        Authenticator ofWeb = context.server().webSocket().authenticator();
-        return !link.isWebSocket() || (acceptsCertificateOf(link) && (ofWeb == null || ofWeb.beforeConnect() != null));
-    }
-
+    /** The TLS that has verified the certificate of a spoke; null without TLS, or if that certificate does not count here. */
     @Nullable
-    ServerTls tls() {
-        return settings.tls;
+    ServerTls tlsOf(Link link) {
+        if (!link.isWebSocket()) {
+            return settings.tls;
+        }
+        ServerTls ofWeb = context.server().clientPort(ConnectionType.WEBSOCKET).tls();
+        return acceptsCertificateOf(link) ? ofWeb : null;
     }
 
     SpokeRegistry spokes() {

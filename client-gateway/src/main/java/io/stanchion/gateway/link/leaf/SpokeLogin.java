@@ -64,10 +64,11 @@ final class SpokeLogin {
     /** @param onAccepted called at once or later on the event loop; for wrong credentials, the link is closed instead */
     void check(LinkJson connect, Runnable onAccepted) {
         Credentials shown = connect.credentials();
-        Authenticator authenticator = port.authenticator(type);
+        Authenticator authenticator = port.authenticator(link);
         JwtVerifier verifier = authenticator.jwtVerifier();
         boolean mapsCertificates = port.config().tls().clientCertificate() == TlsSettings.ClientCertificate.IS_LOGIN;
-        DelegatedLogin delegated = authenticator.delegate(shown, mapsCertificates ? link.peerCertificate() : null);
+        X509Certificate mapped = mapsCertificates && port.acceptsCertificateOf(link) ? link.peerCertificate() : null;
+        DelegatedLogin delegated = authenticator.delegate(shown, mapped);
         if (verifier != null) {
             link.pauseReading();
             jwtLength = shown.jwt().length();
@@ -77,9 +78,11 @@ final class SpokeLogin {
             callOut(authenticator, delegated, connect, onAccepted);
         } else if (shown.nkey().isEmpty() && mapsCertificates) {
             checkCertificate(authenticator, onAccepted);
+        } else if (!authenticator.hasUsers() && authenticator.isRequired()) {
+            link.failLoginFor("a leaf node needs a login at the websocket port; add leafnodes.authorization");
         } else {
             Credentials withoutJwt = shown.withJwt(""); // as in nats-server, it is ignored if no operator is trusted
-            isAnonymous = withoutJwt.isEmpty();
+            isAnonymous = authenticator.isGuest(withoutJwt);
             link.authenticate(authenticator, withoutJwt, nonce, found -> {
                 user = found;
                 onAccepted.run();
@@ -90,7 +93,7 @@ final class SpokeLogin {
     private void checkCertificate(Authenticator authenticator, Runnable onAccepted) {
         if (!port.acceptsCertificateOf(link)) {
             link.failLoginFor(
-                    "leaf nodes log in with certificates; give websocket.tls verify, and the ca_file and pinned_certs of leafnodes.tls");
+                    "leaf nodes log in with certificates; give websocket.tls verify, and the ca_file, pinned_certs and ocsp_peer of leafnodes.tls");
             return;
         }
         X509Certificate certificate = link.peerCertificate();
@@ -109,7 +112,8 @@ final class SpokeLogin {
         queuedCheck = null;
         CalloutClient.Options options = new CalloutClient.Options(
                 connect.text("name"), connect.text("lang"), connect.text("version"), connect.number("protocol"));
-        CalloutClient client = new CalloutClient(link.id(), link.ip(), nonce, options, link.tlsSession(), port.tls());
+        CalloutClient client =
+                new CalloutClient(link.id(), link.ip(), nonce, options, link.tlsSession(), port.tlsOf(link));
         callout = new CalloutExchange(
                 context.gateway(),
                 link.loopContext(),
@@ -174,7 +178,7 @@ final class SpokeLogin {
 
     /** Looks the user up again, after a change of the configuration or of a JWT. Closes the link, and returns false, if it may not stay. */
     boolean renew() {
-        Authenticator authenticator = port.authenticator(type);
+        Authenticator authenticator = port.authenticator(link);
         if (principal != null) {
             return renewJwt(authenticator, principal);
         }
@@ -183,13 +187,6 @@ final class SpokeLogin {
         if (present == null) {
             link.fail(
                     "authentication error - User \"" + before.name() + "\" may no longer be connected",
-                    "Authorization Violation",
-                    CloseReason.AUTHENTICATION_FAILURE);
-            return false;
-        }
-        if ((isAnonymous || present.equals(User.ANONYMOUS)) && !port.admitsWithoutLogin(link)) {
-            link.fail(
-                    "authentication error - a leaf node needs a login at the websocket port; add leafnodes.authorization",
                     "Authorization Violation",
                     CloseReason.AUTHENTICATION_FAILURE);
             return false;
@@ -239,7 +236,7 @@ final class SpokeLogin {
         User present = Objects.requireNonNull(user);
         String account = port.config().authorization().account();
         boolean needsNoLogin =
-                present.equals(User.ANONYMOUS) && !port.authenticator(type).isRequired();
+                present.equals(User.ANONYMOUS) && !port.authenticator(link).isRequired();
         return needsNoLogin && !account.isEmpty() ? present.in(account) : present;
     }
 

@@ -71,6 +71,15 @@ public record TlsSettings(
                 .toList();
     }
 
+    /** Whether each client that passes the handshake of this port has a certificate that the other port accepts, if that port demands one. */
+    public boolean verifiesClientsLike(TlsSettings other) {
+        return other.clientCertificate == ClientCertificate.NONE
+                || (clientCertificate != ClientCertificate.NONE
+                        && authorityFile.equals(other.authorityFile)
+                        && (other.pinnedKeys.isEmpty() || pinnedKeys.equals(other.pinnedKeys))
+                        && (!other.ocspPeer.isOn() || ocspPeer.equals(other.ocspPeer)));
+    }
+
     public boolean isOn() {
         return !certificates.isEmpty();
     }

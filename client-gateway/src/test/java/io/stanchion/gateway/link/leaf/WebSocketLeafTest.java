@@ -10,10 +10,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.TestKeys;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.jwt.ScriptedCallout;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -34,6 +36,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Who may link at the port for WebSockets. */
 @Execution(ExecutionMode.CONCURRENT)
 class WebSocketLeafTest {
+    private static final String REFUSED = "-ERR 'Authorization Violation'";
+
     @AutoClose
     private final LeafNetwork network = new LeafNetwork();
 
@@ -53,13 +57,21 @@ class WebSocketLeafTest {
         });
     }
 
-    private static void assertRefused(TestLeafNode hub) throws Exception {
+    private static void assertAnswer(TestLeafNode hub, String login, String expected) throws Exception {
         List<String> received = new CopyOnWriteArrayList<>();
-        open(hub, received)
-                .get()
-                .sendText("CONNECT {\"name\":\"edge\",\"user\":\"tcp\",\"pass\":\"p\"}\r\n", true)
-                .get();
-        await().untilAsserted(() -> assertThat(String.join("", received)).contains("-ERR 'Authorization Violation'"));
+        String connect = "CONNECT {'name':'edge'" + login + "}\r\n";
+        open(hub, received).get().sendText(connect.replace('\'', '"'), true).get();
+        await().untilAsserted(() -> assertThat(String.join("", received)).contains(expected));
+    }
+
+    private static Authenticator withGuest(String name) {
+        User inside = new User("inside", null, null, Permissions.ALL, Set.of(), "INSIDE");
+        User outside = new User("outside", null, null, Permissions.ALL, Set.of(), "OUTSIDE");
+        return new Authenticator(List.of(inside, outside), name, TIMEOUT.toMillis());
+    }
+
+    private static void assertRefused(TestLeafNode hub) throws Exception {
+        assertAnswer(hub, ",'user':'tcp','pass':'p'", REFUSED);
         assertThat(hub.links()).isEmpty();
     }
 
@@ -91,6 +103,41 @@ class WebSocketLeafTest {
         TestLeafNode verifying = network.webSocketHub(hubConfig(mutual), mutual, null);
         network.spoke(at("wss://", verifying).tls(LeafNetwork.remoteTls(keys))).subscribe("a");
         await().until(() -> verifying.hasInterest("a"));
+    }
+
+    @Test
+    void shouldUseOnlyTheGuestOfThePortForWebSockets() throws Exception {
+        LeafConfig config = hubConfig(TlsSettings.OFF);
+        TestLeafNode hub = network.webSocketHub(config, TlsSettings.OFF, withGuest("outside"), withGuest("inside"));
+
+        assertAnswer(hub, ",'user':'inside'", REFUSED);
+        assertAnswer(hub, "", "\"remote_account\":\"OUTSIDE\"");
+    }
+
+    @Test
+    void shouldNotMakeAGuestOfThePortForWebSocketsAnonymous() throws Exception {
+        TestLeafNode hub = network.webSocketHub(hubConfig(TlsSettings.OFF), TlsSettings.OFF, withGuest("outside"));
+        assertAnswer(hub, "", REFUSED);
+    }
+
+    @Test
+    void shouldShowAnAuthCalloutServiceOnlyCertificatesThatCount(@TempDir Path directory) throws Exception {
+        TestKeys keys = TestKeys.generate(directory, "hub", "localhost");
+        TestKeys others = TestKeys.generate(directory, "other", "localhost");
+        TlsSettings mapping = LeafNetwork.serverTls(others, TlsSettings.ClientCertificate.IS_LOGIN);
+
+        assertThat(calloutClaims(TlsSettings.OFF, keys)).contains("verified_chains");
+        assertThat(calloutClaims(mapping, keys)).doesNotContain("verified_chains", "'user':");
+    }
+
+    private String calloutClaims(TlsSettings ofLeafPort, TestKeys ofWeb) throws Exception {
+        ScriptedCallout service = new ScriptedCallout();
+        Authenticator clients = service.authenticator(TIMEOUT.toMillis(), user("localhost", Permissions.ALL));
+        TlsSettings mutual = LeafNetwork.serverTls(ofWeb, TlsSettings.ClientCertificate.REQUIRED);
+        TestLeafNode hub = network.webSocketHub(hubConfig(ofLeafPort), mutual, null, clients);
+        service.listen(hub.router("AUTH"));
+        network.spoke(at("wss://", hub).tls(LeafNetwork.remoteTls(ofWeb)));
+        return service.next().claims();
     }
 
     @Test
