@@ -107,9 +107,18 @@ final class JwtLogin {
         return principal != null;
     }
 
-    /** The name under which the client owns streaming sessions. */
+    /**
+     * The name under which the client owns sessions. An MQTT session never expires, so an owner that changes with each login would lock the
+     * client out for ever. Its client ID serves instead, which the auth callout service has seen and accepted.
+     */
     String identityOf(User user) {
-        return principal == null ? user.name() : principal.identity();
+        JwtPrincipal present = principal;
+        if (present == null) {
+            return user.name();
+        }
+        return present.isNameless() && port.type().isMqtt()
+                ? JwtPrincipal.RESERVED_PREFIX + ":" + connection.status().name()
+                : present.identity();
     }
 
     JwtPrincipal.Limits limits() {

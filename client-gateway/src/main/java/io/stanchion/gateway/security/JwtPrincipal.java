@@ -7,11 +7,15 @@ import java.time.Instant;
  * The identity and limits of a client that logged in with a JWT, or got one from an auth callout service.
  *
  * @param identity the name under which the client owns streaming sessions
+ * @param isNameless whether an auth callout service has named no user, so that the next login has another identity
  * @param until when the login must be rechecked; {@link Instant#MAX} if never
  * @param limits the limits of this client
  * @param proof opaque state of the verifier that created this principal
  */
-public record JwtPrincipal(User user, String identity, Instant until, Limits limits, Object proof) {
+public record JwtPrincipal(User user, String identity, boolean isNameless, Instant until, Limits limits, Object proof) {
+    /** The start of the identities that the server gives to MQTT sessions. */
+    public static final String RESERVED_PREFIX = "$MQTT";
+
     private static final Duration RENEWAL_MAX = Duration.ofDays(1);
 
     /**

@@ -103,6 +103,7 @@ class CalloutLoginTest {
                 request -> service.grant(request, ANN + ",'exp':1"),
                 request -> service.grant(request, "'aud':'APP','name':'a\\nb'"),
                 request -> service.grant(request, ANN + ",'x':'" + "x".repeat(200_000) + "'"),
+                request -> service.grant(request, "'aud':'APP','name':'$MQTT ann'"),
                 request -> "");
 
         for (Function<Request, String> response : responses) {

@@ -2,6 +2,7 @@ package io.stanchion.gateway.security.jwt;
 
 import io.stanchion.gateway.security.CalloutResponse;
 import io.stanchion.gateway.security.JwtException;
+import io.stanchion.gateway.security.JwtPrincipal;
 import java.time.Instant;
 import java.util.function.Predicate;
 
@@ -55,6 +56,10 @@ final class CalloutResponseReader {
         if (!printable(name).equals(name)) {
             throw new JwtException("the name in the user JWT of the auth callout service must have at most "
                     + TEXT_LENGTH_MAX + " characters, all printable");
+        }
+        if (name.startsWith(JwtPrincipal.RESERVED_PREFIX)) { // a service may let people choose their names
+            throw new JwtException("the name in the user JWT of the auth callout service must not begin with "
+                    + JwtPrincipal.RESERVED_PREFIX);
         }
         return user;
     }

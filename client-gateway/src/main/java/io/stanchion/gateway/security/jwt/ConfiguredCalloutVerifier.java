@@ -66,6 +66,7 @@ public final class ConfiguredCalloutVerifier {
         return new JwtPrincipal(
                 new User(name, null, null, permissions, types, account),
                 name,
+                name.equals(user.subject()),
                 Collections.min(List.of(granted.checkTimeOfDay(now), user.expiry())),
                 new JwtPrincipal.Limits(-1, granted.subscriptionsMax(), granted.payloadMaxBytes()),
                 proof);

@@ -210,6 +210,7 @@ public final class JwtAuthenticator implements JwtVerifier {
         return new JwtPrincipal(
                 new User(name, null, null, permissions, types, account.head().subject()),
                 identityOf(name, proof, userPermissions),
+                proof.isFromCallout() && name.equals(user.subject()),
                 Collections.min(List.of(end, user.expiry(), account.head().expiry())),
                 limits(userPermissions, account.limits(), proof.type()),
                 proof);

@@ -75,6 +75,17 @@ class AuthCalloutIT {
                             .expect(token.equals("guess") ? "CONNACK 5" : "CONNACK 0");
                 }
             }
+            assertThatANamelessUserResumesItsSession(second);
+        }
+    }
+
+    private static void assertThatANamelessUserResumesItsSession(TestNode node) throws IOException {
+        for (String answer : List.of("CONNACK 0", "CONNACK 256")) {
+            try (RawMqttClient device = new RawMqttClient(MqttTestBase.portOf(node))) {
+                device.connect(RawMqttClient.LOGIN, "meter", "anybody", "token-")
+                        .expect(answer);
+                device.disconnect();
+            }
         }
     }
 
