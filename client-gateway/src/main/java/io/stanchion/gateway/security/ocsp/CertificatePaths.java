@@ -49,10 +49,11 @@ public final class CertificatePaths {
     }
 
     /**
-     * The certificates from a peer up to an authority, without the authority. The presented chain cannot serve as this path: a peer could
+     * The certificates from a peer up to and including an authority. The presented chain cannot serve as this path: a peer could
      * add a forged copy of its issuer that names no responder.
      */
-    List<OcspCertificate> verifiedPath(List<X509Certificate> presented, Instant now) throws GeneralSecurityException {
+    public List<X509Certificate> verifiedChain(List<X509Certificate> presented, Instant now)
+            throws GeneralSecurityException {
         X509CertSelector target = new X509CertSelector();
         target.setCertificate(presented.get(0));
         Set<TrustAnchor> anchors = authorities.stream()
@@ -65,10 +66,15 @@ public final class CertificatePaths {
         parameters.addCertStore(CertStore.getInstance("Collection", new CollectionCertStoreParameters(presented)));
         var result =
                 (PKIXCertPathBuilderResult) CertPathBuilder.getInstance("PKIX").build(parameters);
-        List<X509Certificate> chain = Stream.concat(
+        return Stream.concat(
                         result.getCertPath().getCertificates().stream().map(X509Certificate.class::cast),
                         Stream.of(result.getTrustAnchor().getTrustedCert()))
                 .toList();
+    }
+
+    /** Each certificate of the {@link #verifiedChain} below the authority, with its issuer. */
+    List<OcspCertificate> verifiedPath(List<X509Certificate> presented, Instant now) throws GeneralSecurityException {
+        List<X509Certificate> chain = verifiedChain(presented, now);
         List<OcspCertificate> path = new ArrayList<>();
         for (int i = 0; i + 1 < chain.size(); i++) {
             path.add(new OcspCertificate(chain.get(i), chain.get(i + 1)));

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.security.tls;
 
+import io.stanchion.gateway.security.ocsp.CertificatePaths;
 import io.stanchion.gateway.security.ocsp.JsseStapling;
 import io.stanchion.gateway.security.ocsp.OcspPeerCheck;
 import io.stanchion.gateway.security.ocsp.OcspStaple;
@@ -252,7 +253,14 @@ public final class ServerTls {
 
     /** The certificate of an accepted client, its intermediate certificates, and its authority. Verifies their signatures again. */
     public List<X509Certificate> verifiedChain(List<X509Certificate> presented) throws GeneralSecurityException {
-        return VerifiedChain.of(presented, authorities);
+        try {
+            CertificatePaths paths = authorities == null
+                    ? CertificatePaths.ofDefaultAuthorities()
+                    : new CertificatePaths(List.of(authorities.getAcceptedIssuers()));
+            return paths.verifiedChain(presented, Instant.now());
+        } catch (IOException e) {
+            throw new CertificateException(e.getMessage(), e);
+        }
     }
 
     private static String fingerprint(X509Certificate client) {

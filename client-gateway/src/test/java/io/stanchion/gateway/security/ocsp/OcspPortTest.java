@@ -131,6 +131,16 @@ class OcspPortTest {
     }
 
     @Test
+    void shouldLeaveUnrelatedCertificatesOutOfTheVerifiedChain() throws Exception {
+        var app = authority.chain(authority.issue("app", Answer.GOOD)).get(0);
+        var other = authority.chain(authority.issue("other", Answer.GOOD)).get(0);
+        var root = authority.chain(OpensslAuthority.ROOT).get(0);
+        ServerTls port = ServerTls.load(tls("other"), "tls");
+
+        assertThat(port.verifiedChain(List.of(app, other))).containsExactly(app, root);
+    }
+
+    @Test
     void shouldNeedAStapleExceptForLeafNodes() throws Exception {
         authority.issue("server", Answer.UNREACHABLE);
 
