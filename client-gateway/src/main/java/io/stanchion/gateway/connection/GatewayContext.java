@@ -117,7 +117,10 @@ public final class GatewayContext {
     /** Adds a port for clients. */
     public ClientPortSettings newPort(ConnectionType type, ServerInfo info) {
         ClientPortSettings port = new ClientPortSettings(type, info, connections.values(), this::tlsLoader);
-        ocsp.watch(() -> ServerTls.staplesOf(port.tls()));
+        // MQTT_WS borrows the TLS of the WebSocket port, and keeps a replaced certificate until its next client.
+        if (type != ConnectionType.MQTT_WS) {
+            ocsp.watch(() -> ServerTls.staplesOf(port.tls()));
+        }
         if (type == ConnectionType.STANDARD) {
             accounts.tracing().describeWith(port::info);
         }

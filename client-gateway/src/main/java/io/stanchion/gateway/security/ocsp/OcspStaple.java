@@ -167,7 +167,7 @@ public final class OcspStaple {
         Instant next = halfLife(fetched.status().isGood() ? RENEWAL_MAX : RETRY_MAX);
         if (fetched.status().isGood()) {
             log.info("OCSP status of {}: good, next check at {}", source, next);
-        } else {
+        } else if (!mustBeGood) { // otherwise the stop or the failed load reports it, once
             log.error(
                     "OCSP status of {}: {}; replace the certificate",
                     source,

@@ -11,6 +11,7 @@ import static org.awaitility.Awaitility.await;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.GatewayConfig;
+import io.stanchion.gateway.net.MqttConfig;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.ocsp.OcspSettings.Mode;
@@ -138,6 +139,28 @@ class OcspPortTest {
         ServerTls port = ServerTls.load(tls("other"), "tls");
 
         assertThat(port.verifiedChain(List.of(app, other))).containsExactly(app, root);
+    }
+
+    @Test
+    void shouldCoverThePortForMqttButNotWatchABorrowedCertificate() throws Exception {
+        TlsSettings own = tls(authority.issue("server", Answer.GOOD));
+        ServerTls replaced = load(Mode.ALWAYS, authority.issue("replaced", Answer.GOOD), OcspPeerKind.CLIENT);
+        GatewayConfig config = GatewayConfig.builder()
+                .address("127.0.0.1", 0)
+                .threads(1)
+                .ocsp(settings(Mode.ALWAYS))
+                .mqtt(new MqttConfig("127.0.0.1", -1, own, null, MqttConfig.OFF.options()))
+                .build();
+
+        try (NatsServer server = NatsServer.start(config, accounts, () -> false, () -> true)) {
+            var port = server.clientPort(ConnectionType.MQTT);
+            assertThat(port.tls().peerCheck()).isNotNull();
+            server.reconfigure(config);
+            server.state().newPort(ConnectionType.MQTT_WS, port.info()).secure(replaced);
+
+            assertThat(port.tls().peerCheck()).isNotNull();
+            assertThat(server.state().ocsp().statistics().stapleExpiries()).containsOnlyKeys("mqtt.tls");
+        }
     }
 
     @Test
