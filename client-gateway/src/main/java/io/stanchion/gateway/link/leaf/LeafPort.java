@@ -125,6 +125,7 @@ final class LeafPort {
                 || own.clientCertificate() == TlsSettings.ClientCertificate.NONE
                 || (link.peerCertificate() != null
                         && own.authorityFile().equals(web.authorityFile())
+                        && (!own.ocspPeer().isOn() || own.ocspPeer().equals(web.ocspPeer()))
                         && (own.pinnedKeys().isEmpty() || own.pinnedKeys().equals(web.pinnedKeys())));
     }
 

@@ -90,7 +90,7 @@ final class SpokeLogin {
     private void checkCertificate(Authenticator authenticator, Runnable onAccepted) {
         if (!port.acceptsCertificateOf(link)) {
             link.failLoginFor(
-                    "leaf nodes log in with certificates; give websocket.tls verify, and the ca_file and pinned_certs of leafnodes.tls");
+                    "leaf nodes log in with certificates; give websocket.tls verify, and the ca_file, pinned_certs and ocsp_peer of leafnodes.tls");
             return;
         }
         X509Certificate certificate = link.peerCertificate();

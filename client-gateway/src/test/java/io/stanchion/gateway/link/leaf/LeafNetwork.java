@@ -108,6 +108,11 @@ final class LeafNetwork implements AutoCloseable {
 
     /** @param keys also the authority of client certificates */
     static TlsSettings serverTls(TestKeys keys, TlsSettings.ClientCertificate clients) throws Exception {
+        return serverTls(keys, clients, OcspPeerSettings.OFF);
+    }
+
+    static TlsSettings serverTls(TestKeys keys, TlsSettings.ClientCertificate clients, OcspPeerSettings ocspPeer)
+            throws Exception {
         return new TlsSettings(
                 List.of(new TlsSettings.Files(keys.certificateFile(), keys.keyFile())),
                 keys.certificateFile(),
@@ -120,7 +125,7 @@ final class LeafNetwork implements AutoCloseable {
                 0,
                 false,
                 0,
-                OcspPeerSettings.OFF);
+                ocspPeer);
     }
 
     static LeafRemoteConfig.Tls remoteTls(TestKeys keys) throws Exception {

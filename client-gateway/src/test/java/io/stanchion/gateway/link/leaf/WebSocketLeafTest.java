@@ -9,11 +9,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.TestKeys;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -91,6 +93,20 @@ class WebSocketLeafTest {
         TestLeafNode verifying = network.webSocketHub(hubConfig(mutual), mutual, null);
         network.spoke(at("wss://", verifying).tls(LeafNetwork.remoteTls(keys))).subscribe("a");
         await().until(() -> verifying.hasInterest("a"));
+    }
+
+    @Test
+    void shouldNotBypassTheOcspCheckOfTheLeafPort(@TempDir Path directory) throws Exception {
+        TestKeys keys = TestKeys.generate(directory, "hub", "localhost");
+        TlsSettings mutual = LeafNetwork.serverTls(keys, TlsSettings.ClientCertificate.REQUIRED);
+        TlsSettings checked = LeafNetwork.serverTls(keys, TlsSettings.ClientCertificate.REQUIRED, OcspPeerSettings.ON);
+        TestLeafNode lax = network.webSocketHub(hubConfig(checked), mutual, null);
+        network.spoke(at("wss://", lax).tls(LeafNetwork.remoteTls(keys)));
+        await().until(() -> lax.hasClosedALinkFor(CloseReason.AUTHENTICATION_FAILURE));
+
+        TestLeafNode strict = network.webSocketHub(hubConfig(checked), checked, null);
+        network.spoke(at("wss://", strict).tls(LeafNetwork.remoteTls(keys))).subscribe("a");
+        await().until(() -> strict.hasInterest("a"));
     }
 
     @Test
