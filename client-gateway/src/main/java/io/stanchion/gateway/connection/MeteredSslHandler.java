@@ -4,6 +4,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
 import io.stanchion.gateway.security.ocsp.OcspPeerCheck;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** Netty's handler for TLS, with the size of its input buffer for the {@link io.stanchion.gateway.connection.BufferMemoryEvictor}. */
@@ -29,6 +30,11 @@ public final class MeteredSslHandler extends SslHandler {
             context.pipeline().addAfter(context.name(), null, ocsp);
         }
         super.handlerAdded(context);
+    }
+
+    /** The session that identifies the peer. A TLS 1.2 renegotiation must not replace the certificate that OCSP has checked. */
+    public SSLSession session() {
+        return ocsp == null ? engine().getSession() : ocsp.session();
     }
 
     /** Whether the handshake follows an INFO in plain text. */

@@ -5,7 +5,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.DecoderException;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.stanchion.gateway.connection.status.CloseReason;
@@ -100,8 +99,8 @@ public final class NatsSocketHandler extends ChannelInboundHandlerAdapter {
             connection.close("websocket: " + violation.reason(), CloseReason.PROTOCOL_VIOLATION);
         } else if (event instanceof SslHandshakeCompletionEvent handshake) {
             if (handshake.isSuccess()) {
-                SslHandler tls = context.pipeline().get(SslHandler.class);
-                connection.onSecured(tls.engine().getSession());
+                MeteredSslHandler tls = context.pipeline().get(MeteredSslHandler.class);
+                connection.onSecured(tls.session());
             } else {
                 connection.onHandshakeFailed(TlsErrors.ofHandshake(handshake.cause()));
             }

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,11 +33,17 @@ final class OcspPeerHandler extends ChannelDuplexHandler {
     private final List<Object> laterEvents = new ArrayList<>();
 
     private @Nullable CompletableFuture<Optional<String>> pending;
+    private @Nullable SSLSession checked;
     private boolean isRefused;
 
     OcspPeerHandler(OcspPeerCheck check, SSLEngine engine) {
         this.check = check;
         this.engine = engine;
+    }
+
+    /** The session whose certificates the verdict is about. */
+    SSLSession session() {
+        return checked == null ? engine.getSession() : checked;
     }
 
     int bufferBytes() {
@@ -48,6 +55,7 @@ final class OcspPeerHandler extends ChannelDuplexHandler {
         if (pending != null) {
             laterEvents.add(event);
         } else if (event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess()) {
+            checked = engine.getSession();
             pending = checkPeer().exceptionally(failure -> Optional.of("the OCSP check has failed: " + failure));
             var unused = pending.thenAcceptAsync(refusal -> onChecked(context, refusal), context.executor());
         } else {
@@ -57,7 +65,7 @@ final class OcspPeerHandler extends ChannelDuplexHandler {
 
     private CompletableFuture<Optional<String>> checkPeer() {
         try {
-            return check.check(Stream.of(engine.getSession().getPeerCertificates())
+            return check.check(Stream.of(session().getPeerCertificates())
                     .map(X509Certificate.class::cast)
                     .toList());
         } catch (SSLPeerUnverifiedException e) {

@@ -89,7 +89,7 @@ final class LinkTls {
         if (session != null || link.isClosed()) {
             return;
         }
-        SSLSession agreed = Objects.requireNonNull(handler()).engine().getSession();
+        SSLSession agreed = Objects.requireNonNull(handler()).session();
         try {
             check(chainOf(agreed));
         } catch (CertificateException e) {

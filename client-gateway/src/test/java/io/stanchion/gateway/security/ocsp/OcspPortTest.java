@@ -8,6 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.stanchion.gateway.connection.MeteredSslHandler;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.GatewayConfig;
@@ -30,6 +34,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -160,6 +166,40 @@ class OcspPortTest {
 
             assertThat(port.tls().peerCheck()).isNotNull();
             assertThat(server.state().ocsp().statistics().stapleExpiries()).containsOnlyKeys("mqtt.tls");
+        }
+    }
+
+    @Test
+    void shouldIdentifyThePeerByTheCheckedSessionAfterARenegotiation() throws Exception {
+        // Without an HTTP responder, the verdict comes on this thread.
+        authority.issue("app", Answer.GOOD, "authorityInfoAccess=OCSP;URI:ldap://127.0.0.1");
+        ServerTls port = load(Mode.NEVER, "app", OcspPeerKind.CLIENT);
+        SSLEngine engine = authority.context("app").createSSLEngine();
+        engine.setUseClientMode(true);
+        engine.setEnabledProtocols(new String[] {"TLSv1.2"});
+        SslHandler dialling = new SslHandler(engine);
+        MeteredSslHandler accepting = new MeteredSslHandler(port.newEngine(), false, port.peerCheck());
+        EmbeddedChannel server = new EmbeddedChannel(accepting);
+        EmbeddedChannel client = new EmbeddedChannel(dialling);
+        exchange(client, server);
+        SSLSession checked = accepting.engine().getSession();
+
+        engine.getSession().invalidate();
+        var unused = dialling.renegotiate();
+        exchange(client, server);
+
+        assertThat(accepting.engine().getSession()).isNotSameAs(checked);
+        assertThat(accepting.session()).isSameAs(checked);
+        client.finishAndReleaseAll();
+        server.finishAndReleaseAll();
+    }
+
+    private static void exchange(EmbeddedChannel client, EmbeddedChannel server) {
+        while (!client.outboundMessages().isEmpty()) {
+            server.writeInbound(client.<ByteBuf>readOutbound());
+            while (!server.outboundMessages().isEmpty()) {
+                client.writeInbound(server.<ByteBuf>readOutbound());
+            }
         }
     }
 
