@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stanchion.testkit.OpensslAuthority;
 import io.stanchion.testkit.OpensslAuthority.Answer;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -149,6 +151,26 @@ class OcspPeerCheckTest {
 
         assertThat(second.get()).isEmpty();
         assertThat(authority.requests("app")).isOne();
+    }
+
+    @Test
+    void shouldLimitTheRequestsOfOneIssuerAndLeaveRoomForOthers() throws Exception {
+        var root = authority.chain(OpensslAuthority.ROOT).get(0);
+        var team = authority.chain(authority.issue("team", Answer.GOOD)).get(0);
+        var stalled = new OcspHttpClient(task -> {}, Instant::now);
+        var requests = new OcspPeerRequests(stalled, new OcspPeerCache());
+        for (int i = 0; i < 128; i++) {
+            assertThat(fetch(requests, team, i)).isNotDone();
+        }
+
+        assertThat(fetch(requests, team, 128)).isCompletedExceptionally();
+        assertThat(fetch(requests, root, 128)).isNotDone();
+    }
+
+    private CompletableFuture<OcspStatus> fetch(OcspPeerRequests requests, X509Certificate issuer, int number) {
+        List<String> responders = List.of(authority.url("app" + number));
+        var query = new OcspHttpClient.Query(new OcspCertificate(issuer, issuer), responders, TIMEOUT, status -> true);
+        return requests.fetch(query, OcspPeerSettings.ON);
     }
 
     @Test
