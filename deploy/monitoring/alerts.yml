@@ -345,6 +345,18 @@ groups:
             The certificate that node {{ $labels.instance }} shows to {{ $labels.shown_to }} expires in {{ $value | humanizeDuration }}.
             Replace its file, and run "stanchion -sl reload" on that machine.
 
+      # A node renews a staple after half of its validity, which differs between responders.
+      - alert: StanchionOcspStapleExpires
+        expr: >-
+          stanchion_ocsp_staple_expiry_timestamp_seconds - time()
+          < max_over_time((stanchion_ocsp_staple_expiry_timestamp_seconds - time())[7d:5m]) / 4
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            The OCSP staple of {{ $labels.block }} on node {{ $labels.instance }} expires in {{ $value | humanizeDuration }}, and TLS handshakes
+            may fail from then on. Check the responder, or reload with "ocsp: false".
+
       - alert: StanchionClientAuthorityExpires
         expr: stanchion_client_authority_expiry_timestamp_seconds - time() < 14 * 86400
         labels:

@@ -155,6 +155,7 @@ class MonitoringIT extends ClusterTestBase {
                 "stanchion_sql_up",
                 "stanchion_sql_lag_seconds",
                 "stanchion_certificate_expiry_timestamp_seconds",
+                "stanchion_ocsp_staple_expiry_timestamp_seconds",
                 "stanchion_client_authority_expiry_timestamp_seconds");
         Set<String> present = Stream.concat(leader.metrics().stream(), optional)
                 .map(line -> line.replaceFirst("^# TYPE ", "").replaceFirst("[ {].*", ""))
