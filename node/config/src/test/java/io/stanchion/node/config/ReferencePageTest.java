@@ -6,6 +6,8 @@ import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.node.config.settings.Setting;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.settings.SettingDefinitions;
+import io.stanchion.node.config.settings.UnsupportedSetting;
+import io.stanchion.node.config.settings.UnsupportedSettings;
 import io.stanchion.testkit.Documents;
 import io.stanchion.testkit.TestOperator;
 import java.io.IOException;
@@ -64,6 +66,16 @@ class ReferencePageTest {
         expected.get("streaming.batch_commands").add("io_batch_size"); // a setting of its own, for the flag alone
 
         assertThat(documented()).containsExactlyInAnyOrderEntriesOf(expected);
+    }
+
+    @Test
+    void shouldNameEveryRefusedSettingInTheReadme() {
+        List<String> refused = UnsupportedSettings.all().stream()
+                .filter(UnsupportedSetting::refused)
+                .map(unsupported -> "`" + unsupported.setting().name() + "`")
+                .toList();
+
+        assertThat(Documents.text(Documents.ROOT.resolve("README.md"))).contains(refused);
     }
 
     @ParameterizedTest
