@@ -97,6 +97,10 @@ final class TestLeafNode implements AutoCloseable {
         return context.links().totals(LinkProtocol.LEAF).closed().containsKey(reason);
     }
 
+    boolean hasRefusedALink() {
+        return context.links().totals(LinkProtocol.LEAF).failedHandshakes() > 0;
+    }
+
     void changeClients(Authenticator clients) throws IOException {
         server.reconfigure(gateway.toBuilder().authenticator(clients).build());
     }

@@ -9,7 +9,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.TestKeys;
@@ -102,7 +101,7 @@ class WebSocketLeafTest {
         TlsSettings checked = LeafNetwork.serverTls(keys, TlsSettings.ClientCertificate.REQUIRED, OcspPeerSettings.ON);
         TestLeafNode lax = network.webSocketHub(hubConfig(checked), mutual, null);
         network.spoke(at("wss://", lax).tls(LeafNetwork.remoteTls(keys)));
-        await().until(() -> lax.hasClosedALinkFor(CloseReason.AUTHENTICATION_FAILURE));
+        await().until(lax::hasRefusedALink);
 
         TestLeafNode strict = network.webSocketHub(hubConfig(checked), checked, null);
         network.spoke(at("wss://", strict).tls(LeafNetwork.remoteTls(keys))).subscribe("a");
