@@ -135,9 +135,15 @@ final class LeafPort {
         return !link.isWebSocket() || (acceptsCertificateOf(link) && (ofWeb == null || ofWeb.beforeConnect() != null));
     }
 
+    /** The TLS that has verified the certificate of a spoke; null if there is none, or if the certificate does not count at this port. */
     @Nullable
-    ServerTls tls() {
-        return settings.tls;
+    ServerTls verifierOf(Link link) {
+        if (!link.isWebSocket()) {
+            return settings.tls;
+        }
+        return acceptsCertificateOf(link)
+                ? context.server().clientPort(ConnectionType.WEBSOCKET).tls()
+                : null;
     }
 
     SpokeRegistry spokes() {

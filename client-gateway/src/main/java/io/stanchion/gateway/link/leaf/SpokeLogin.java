@@ -67,7 +67,8 @@ final class SpokeLogin {
         Authenticator authenticator = port.authenticator(type);
         JwtVerifier verifier = authenticator.jwtVerifier();
         boolean mapsCertificates = port.config().tls().clientCertificate() == TlsSettings.ClientCertificate.IS_LOGIN;
-        DelegatedLogin delegated = authenticator.delegate(shown, mapsCertificates ? link.peerCertificate() : null);
+        X509Certificate mapped = mapsCertificates && port.acceptsCertificateOf(link) ? link.peerCertificate() : null;
+        DelegatedLogin delegated = authenticator.delegate(shown, mapped);
         if (verifier != null) {
             link.pauseReading();
             jwtLength = shown.jwt().length();
@@ -109,7 +110,8 @@ final class SpokeLogin {
         queuedCheck = null;
         CalloutClient.Options options = new CalloutClient.Options(
                 connect.text("name"), connect.text("lang"), connect.text("version"), connect.number("protocol"));
-        CalloutClient client = new CalloutClient(link.id(), link.ip(), nonce, options, link.tlsSession(), port.tls());
+        CalloutClient client =
+                new CalloutClient(link.id(), link.ip(), nonce, options, link.tlsSession(), port.verifierOf(link));
         callout = new CalloutExchange(
                 context.gateway(),
                 link.loopContext(),

@@ -96,14 +96,15 @@ final class LeafNetwork implements AutoCloseable {
 
     /** @param ofWeb the logins of the port for WebSockets; null for none of its own */
     TestLeafNode webSocketHub(LeafConfig config, TlsSettings tls, Authenticator ofWeb) throws IOException {
+        return webSocketHub(Authenticator.OPEN, config, tls, ofWeb);
+    }
+
+    TestLeafNode webSocketHub(Authenticator clients, LeafConfig config, TlsSettings tls, Authenticator ofWeb)
+            throws IOException {
         HandshakeSettings handshake =
                 new HandshakeSettings(false, List.of(), true, TIMEOUT_MILLIS, HandshakeSettings.Cookies.NONE, Map.of());
         return add(new TestLeafNode(
-                "hub",
-                "hub",
-                Authenticator.OPEN,
-                config,
-                new WebSocketConfig(LOOPBACK, -1, "", tls, ofWeb, handshake, 0)));
+                "hub", "hub", clients, config, new WebSocketConfig(LOOPBACK, -1, "", tls, ofWeb, handshake, 0)));
     }
 
     /** @param keys also the authority of client certificates */

@@ -14,6 +14,7 @@ import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.TestKeys;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.jwt.ScriptedCallout;
 import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import java.net.URI;
@@ -106,6 +107,25 @@ class WebSocketLeafTest {
         TestLeafNode strict = network.webSocketHub(hubConfig(checked), checked, null);
         network.spoke(at("wss://", strict).tls(LeafNetwork.remoteTls(keys))).subscribe("a");
         await().until(() -> strict.hasInterest("a"));
+    }
+
+    @Test
+    void shouldTellTheAuthCalloutServiceOnlyOfACertificateThatCounts(@TempDir Path directory) throws Exception {
+        TestKeys keys = TestKeys.generate(directory, "hub", "localhost");
+        TlsSettings checked = LeafNetwork.serverTls(keys, TlsSettings.ClientCertificate.IS_LOGIN, OcspPeerSettings.ON);
+
+        assertThat(calloutClaims(keys, TlsSettings.OFF)).contains("BEGIN CERTIFICATE");
+        assertThat(calloutClaims(keys, checked)).doesNotContain("BEGIN CERTIFICATE", "CN=hub");
+    }
+
+    private String calloutClaims(TestKeys keys, TlsSettings ofLeafPort) throws Exception {
+        TlsSettings mutual = LeafNetwork.serverTls(keys, TlsSettings.ClientCertificate.REQUIRED);
+        ScriptedCallout service = new ScriptedCallout();
+        var clients = service.authenticator(TIMEOUT.toMillis(), user("CN=hub", Permissions.ALL));
+        TestLeafNode hub = network.webSocketHub(clients, hubConfig(ofLeafPort), mutual, null);
+        service.listen(hub.router("AUTH"));
+        network.spoke(at("wss://", hub).tls(LeafNetwork.remoteTls(keys)));
+        return service.next().claims();
     }
 
     @Test
