@@ -139,7 +139,7 @@ final class LeafPort {
 
     /** The TLS that has verified the certificate of a spoke; null without TLS, or if that certificate does not count here. */
     @Nullable
-    ServerTls tlsOf(Link link) {
+    ServerTls verifierOf(Link link) {
         if (!link.isWebSocket()) {
             return settings.tls;
         }

@@ -113,7 +113,7 @@ final class SpokeLogin {
         CalloutClient.Options options = new CalloutClient.Options(
                 connect.text("name"), connect.text("lang"), connect.text("version"), connect.number("protocol"));
         CalloutClient client =
-                new CalloutClient(link.id(), link.ip(), nonce, options, link.tlsSession(), port.tlsOf(link));
+                new CalloutClient(link.id(), link.ip(), nonce, options, link.tlsSession(), port.verifierOf(link));
         callout = new CalloutExchange(
                 context.gateway(),
                 link.loopContext(),

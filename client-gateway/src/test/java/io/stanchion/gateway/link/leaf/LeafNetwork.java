@@ -96,10 +96,10 @@ final class LeafNetwork implements AutoCloseable {
 
     /** @param ofWeb the logins of the port for WebSockets; null for none of its own */
     TestLeafNode webSocketHub(LeafConfig config, TlsSettings tls, Authenticator ofWeb) throws IOException {
-        return webSocketHub(config, tls, ofWeb, Authenticator.OPEN);
+        return webSocketHub(Authenticator.OPEN, config, tls, ofWeb);
     }
 
-    TestLeafNode webSocketHub(LeafConfig config, TlsSettings tls, Authenticator ofWeb, Authenticator clients)
+    TestLeafNode webSocketHub(Authenticator clients, LeafConfig config, TlsSettings tls, Authenticator ofWeb)
             throws IOException {
         HandshakeSettings handshake =
                 new HandshakeSettings(false, List.of(), true, TIMEOUT_MILLIS, HandshakeSettings.Cookies.NONE, Map.of());
@@ -109,6 +109,11 @@ final class LeafNetwork implements AutoCloseable {
 
     /** @param keys also the authority of client certificates */
     static TlsSettings serverTls(TestKeys keys, TlsSettings.ClientCertificate clients) throws Exception {
+        return serverTls(keys, clients, OcspPeerSettings.OFF);
+    }
+
+    static TlsSettings serverTls(TestKeys keys, TlsSettings.ClientCertificate clients, OcspPeerSettings ocspPeer)
+            throws Exception {
         return new TlsSettings(
                 List.of(new TlsSettings.Files(keys.certificateFile(), keys.keyFile())),
                 keys.certificateFile(),
@@ -121,7 +126,7 @@ final class LeafNetwork implements AutoCloseable {
                 0,
                 false,
                 0,
-                OcspPeerSettings.OFF);
+                ocspPeer);
     }
 
     static LeafRemoteConfig.Tls remoteTls(TestKeys keys) throws Exception {

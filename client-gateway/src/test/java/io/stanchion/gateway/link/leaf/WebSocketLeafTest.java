@@ -16,6 +16,7 @@ import io.stanchion.gateway.security.TestKeys;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.jwt.ScriptedCallout;
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -108,7 +109,7 @@ class WebSocketLeafTest {
     @Test
     void shouldUseOnlyTheGuestOfThePortForWebSockets() throws Exception {
         LeafConfig config = hubConfig(TlsSettings.OFF);
-        TestLeafNode hub = network.webSocketHub(config, TlsSettings.OFF, withGuest("outside"), withGuest("inside"));
+        TestLeafNode hub = network.webSocketHub(withGuest("inside"), config, TlsSettings.OFF, withGuest("outside"));
 
         assertAnswer(hub, ",'user':'inside'", REFUSED);
         assertAnswer(hub, "", "\"remote_account\":\"OUTSIDE\"");
@@ -121,22 +122,35 @@ class WebSocketLeafTest {
     }
 
     @Test
-    void shouldShowAnAuthCalloutServiceOnlyCertificatesThatCount(@TempDir Path directory) throws Exception {
+    void shouldNotBypassTheOcspCheckOfTheLeafPort(@TempDir Path directory) throws Exception {
         TestKeys keys = TestKeys.generate(directory, "hub", "localhost");
-        TestKeys others = TestKeys.generate(directory, "other", "localhost");
-        TlsSettings mapping = LeafNetwork.serverTls(others, TlsSettings.ClientCertificate.IS_LOGIN);
+        TlsSettings mutual = LeafNetwork.serverTls(keys, TlsSettings.ClientCertificate.REQUIRED);
+        TlsSettings checked = LeafNetwork.serverTls(keys, TlsSettings.ClientCertificate.REQUIRED, OcspPeerSettings.ON);
+        TestLeafNode lax = network.webSocketHub(hubConfig(checked), mutual, null);
+        network.spoke(at("wss://", lax).tls(LeafNetwork.remoteTls(keys)));
+        await().until(lax::hasRefusedALink);
 
-        assertThat(calloutClaims(TlsSettings.OFF, keys)).contains("verified_chains");
-        assertThat(calloutClaims(mapping, keys)).doesNotContain("verified_chains", "'user':");
+        TestLeafNode strict = network.webSocketHub(hubConfig(checked), checked, null);
+        network.spoke(at("wss://", strict).tls(LeafNetwork.remoteTls(keys))).subscribe("a");
+        await().until(() -> strict.hasInterest("a"));
     }
 
-    private String calloutClaims(TlsSettings ofLeafPort, TestKeys ofWeb) throws Exception {
+    @Test
+    void shouldTellTheAuthCalloutServiceOnlyOfACertificateThatCounts(@TempDir Path directory) throws Exception {
+        TestKeys keys = TestKeys.generate(directory, "hub", "localhost");
+        TlsSettings checked = LeafNetwork.serverTls(keys, TlsSettings.ClientCertificate.IS_LOGIN, OcspPeerSettings.ON);
+
+        assertThat(calloutClaims(keys, TlsSettings.OFF)).contains("BEGIN CERTIFICATE");
+        assertThat(calloutClaims(keys, checked)).doesNotContain("BEGIN CERTIFICATE", "CN=hub");
+    }
+
+    private String calloutClaims(TestKeys keys, TlsSettings ofLeafPort) throws Exception {
+        TlsSettings mutual = LeafNetwork.serverTls(keys, TlsSettings.ClientCertificate.REQUIRED);
         ScriptedCallout service = new ScriptedCallout();
-        Authenticator clients = service.authenticator(TIMEOUT.toMillis(), user("localhost", Permissions.ALL));
-        TlsSettings mutual = LeafNetwork.serverTls(ofWeb, TlsSettings.ClientCertificate.REQUIRED);
-        TestLeafNode hub = network.webSocketHub(hubConfig(ofLeafPort), mutual, null, clients);
+        var clients = service.authenticator(TIMEOUT.toMillis(), user("CN=hub", Permissions.ALL));
+        TestLeafNode hub = network.webSocketHub(clients, hubConfig(ofLeafPort), mutual, null);
         service.listen(hub.router("AUTH"));
-        network.spoke(at("wss://", hub).tls(LeafNetwork.remoteTls(ofWeb)));
+        network.spoke(at("wss://", hub).tls(LeafNetwork.remoteTls(keys)));
         return service.next().claims();
     }
 

@@ -8,9 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.stanchion.gateway.connection.MeteredSslHandler;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.GatewayConfig;
+import io.stanchion.gateway.net.MqttConfig;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.ocsp.OcspSettings.Mode;
@@ -29,6 +34,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -128,6 +135,72 @@ class OcspPortTest {
         assertThat(stop.get()).contains("server.pem", "is revoked");
         assertThat(authority.requests("replaced")).isOne();
         assertThatThrownBy(() -> start(Mode.ALWAYS)).hasMessageContaining("is revoked");
+    }
+
+    @Test
+    void shouldLeaveUnrelatedCertificatesOutOfTheVerifiedChain() throws Exception {
+        var app = authority.chain(authority.issue("app", Answer.GOOD)).get(0);
+        var other = authority.chain(authority.issue("other", Answer.GOOD)).get(0);
+        var root = authority.chain(OpensslAuthority.ROOT).get(0);
+        ServerTls port = ServerTls.load(tls("other"), "tls");
+
+        assertThat(port.verifiedChain(List.of(app, other))).containsExactly(app, root);
+    }
+
+    @Test
+    void shouldCoverThePortForMqttButNotWatchABorrowedCertificate() throws Exception {
+        TlsSettings own = tls(authority.issue("server", Answer.GOOD));
+        ServerTls replaced = load(Mode.ALWAYS, authority.issue("replaced", Answer.GOOD), OcspPeerKind.CLIENT);
+        GatewayConfig config = GatewayConfig.builder()
+                .address("127.0.0.1", 0)
+                .threads(1)
+                .ocsp(settings(Mode.ALWAYS))
+                .mqtt(new MqttConfig("127.0.0.1", -1, own, null, MqttConfig.OFF.options()))
+                .build();
+
+        try (NatsServer server = NatsServer.start(config, accounts, () -> false, () -> true)) {
+            var port = server.clientPort(ConnectionType.MQTT);
+            assertThat(port.tls().peerCheck()).isNotNull();
+            server.reconfigure(config);
+            server.state().newPort(ConnectionType.MQTT_WS, port.info()).secure(replaced);
+
+            assertThat(port.tls().peerCheck()).isNotNull();
+            assertThat(server.state().ocsp().statistics().stapleExpiries()).containsOnlyKeys("mqtt.tls");
+        }
+    }
+
+    @Test
+    void shouldIdentifyThePeerByTheCheckedSessionAfterARenegotiation() throws Exception {
+        // Without an HTTP responder, the verdict comes on this thread.
+        authority.issue("app", Answer.GOOD, "authorityInfoAccess=OCSP;URI:ldap://127.0.0.1");
+        ServerTls port = load(Mode.NEVER, "app", OcspPeerKind.CLIENT);
+        SSLEngine engine = authority.context("app").createSSLEngine();
+        engine.setUseClientMode(true);
+        engine.setEnabledProtocols(new String[] {"TLSv1.2"});
+        SslHandler dialling = new SslHandler(engine);
+        MeteredSslHandler accepting = new MeteredSslHandler(port.newEngine(), false, port.peerCheck());
+        EmbeddedChannel server = new EmbeddedChannel(accepting);
+        EmbeddedChannel client = new EmbeddedChannel(dialling);
+        exchange(client, server);
+        SSLSession checked = accepting.engine().getSession();
+
+        engine.getSession().invalidate();
+        var unused = dialling.renegotiate();
+        exchange(client, server);
+
+        assertThat(accepting.engine().getSession()).isNotSameAs(checked);
+        assertThat(accepting.session()).isSameAs(checked);
+        client.finishAndReleaseAll();
+        server.finishAndReleaseAll();
+    }
+
+    private static void exchange(EmbeddedChannel client, EmbeddedChannel server) {
+        while (!client.outboundMessages().isEmpty()) {
+            server.writeInbound(client.<ByteBuf>readOutbound());
+            while (!server.outboundMessages().isEmpty()) {
+                client.writeInbound(server.<ByteBuf>readOutbound());
+            }
+        }
     }
 
     @Test
