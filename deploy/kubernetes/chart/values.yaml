@@ -122,14 +122,19 @@ store:
 nats:
   limits: {} # maxConnections, maxSubscriptions, maxControlLine, maxPayload, maxPending, maxPings, writeDeadline, lameDuckDuration
   pingInterval: ""
+  connectionRateLimit: 0 # new TLS connections of clients per second and node; 0 for no limit
   logging: {} # debug, trace, logtime
   jetstream: # streams share the volume of the channels. Not with stan.nats.url, the type sql or partitioning
     enabled: false
     domain: ""
     maxMemoryStore: "" # like 1GB; no limit if empty
     maxFileStore: ""
+  mappings: {} # of the default account: {"old.>": "new.>", quotes: [{destination: quotes.v2, weight: 10}]}
   config: "" # more lines for the top level of the configuration
   tls: {} # secret: {name: nats-client-tls}, cert: tls.crt, key: tls.key; and ca: ca.crt if clients must present certificates
+  # OCSP. Each of these, and ocspPeer in tls, is true, false, or has the keys of the setting ocsp, ocsp_cache or ocsp_peer.
+  ocsp: null # like {mode: always}
+  ocspCache: null # like {preserve_revoked: true}
 
 # Users. The secret has the block "authorization { ... }" of the configuration.
 # Limit a user to channels with: permissions { channels { publish: "orders.*", subscribe: "orders.*" } }
@@ -138,7 +143,9 @@ auth:
   secret:
     name: ""
     key: authorization.conf
-  basic: {} # instead of the secret: users, or accounts with their users, as in the configuration; and noAuthUser
+  # Instead of the secret: users, or accounts with their users, as in the configuration; noAuthUser; timeout, in seconds; and
+  # authCallout: {issuer, account, auth_users, xkey, allowed_accounts}, for a service that decides the logins.
+  basic: {}
   systemAccount: ""
 
 # Links to other NATS servers. Helm puts URLs and passwords into a secret. In place of url, urls or password, "secret: {name, key}" names an
@@ -148,10 +155,23 @@ leafnodes:
   loadBalancer: false # also at the load balancers, whose name is then advertised
   advertise: "" # host:port for other servers, with $(POD_NAME) if you like; the name of the pod if empty
   tls: {}
-  # The hubs to dial: {url or urls, account, credentials: {secret: {name, key}}, tls, denyImports, denyExports}. This tls uses only the files
-  # that it names.
+  # The hubs to dial: {url or urls, account, credentials: {secret: {name, key}}, tls, denyImports, denyExports, wsCompression, wsNoMasking}.
+  # This tls uses only the files that it names.
   remotes: []
   config: "" # more lines for the block "leafnodes"
+mqtt:
+  enabled: false # accept MQTT clients at port 1883; needs nats.jetstream.enabled
+  loadBalancer: false
+  tls: {}
+  config: "" # more lines for the block "mqtt"
+websocket:
+  enabled: false # accept clients at port 8080, and with leafnodes.enabled also leaf nodes
+  loadBalancer: false
+  advertise: "" # host:port of your ingress or load balancer; the address of the pod if empty
+  tls: {}
+  noTLS: false # in place of tls, behind a proxy that has TLS
+  compression: false
+  config: ""
 gateway:
   enabled: false # be a cluster of a super-cluster, at port 7522
   name: ""
@@ -201,10 +221,12 @@ networkPolicy:
     - namespaceSelector: {}
   monitoring: # add the namespace of Prometheus
     - podSelector: {}
-  leafnodes: [] # the servers that may connect to these three ports
+  leafnodes: [] # the servers that may connect to these ports
+  mqtt: []
+  websocket: []
   gateway: []
   routes: []
-  ingress: [] # more rules, for example for WebSockets
+  ingress: [] # more rules
   egress: [] # if there are rules, the nodes reach only what these allow, each other, and the DNS. Think of NATS, links, database and account server
 
 # Each node has the metrics itself. No other container is needed.

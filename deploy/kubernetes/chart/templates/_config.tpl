@@ -60,6 +60,9 @@ streaming {
 {{/* The NATS server in each node. */}}
 {{- define "stan.config.clients" }}
 port: 4222
+{{- with .Values.nats.mappings }}
+mappings: {{ toRawJson . }}
+{{- end }}
 {{- with .Values.nats.pingInterval }}
 ping_interval: {{ . | quote }}
 {{- end }}
@@ -68,11 +71,23 @@ ping_interval: {{ . | quote }}
 tls {
   cert_file: "/etc/stanchion/tls/{{ .cert | default "tls.crt" }}"
   key_file: "/etc/stanchion/tls/{{ .key | default "tls.key" }}"
+  {{- with $.Values.nats.connectionRateLimit }}
+  connection_rate_limit: {{ int . }}
+  {{- end }}
   {{- with .ca }}
   ca_file: "/etc/stanchion/tls/{{ . }}"
   verify: true
   {{- end }}
+  {{- if not (kindIs "invalid" .ocspPeer) }}
+  ocsp_peer: {{ toRawJson .ocspPeer }}
+  {{- end }}
 }
+{{- end }}
+{{- if not (kindIs "invalid" .Values.nats.ocsp) }}
+ocsp: {{ toRawJson .Values.nats.ocsp }}
+{{- end }}
+{{- if not (kindIs "invalid" .Values.nats.ocspCache) }}
+ocsp_cache: {{ toRawJson .Values.nats.ocspCache }}
 {{- end }}
 {{- if .Values.auth.enabled }}
 include "../auth/{{ .Values.auth.secret.key }}"

@@ -32,9 +32,16 @@ public final class ConnectionHeapCost {
 
     static int of(ClientPortSettings port) {
         return PLAIN_BYTES
-                + (port.type() == ConnectionType.WEBSOCKET ? WEBSOCKET_BYTES : 0)
+                + (port.type() == ConnectionType.WEBSOCKET || port.type() == ConnectionType.MQTT_WS
+                        ? WEBSOCKET_BYTES
+                        : 0)
                 + (port.allowsCompression() ? INFLATER_BYTES : 0)
                 + (port.tls() == null ? 0 : TLS_BYTES);
+    }
+
+    /** What a link over a WebSocket takes in addition. */
+    public static int ofWebSocket(boolean isCompressed) {
+        return WEBSOCKET_BYTES + (isCompressed ? INFLATER_BYTES : 0);
     }
 
     static int beforeLogin(ClientPortSettings port) {

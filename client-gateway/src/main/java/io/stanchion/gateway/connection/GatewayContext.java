@@ -12,13 +12,19 @@ import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
+import io.stanchion.gateway.mqtt.MqttOptions;
+import io.stanchion.gateway.mqtt.MqttService;
 import io.stanchion.gateway.security.ClientErrorLogger;
 import io.stanchion.gateway.security.FailedLoginLogger;
 import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.ocsp.OcspService;
+import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.gateway.security.tls.TlsLoader;
 import io.stanchion.gateway.wire.ServerInfo;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.thread.Threads;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Map;
@@ -44,6 +50,7 @@ public final class GatewayContext {
     private final BooleanSupplier interestComplete;
     private final LongSupplier nanoTime;
     private volatile Bounds bounds;
+    private volatile @Nullable CalloutRequestEncoder calloutEncoder;
     private volatile ConnectionListener connectionListener = ConnectionListener.NONE;
     private volatile ReconnectCoordinator reconnectCoordinator = ReconnectCoordinator.NONE;
     private final DrainingPublishers drainingPublishers = new DrainingPublishers();
@@ -55,6 +62,7 @@ public final class GatewayContext {
     private final FailedLoginLogger failedLogins = new FailedLoginLogger(log::error);
     private final FairExecutor authExecutor =
             new FairExecutor(Threads.numberedDaemons("nats-login"), ConcurrencyLimits.of(LOGIN_THREADS));
+    private final OcspService ocsp = new OcspService(InstantSource.system());
     private final AtomicLong lastId = new AtomicLong();
     private final Map<Long, Connection> connections = new ConcurrentHashMap<>();
 
@@ -64,6 +72,8 @@ public final class GatewayContext {
     private final Map<EventLoop, EventLoopContext> loopContexts = new ConcurrentHashMap<>();
     private volatile Predicate<String> isExempt = account -> false;
     private volatile ClientMemoryQuota allowance;
+    private volatile @Nullable MqttService mqtt;
+    private volatile MqttOptions mqttOptions = MqttOptions.DEFAULTS;
     private final GatewayMetrics metrics;
     private final ConnectionDirectory directory = new ConnectionDirectory(connections);
 
@@ -95,9 +105,22 @@ public final class GatewayContext {
         this.nanoTime = nanoTime;
     }
 
+    public OcspService ocsp() {
+        return ocsp;
+    }
+
+    /** With the OCSP settings in force. */
+    public TlsLoader tlsLoader() {
+        return new TlsLoader(ocsp, ocsp.settings());
+    }
+
     /** Adds a port for clients. */
     public ClientPortSettings newPort(ConnectionType type, ServerInfo info) {
-        ClientPortSettings port = new ClientPortSettings(type, info, connections.values());
+        ClientPortSettings port = new ClientPortSettings(type, info, connections.values(), this::tlsLoader);
+        // MQTT_WS borrows the TLS of the WebSocket port, and keeps a replaced certificate until its next client.
+        if (type != ConnectionType.MQTT_WS) {
+            ocsp.watch(() -> ServerTls.staplesOf(port.tls()));
+        }
         if (type == ConnectionType.STANDARD) {
             accounts.tracing().describeWith(port::info);
         }
@@ -136,6 +159,23 @@ public final class GatewayContext {
 
     ReconnectCoordinator reconnectCoordinator() {
         return reconnectCoordinator;
+    }
+
+    public void serveMqtt(MqttService service) {
+        mqtt = service;
+    }
+
+    /** Null while no MQTT client can be served. */
+    public @Nullable MqttService mqtt() {
+        return mqtt;
+    }
+
+    public void configureMqtt(MqttOptions changed) {
+        mqttOptions = changed;
+    }
+
+    MqttOptions mqttOptions() {
+        return mqttOptions;
     }
 
     public DrainingPublishers drainingPublishers() {
@@ -195,6 +235,16 @@ public final class GatewayContext {
 
     public FailedLoginLogger failedLogins() {
         return failedLogins;
+    }
+
+    /** To be called before a port opens. */
+    public void enableCallouts(CalloutRequestEncoder encoder) {
+        calloutEncoder = encoder;
+    }
+
+    /** Null if the server ID has no private key, with which auth callout requests are signed. */
+    public @Nullable CalloutRequestEncoder calloutEncoder() {
+        return calloutEncoder;
     }
 
     public FairExecutor authExecutor() {

@@ -8,8 +8,7 @@ import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.ResumableJob;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
-import io.stanchion.gateway.wire.NatsParser;
-import io.stanchion.gateway.wire.NatsSink;
+import io.stanchion.gateway.wire.IncrementalParser;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -105,7 +104,7 @@ final class ReadThrottle {
     }
 
     /** Executes as much input as the job may. The parser keeps the rest. */
-    void feed(NatsParser parser, ByteBuf bytes, NatsSink sink) {
+    <S> void feed(IncrementalParser<S> parser, ByteBuf bytes, S sink) {
         if (job.tryBegin()) {
             try {
                 parser.feed(bytes, sink);

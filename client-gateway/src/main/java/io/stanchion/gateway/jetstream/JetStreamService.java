@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.FencedRefusalSender;
+import io.stanchion.gateway.service.StreamAccess;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.StreamConfig;
 import java.util.ArrayList;
@@ -121,6 +122,10 @@ public final class JetStreamService implements AutoCloseable {
         if (deleted != null) {
             deleted.close();
         }
+    }
+
+    public StreamAccess newAccess() {
+        return new AccountStreams(context, responses, streams::containsKey);
     }
 
     public synchronized Set<String> streamNames() {

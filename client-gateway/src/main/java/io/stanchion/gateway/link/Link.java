@@ -42,6 +42,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,6 +78,7 @@ public final class Link {
     private final LinkInput input;
     private final LinkOutput output;
     private final LinkTls tls;
+    private final LinkWebSocket webSocket;
     private final LinkHandshakeGuard login;
     private final LinkPings pings;
     private final LinkMemory memory;
@@ -104,6 +106,7 @@ public final class Link {
         this.input = new LinkInput(this, socket, context, limits);
         this.output = new LinkOutput(this, socket, limits, gateway::nanoTime);
         this.tls = new LinkTls(this, socket, endpoint);
+        this.webSocket = new LinkWebSocket(this, socket, endpoint);
         this.login = new LinkHandshakeGuard(this, gateway, endpoint);
         this.pings = new LinkPings(this, gateway, socket.eventLoop(), endpoint.timeouts());
     }
@@ -123,10 +126,10 @@ public final class Link {
         assert loopContext.inEventLoop();
         if (!isClosed()) {
             login.start();
-            tls.afterFirstHandshake(() -> {
+            tls.afterFirstHandshake(() -> webSocket.afterUpgrade(() -> {
                 login.awaitFirstInfo();
                 dialect().onOpen();
-            });
+            }));
         }
     }
 
@@ -183,12 +186,21 @@ public final class Link {
         tls.start(next);
     }
 
+    public boolean isWebSocket() {
+        return webSocket.isUsed();
+    }
+
     public boolean isSecure() {
         return tls.isSecure();
     }
 
     public @Nullable X509Certificate peerCertificate() {
         return tls.peerCertificate();
+    }
+
+    /** Null without TLS. */
+    public @Nullable SSLSession tlsSession() {
+        return tls.session();
     }
 
     /** The dialect gets no input until {@link #resumeReading}. */
@@ -472,7 +484,7 @@ public final class Link {
         return closeReason.get();
     }
 
-    EventLoopContext loopContext() {
+    public EventLoopContext loopContext() {
         return loopContext;
     }
 
@@ -490,6 +502,10 @@ public final class Link {
 
     LinkTls tls() {
         return tls;
+    }
+
+    LinkWebSocket webSocket() {
+        return webSocket;
     }
 
     LinkPings pings() {

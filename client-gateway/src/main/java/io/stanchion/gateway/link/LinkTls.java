@@ -89,7 +89,7 @@ final class LinkTls {
         if (session != null || link.isClosed()) {
             return;
         }
-        SSLSession agreed = Objects.requireNonNull(handler()).engine().getSession();
+        SSLSession agreed = Objects.requireNonNull(handler()).session();
         try {
             check(chainOf(agreed));
         } catch (CertificateException e) {
@@ -134,6 +134,11 @@ final class LinkTls {
     X509Certificate peerCertificate() {
         SSLSession agreed = session;
         return agreed == null ? null : Stream.of(chainOf(agreed)).findFirst().orElse(null);
+    }
+
+    @Nullable
+    SSLSession session() {
+        return session;
     }
 
     /** Any thread: such as 1.3; empty without TLS. */

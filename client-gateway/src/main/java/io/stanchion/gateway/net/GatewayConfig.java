@@ -3,6 +3,7 @@ package io.stanchion.gateway.net;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.wire.ApiLevel;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +20,10 @@ import org.jspecify.annotations.Nullable;
  * @param tracedBytesMax of a message that a trace of the protocol shows; 0 for all
  * @param threads event loops; 0 for one for each processor
  * @param authenticator who may connect
+ * @param ocsp for all ports, including those of links
  * @param tls how clients connect with TLS
  * @param webSocket the port for clients with WebSockets
+ * @param mqtt the port for MQTT clients
  * @param jetStreamDomain null if JetStream is off; empty if it has no domain
  */
 public record GatewayConfig(
@@ -35,8 +38,10 @@ public record GatewayConfig(
         int tracedBytesMax,
         ConnectionLimits limits,
         Authenticator authenticator,
+        OcspSettings ocsp,
         TlsSettings tls,
         WebSocketConfig webSocket,
+        MqttConfig mqtt,
         @Nullable String jetStreamDomain) {
     static final int CONNECTIONS_MAX = 65_536;
 
@@ -53,8 +58,10 @@ public record GatewayConfig(
                 0,
                 ConnectionLimits.defaults(),
                 Authenticator.OPEN,
+                OcspSettings.DEFAULTS,
                 TlsSettings.OFF,
                 WebSocketConfig.OFF,
+                MqttConfig.OFF,
                 null);
     }
 
@@ -87,8 +94,10 @@ public record GatewayConfig(
         private int tracedBytesMax;
         private ConnectionLimits limits;
         private Authenticator authenticator;
+        private OcspSettings ocsp;
         private TlsSettings tls;
         private WebSocketConfig webSocket;
+        private MqttConfig mqtt;
         private @Nullable String jetStreamDomain;
 
         private Builder(GatewayConfig from) {
@@ -103,8 +112,10 @@ public record GatewayConfig(
             tracedBytesMax = from.tracedBytesMax;
             limits = from.limits;
             authenticator = from.authenticator;
+            ocsp = from.ocsp;
             tls = from.tls;
             webSocket = from.webSocket;
+            mqtt = from.mqtt;
             jetStreamDomain = from.jetStreamDomain;
         }
 
@@ -150,6 +161,11 @@ public record GatewayConfig(
             return this;
         }
 
+        public Builder ocsp(OcspSettings ocsp) {
+            this.ocsp = ocsp;
+            return this;
+        }
+
         public Builder tls(TlsSettings tls) {
             this.tls = tls;
             return this;
@@ -157,6 +173,11 @@ public record GatewayConfig(
 
         public Builder webSocket(WebSocketConfig webSocket) {
             this.webSocket = webSocket;
+            return this;
+        }
+
+        public Builder mqtt(MqttConfig mqtt) {
+            this.mqtt = mqtt;
             return this;
         }
 
@@ -178,8 +199,10 @@ public record GatewayConfig(
                     tracedBytesMax,
                     limits,
                     authenticator,
+                    ocsp,
                     tls,
                     webSocket,
+                    mqtt,
                     jetStreamDomain);
         }
     }

@@ -1,7 +1,9 @@
 package io.stanchion.gateway.net;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelPipeline;
+import io.stanchion.gateway.connection.CalloutRequestEncoder;
 import io.stanchion.gateway.connection.ClientPortSettings;
 import io.stanchion.gateway.connection.Connection;
 import io.stanchion.gateway.connection.ConnectionDirectory;
@@ -19,9 +21,13 @@ import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.ReservedPort.Purpose;
 import io.stanchion.gateway.security.AddressLimitKey;
 import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.EphemeralKey;
+import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.NkeyCodec;
 import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.ocsp.OcspPeerKind;
 import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.gateway.security.tls.TlsLoader;
 import io.stanchion.gateway.websocket.UpgradeClientInfo;
 import io.stanchion.gateway.websocket.WebSocketUpgradeHandler;
 import io.stanchion.gateway.wire.ApiLevel;
@@ -53,24 +59,33 @@ public final class NatsServer implements AutoCloseable {
 
     private final EventLoops loops;
     private final GatewayContext state;
+    private final TlsRateLimiter tlsRate;
     private final ClientEndpoint plain;
 
     /** Its port is 0 if there is none for WebSockets. */
     private final ClientEndpoint web;
 
+    private volatile @Nullable LeafNodeHandlers leafNodes;
+
     /** The current settings, with the bound port. */
     private volatile WebSocketConfig webSocket = WebSocketConfig.OFF;
+
+    private final MqttEndpoint mqtt;
 
     // Guarded by this.
     private ClientAddresses ofNodes = ClientAddresses.NONE;
     private ClientAddresses ofRoutedServers = ClientAddresses.NONE;
     private boolean hidesPeers;
 
-    private NatsServer(EventLoops loops, GatewayContext state, ClientEndpoint plain, ClientEndpoint web) {
+    private NatsServer(
+            EventLoops loops, GatewayContext state, ClientEndpoint plain, ClientEndpoint web, ReservedPort forMqtt) {
+        this.mqtt = new MqttEndpoint(state, forMqtt, plain.port().info());
         this.loops = loops;
         this.state = state;
+        var unused = loops.next().scheduleWithFixedDelay(state.ocsp()::poll, 1, 1, TimeUnit.SECONDS);
         this.plain = plain;
         this.web = web;
+        this.tlsRate = new TlsRateLimiter(state, plain.port());
     }
 
     /** A server whose port is open from the start; the parameters are those of {@link #prepare}. */
@@ -112,12 +127,6 @@ public final class NatsServer implements AutoCloseable {
     static NatsServer build(
             GatewayConfig config, Accounts accounts, BooleanSupplier saturated, BooleanSupplier interestComplete)
             throws IOException {
-        ServerTls tls = ServerTls.loadIfOn(config.tls(), "tls");
-        WebSocketConfig webSocket = config.webSocket();
-        ServerTls webTls = ServerTls.loadIfOn(webSocket.tls(), "websocket.tls");
-        ReservedPort reserved = ReservedPort.of(Purpose.CLIENTS, config.host(), Math.max(0, config.port()));
-        Acceptor webAcceptor = new Acceptor(webSocket.isOn() ? reserve(webSocket, reserved) : ReservedPort.none());
-        EventLoops loops = new EventLoops(config.threads());
         GatewayContext state = new GatewayContext(
                 accounts,
                 config.limits(),
@@ -126,10 +135,21 @@ public final class NatsServer implements AutoCloseable {
                 saturated,
                 interestComplete,
                 System::nanoTime);
+        state.ocsp().configure(config.ocsp());
+        TlsLoader loader = state.tlsLoader();
+        ServerTls tls = loader.loadIfOn(config.tls(), "tls", OcspPeerKind.CLIENT);
+        WebSocketConfig webSocket = config.webSocket();
+        ServerTls webTls = loader.loadIfOn(webSocket.tls(), "websocket.tls", OcspPeerKind.CLIENT);
+        ServerTls mqttTls = loader.loadIfOn(config.mqtt().tls(), "mqtt.tls", OcspPeerKind.CLIENT);
+        ReservedPort reserved = ReservedPort.of(Purpose.CLIENTS, config.host(), Math.max(0, config.port()));
+        Acceptor webAcceptor = new Acceptor(webSocket.isOn() ? reserve(webSocket, reserved) : ReservedPort.none());
+        ReservedPort forMqtt = MqttEndpoint.reserve(config.mqtt(), reserved, webAcceptor);
+        EventLoops loops = new EventLoops(config.threads());
         ClientEndpoint plain = endpoint(state, config, new Acceptor(reserved));
         ClientEndpoint web = webSocketEndpoint(
                 state, config, webAcceptor, plain.port().info().serverId());
-        NatsServer server = new NatsServer(loops, state, plain, web);
+        NatsServer server = new NatsServer(loops, state, plain, web, forMqtt);
+        server.mqtt.configure(config, mqttTls);
         server.configureAccess(config, tls, webTls);
         var unused = loops.next()
                 .scheduleWithFixedDelay(
@@ -149,11 +169,16 @@ public final class NatsServer implements AutoCloseable {
 
     private static ClientEndpoint endpoint(GatewayContext state, GatewayConfig config, Acceptor acceptor)
             throws IOException {
-        ServerInfo info = ServerInfoFactory.of(config, acceptor.port(), randomServerId());
+        // A real key delays the start, and only auth callout needs one.
+        EphemeralKey key = config.authenticator().hasExternalUsers() ? new EphemeralKey(Nkey.Role.SERVER) : null;
+        ServerInfo info =
+                ServerInfoFactory.of(config, acceptor.port(), key == null ? randomServerId() : key.publicKey());
+        ClientPortSettings port = state.newPort(ConnectionType.STANDARD, info);
+        if (key != null) {
+            state.enableCallouts(new CalloutRequestEncoder(key, port::info));
+        }
         return new ClientEndpoint(
-                acceptor,
-                state.newPort(ConnectionType.STANDARD, info),
-                acceptor.port() == 0 ? List.of() : ClientUrls.of(config, acceptor.port()));
+                acceptor, port, acceptor.port() == 0 ? List.of() : ClientUrls.of(config, acceptor.port()));
     }
 
     private static ClientEndpoint webSocketEndpoint(
@@ -189,6 +214,7 @@ public final class NatsServer implements AutoCloseable {
             log.info("Listening for client connections on {}", plain.url());
         }
         openWebSockets();
+        mqtt.open(loops);
         return hasOpened || port() == 0;
     }
 
@@ -219,8 +245,9 @@ public final class NatsServer implements AutoCloseable {
                 config,
                 new Acceptor(ReservedPort.none()),
                 plain.port().info().serverId());
-        plain.port().secure(ServerTls.loadIfOn(config.tls(), "tls")); // for monitoring
-        return new NatsServer(new EventLoops(1), state, plain, web);
+        state.ocsp().configure(config.ocsp());
+        plain.port().secure(state.tlsLoader().loadIfOn(config.tls(), "tls", OcspPeerKind.CLIENT)); // for monitoring
+        return new NatsServer(new EventLoops(1), state, plain, web, ReservedPort.none());
     }
 
     /** The port for clients, open or not; 0 if there is none. */
@@ -238,12 +265,19 @@ public final class NatsServer implements AutoCloseable {
      * and for the write deadline apply to new connections only.
      */
     public void reconfigure(GatewayConfig changed) throws IOException {
+        if (changed.authenticator().callout() != null && state.calloutEncoder() == null) {
+            throw new IOException("authorization.auth_callout cannot be added by a reload; restart the node");
+        }
         // First, because it fails for an unusable certificate, and then nothing must change.
-        ServerTls tls = ServerTls.loadIfOn(changed.tls(), "tls");
+        TlsLoader loader = new TlsLoader(state.ocsp(), changed.ocsp());
+        ServerTls tls = loader.loadIfOn(changed.tls(), "tls", OcspPeerKind.CLIENT);
         WebSocketConfig changedWeb = changed.webSocket();
-        ServerTls webTls = ServerTls.loadIfOn(changedWeb.tls(), "websocket.tls");
+        ServerTls webTls = loader.loadIfOn(changedWeb.tls(), "websocket.tls", OcspPeerKind.CLIENT);
+        ServerTls mqttTls = loader.loadIfOn(changed.mqtt().tls(), "mqtt.tls", OcspPeerKind.CLIENT);
+        state.ocsp().configure(changed.ocsp());
         state.limit(changed.limits(), changed.connectionsMax(), changed.tracedBytesMax());
         configureAccess(changed, tls, webTls);
+        mqtt.configure(changed, mqttTls);
         warnOfExpiry(Instant.now());
         if (plain.boundPort() > 0) {
             plain.change(
@@ -278,12 +312,21 @@ public final class NatsServer implements AutoCloseable {
     /** Logs a warning for each certificate and authority of the ports for clients that expires soon. */
     public void warnOfExpiry(Instant now) {
         plain.port().expiryWarnings(now).forEach(log::warn);
+        mqtt.port().expiryWarnings(now).forEach(log::warn);
         web.port().expiryWarnings(now).forEach(log::warn);
     }
 
-    /** The port for plain NATS connections, whose TLS also serves monitoring, or the port for WebSockets. */
+    /** The port for plain NATS connections, whose TLS also serves monitoring, or the port for WebSockets or for MQTT. */
     public ClientPortSettings clientPort(ConnectionType type) {
-        return type == ConnectionType.WEBSOCKET ? web.port() : plain.port();
+        return switch (type) {
+            case WEBSOCKET -> web.port();
+            case MQTT -> mqtt.port();
+            default -> plain.port();
+        };
+    }
+
+    public MqttStatus mqtt() {
+        return mqtt.status();
     }
 
     /** Applies new limits and imports to an account. */
@@ -390,6 +433,7 @@ public final class NatsServer implements AutoCloseable {
      * stay usable until {@link #drainClients}.
      */
     public void becomeLameDuck() {
+        mqtt.stopAccepting();
         web.becomeLameDuck();
         plain.becomeLameDuck();
         closeHandshakes();
@@ -433,12 +477,14 @@ public final class NatsServer implements AutoCloseable {
     /** Stops listening, writes all pending messages, and closes all connections. Blocks for a few seconds at most. */
     @Override
     public void close() {
+        mqtt.stopAccepting();
         web.acceptor().close();
         plain.acceptor().close();
         closeHandshakes();
         state.connections().forEach(connection -> connection.closeFromServer(CloseReason.SERVER_SHUTDOWN));
         loops.shutDown();
         state.disposeLoopContexts();
+        state.ocsp().close();
     }
 
     /** Closes WebSockets whose handshake is not complete. They are not in the list of connections yet. */
@@ -452,6 +498,7 @@ public final class NatsServer implements AutoCloseable {
         if (tls != null) {
             TlsUpgrade.addTo(pipeline, tls);
             state.decodeInTurns(pipeline.channel());
+            tlsRate.addTo(pipeline, tls.settings());
         }
     }
 
@@ -478,8 +525,35 @@ public final class NatsServer implements AutoCloseable {
                 webSocket.handshake(),
                 tlsMillis,
                 state.clientErrors(),
-                upgradeRequest -> new NatsSocketHandler(state, web.port(), upgradeRequest, slot));
+                upgradeRequest -> switch (upgradeRequest.protocol()) {
+                    case LEAF_NODE -> tryAcceptLeafNode(socket, tls, slot);
+                    case MQTT -> mqtt.tryAccept(upgradeRequest, web.port(), slot);
+                    case NATS -> new NatsSocketHandler(state, web.port(), upgradeRequest, slot);
+                });
         state.decodeInTurns(socket);
+    }
+
+    private @Nullable ChannelHandler tryAcceptLeafNode(
+            Channel socket, @Nullable ServerTls tls, ConnectionSlots.Slot ofClient) {
+        LeafNodeHandlers present = leafNodes;
+        if (present == null) {
+            return null;
+        }
+        ofClient.release(); // links have slots of their own
+        return present.tryCreate(socket, tls);
+    }
+
+    /** Takes over the WebSockets of leaf nodes. */
+    @FunctionalInterface
+    public interface LeafNodeHandlers {
+        /** Returns the handler for the payload of the frames; null to refuse the leaf node. */
+        @Nullable
+        ChannelHandler tryCreate(Channel socket, @Nullable ServerTls tls);
+    }
+
+    /** @param handlers null to refuse leaf nodes at the port for WebSockets */
+    public void acceptLeafNodes(@Nullable LeafNodeHandlers handlers) {
+        leafNodes = handlers;
     }
 
     /** Tools recognise a server's ID by the shape of a public server key: 56 base32 characters, the first an N. There is no private key. */

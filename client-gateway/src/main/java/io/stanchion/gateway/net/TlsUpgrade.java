@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TlsUpgrade extends ChannelInboundHandlerAdapter {
     /** The first byte of a TLS connection: the content type of a handshake record. */
-    private static final byte HANDSHAKE = 0x16;
+    static final byte HANDSHAKE = 0x16;
 
     private final ServerTls tls;
     private boolean greeted;
@@ -50,7 +50,7 @@ public final class TlsUpgrade extends ChannelInboundHandlerAdapter {
 
     /** @param isInfoClear whether the first thing that is written, INFO, is not encrypted */
     private static SslHandler handler(ServerTls tls, boolean isInfoClear) {
-        SslHandler handler = new MeteredSslHandler(tls.newEngine(), isInfoClear);
+        SslHandler handler = new MeteredSslHandler(tls.newEngine(), isInfoClear, tls.peerCheck());
         handler.setHandshakeTimeoutMillis(tls.settings().timeoutMillis());
         handler.sslCloseFuture().addListener(TlsUpgrade::onInputEnded);
         return handler;

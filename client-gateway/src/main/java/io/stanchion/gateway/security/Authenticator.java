@@ -20,12 +20,15 @@ public final class Authenticator {
 
     private final List<User> users;
     private final String noAuthUser;
+    private final boolean admitsGuests;
     private final long timeoutMillis;
     private final ConnectionType type;
     private final Map<String, User> byName;
 
     /** Null unless clients log in with JWTs. Then there are no users. */
     private final @Nullable JwtVerifier jwtVerifier;
+
+    private final @Nullable ConfiguredCallout callout;
 
     /** Logins of plain NATS connections. */
     public Authenticator(List<User> users, String noAuthUser, long timeoutMillis) {
@@ -38,7 +41,7 @@ public final class Authenticator {
      * @param type the connection type of the port; a user may be restricted to some types
      */
     public Authenticator(List<User> users, String noAuthUser, long timeoutMillis, ConnectionType type) {
-        this(users, noAuthUser, timeoutMillis, type, null);
+        this(users, noAuthUser, timeoutMillis, type, null, null);
     }
 
     private Authenticator(
@@ -46,19 +49,24 @@ public final class Authenticator {
             String noAuthUser,
             long timeoutMillis,
             ConnectionType type,
-            @Nullable JwtVerifier tokens) {
+            @Nullable JwtVerifier tokens,
+            @Nullable ConfiguredCallout callout) {
+        this.callout = callout;
         this.jwtVerifier = tokens;
         this.users = List.copyOf(users);
         this.noAuthUser = noAuthUser;
+        this.admitsGuests = true;
         this.timeoutMillis = timeoutMillis;
         this.type = type;
         this.byName = users.stream().collect(Collectors.toUnmodifiableMap(User::name, Function.identity()));
     }
 
-    private Authenticator(Authenticator original, ConnectionType type) {
+    private Authenticator(Authenticator original, ConnectionType type, String noAuthUser, boolean admitsGuests) {
         this.jwtVerifier = original.jwtVerifier;
+        this.callout = original.callout;
         this.users = original.users;
-        this.noAuthUser = original.noAuthUser;
+        this.noAuthUser = noAuthUser;
+        this.admitsGuests = admitsGuests;
         this.timeoutMillis = original.timeoutMillis;
         this.type = type;
         this.byName = original.byName;
@@ -66,12 +74,56 @@ public final class Authenticator {
 
     /** Logins with JWTs. */
     public static Authenticator withJwtVerifier(JwtVerifier tokens, long timeoutMillis) {
-        return new Authenticator(List.of(), "", timeoutMillis, ConnectionType.STANDARD, tokens);
+        return new Authenticator(List.of(), "", timeoutMillis, ConnectionType.STANDARD, tokens, null);
+    }
+
+    /** A copy that finds only the users that are exempt from auth callout. For the other clients, see {@link #delegate}. */
+    public Authenticator withCallout(ConfiguredCallout added) {
+        return new Authenticator(
+                users.stream().map(added::restrict).toList(), noAuthUser, timeoutMillis, type, null, added);
+    }
+
+    /** Null unless the configuration has {@code auth_callout}. */
+    public @Nullable ConfiguredCallout callout() {
+        return callout;
+    }
+
+    /** Whether users come from JWTs, of accounts or of an auth callout service. Then any account may have users with any permissions. */
+    public boolean hasExternalUsers() {
+        return jwtVerifier != null || callout != null;
+    }
+
+    public ConnectionType type() {
+        return type;
     }
 
     /** A copy for another connection type, which shares the users. */
     public Authenticator forConnectionType(ConnectionType other) {
-        return new Authenticator(this, other);
+        return new Authenticator(this, other, noAuthUser, admitsGuests);
+    }
+
+    /** A copy that has neither a {@code no_auth_user} nor anonymous clients. If it has no users either, it admits nobody. */
+    public Authenticator withoutGuest() {
+        return new Authenticator(this, type, "", false);
+    }
+
+    /** A copy whose clients without a login become the same user as at the other port. If that user is unknown here, they are refused. */
+    public Authenticator withGuestOf(Authenticator port) {
+        Authenticator copy = new Authenticator(this, type, port.noAuthUser, admitsGuests);
+        return copy.hasGuestOf(port) ? copy : withoutGuest();
+    }
+
+    /** Whether clients without a login become the same user at both ports, or no user at either. */
+    public boolean hasGuestOf(Authenticator port) {
+        return Objects.equals(guest(), port.guest());
+    }
+
+    /** The user of clients without a login, before its connection types and auth callout are considered. */
+    private @Nullable User guest() {
+        if (!admitsGuests) {
+            return null;
+        }
+        return areOpen() ? User.ANONYMOUS : byName.get(noAuthUser);
     }
 
     /** Checks the JWTs of clients; null if clients log in as users of the configuration. */
@@ -80,7 +132,12 @@ public final class Authenticator {
     }
 
     private boolean areOpen() {
-        return users.isEmpty() && jwtVerifier == null;
+        return users.isEmpty() && !hasExternalUsers();
+    }
+
+    /** Whether the user may log in to this port without the decision of an auth callout service. */
+    private boolean admits(User user) {
+        return user.mayConnectBy(type) && (callout == null || callout.exempts(user, type));
     }
 
     /** Whether INFO sets {@code auth_required}. As in nats-server, it does so even if anonymous clients are accepted alongside users. */
@@ -91,7 +148,9 @@ public final class Authenticator {
 
     /** Whether any client can log in to the default account. */
     public boolean admitsToDefaultAccount() {
-        return areOpen() || users.stream().anyMatch(user -> user.account().equals(User.ANONYMOUS.account()));
+        return areOpen()
+                || callout != null
+                || users.stream().anyMatch(user -> user.account().equals(User.ANONYMOUS.account()));
     }
 
     /** Whether the configuration has users. Without them, everyone may connect, or clients log in with JWTs. */
@@ -101,13 +160,13 @@ public final class Authenticator {
 
     /** Whether any user belongs to this account. With JWTs, the account itself decides that. */
     public boolean hasUsersOf(String account) {
-        return jwtVerifier != null
+        return hasExternalUsers()
                 || users.stream().anyMatch(user -> user.account().equals(account));
     }
 
     /** Whether any user has restricted permissions. */
     public boolean hasRestrictedUser() {
-        return jwtVerifier != null
+        return hasExternalUsers()
                 || users.stream().anyMatch(user -> !user.permissions().areAll());
     }
 
@@ -122,14 +181,14 @@ public final class Authenticator {
 
     /** The user of a client that has not sent CONNECT yet; null if the client must log in first. */
     public @Nullable User beforeConnect() {
-        User assumed = areOpen() ? User.ANONYMOUS : byName.get(noAuthUser);
-        return assumed != null && assumed.mayConnectBy(type) ? assumed : null;
+        User assumed = guest();
+        return assumed != null && admits(assumed) ? assumed : null;
     }
 
     /** Whether {@link #find} may take a tenth of a second, too long for an event loop. */
     public boolean isSlow(Credentials shown) {
         User claimed = shown.isEmpty() ? null : claimed(shown);
-        Password password = claimed == null ? null : claimed.password();
+        Password password = claimed == null || !admits(claimed) ? null : claimed.password();
         return password != null && password.isSlow(secretOf(claimed, shown));
     }
 
@@ -140,14 +199,16 @@ public final class Authenticator {
      * @return null if the client may not connect
      */
     public @Nullable User find(Credentials shown, String nonce) {
-        if (areOpen()) {
-            return User.ANONYMOUS;
-        }
-        if (shown.isEmpty() || namesGuest(shown)) {
+        if (areOpen() || isGuest(shown)) {
             return beforeConnect();
         }
         User claimed = claimed(shown);
-        return claimed != null && claimed.mayConnectBy(type) && isProven(claimed, shown, nonce) ? claimed : null;
+        return claimed != null && admits(claimed) && isProven(claimed, shown, nonce) ? claimed : null;
+    }
+
+    /** Whether these credentials prove nothing, so that the client can only become the {@link #beforeConnect guest}. */
+    public boolean isGuest(Credentials shown) {
+        return shown.isEmpty() || namesGuest(shown);
     }
 
     /** Whether the client sends only the name of the {@code no_auth_user}, and that user has no password. */
@@ -164,8 +225,13 @@ public final class Authenticator {
     /** Finds the user that a client's certificate names; null if there is none. The authority that has signed it vouches for the name. */
     public @Nullable User find(X509Certificate certificate) {
         if (areOpen()) {
-            return User.ANONYMOUS;
+            return beforeConnect();
         }
+        User named = namedBy(certificate);
+        return named != null && admits(named) ? named : null;
+    }
+
+    private @Nullable User namedBy(X509Certificate certificate) {
         List<String> names = users.stream()
                 .filter(user -> user.hasName() && user.mayConnectBy(type))
                 .map(User::name)
@@ -176,6 +242,57 @@ public final class Authenticator {
                 .or(() -> new CertificateSubject(certificate.getSubjectX500Principal()).findIn(names))
                 .map(byName::get)
                 .orElse(null);
+    }
+
+    /**
+     * The auth callout for a client that {@code find} does not accept.
+     *
+     * @param certificate null unless the port maps certificates to users
+     * @return null if there is no service, or if the client claims to be an auth user
+     */
+    public @Nullable DelegatedLogin delegate(Credentials shown, @Nullable X509Certificate certificate) {
+        if (callout == null) {
+            return null;
+        }
+        Credentials completed = complete(shown.withJwt(""), certificate);
+        User claimed = byName.get(completed.nkey().isEmpty() ? completed.user() : completed.nkey());
+        return claimed != null && callout.isAuthUser(claimed)
+                ? null
+                : new DelegatedLogin(callout.service(), completed, DelegatedLogin.Sentinel.NONE, callout.serverTags());
+    }
+
+    /** As in nats-server, a service sees the user of the certificate, or the {@code no_auth_user}, as if the client had sent it. */
+    private Credentials complete(Credentials shown, @Nullable X509Certificate certificate) {
+        if (certificate != null && shown.nkey().isEmpty()) {
+            User named = namedBy(certificate);
+            return named == null ? shown : new Credentials(named.name(), "", "", "", "").or(shown);
+        }
+        User guest = shown.isEmpty() ? guest() : null;
+        if (guest == null) {
+            return shown;
+        }
+        Password password = guest.password();
+        return shown.or(
+                guest.nkey() == null
+                        ? new Credentials(guest.name(), password == null ? "" : password.text(), "", "", "")
+                        : new Credentials("", "", "", guest.name(), ""));
+    }
+
+    /** Whether the same clients cause the same requests to the same auth callout service, so that its decisions survive a reload. */
+    public boolean delegatesLike(Authenticator before) {
+        return callout != null
+                && before.callout != null
+                && callout.service().equals(before.callout.service())
+                && callout.serverTags().equals(before.callout.serverTags())
+                && noAuthUser.equals(before.noAuthUser)
+                && (users.equals(before.users)
+                        || (users.size() == before.users.size()
+                                && before.users.stream().allMatch(this::hasLoginOf)));
+    }
+
+    private boolean hasLoginOf(User before) {
+        User now = byName.get(before.name());
+        return now != null && now.equals(before.withPermissions(now.permissions()));
     }
 
     /** The user that the client claims to be. An NKey takes precedence over all other credentials. */
@@ -212,7 +329,7 @@ public final class Authenticator {
             return beforeConnect();
         }
         User now = byName.get(before.name());
-        return now != null && before.hasSameLogin(now) && now.mayConnectBy(type) ? now : null;
+        return now != null && before.hasSameLogin(now) && admits(now) ? now : null;
     }
 
     @Override
@@ -220,8 +337,10 @@ public final class Authenticator {
         return other instanceof Authenticator that
                 && users.equals(that.users)
                 && noAuthUser.equals(that.noAuthUser)
+                && admitsGuests == that.admitsGuests
                 && timeoutMillis == that.timeoutMillis
                 && type == that.type
+                && Objects.equals(callout, that.callout)
                 && Objects.equals(jwtVerifier, that.jwtVerifier);
     }
 

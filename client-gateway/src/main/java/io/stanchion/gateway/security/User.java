@@ -28,7 +28,7 @@ public record User(
     /** The user of clients that need no login. In a list of users, it admits anonymous clients as well. */
     public static final User ANONYMOUS = new User("", null, null, Permissions.ALL, Set.of());
 
-    /** The connection types that a configuration can name. This server supports the first three. */
+    /** The connection types that a configuration can name. This server supports all but the last. */
     public enum ConnectionType {
         STANDARD,
         WEBSOCKET,
@@ -36,7 +36,20 @@ public record User(
         LEAFNODE_WS,
         MQTT,
         MQTT_WS,
-        IN_PROCESS
+        IN_PROCESS;
+
+        public boolean isMqtt() {
+            return this == MQTT || this == MQTT_WS;
+        }
+
+        /** The type of a client in monitoring and in events. */
+        public String clientType() {
+            return switch (this) {
+                case MQTT, MQTT_WS -> "mqtt";
+                case WEBSOCKET -> "websocket";
+                default -> "nats";
+            };
+        }
     }
 
     /** A user of the global account. */
@@ -52,6 +65,10 @@ public record User(
     /** The same user in another account. */
     public User in(String otherAccount) {
         return new User(name, password, nkey, permissions, connectionTypes, otherAccount);
+    }
+
+    User withPermissions(Permissions other) {
+        return new User(name, password, nkey, other, connectionTypes, account);
     }
 
     public static User withPassword(String name, Password password) {

@@ -9,6 +9,7 @@ import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.net.LeakDetectorExtension;
 import io.stanchion.gateway.security.TestKeys;
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
@@ -71,7 +72,9 @@ class LinkDiallerTest {
                         Set.of(),
                         TIMEOUT_MILLIS,
                         firstMillis,
-                        false),
+                        false,
+                        0,
+                        OcspPeerSettings.OFF),
                 "tls");
     }
 

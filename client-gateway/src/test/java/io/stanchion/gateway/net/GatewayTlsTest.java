@@ -17,6 +17,7 @@ import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.TestKeys;
 import io.stanchion.gateway.security.User;
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
 import java.io.IOException;
@@ -73,7 +74,9 @@ class GatewayTlsTest {
                 Set.of(),
                 TIMEOUT_MILLIS,
                 firstMillis,
-                plainToo);
+                plainToo,
+                0,
+                OcspPeerSettings.OFF);
     }
 
     private void start(TlsSettings tls, Authenticator authenticator) throws Exception {
@@ -131,7 +134,9 @@ class GatewayTlsTest {
                 Set.of(),
                 TIMEOUT_MILLIS,
                 0,
-                false);
+                false,
+                0,
+                OcspPeerSettings.OFF);
 
         assertThatThrownBy(() -> server.reconfigure(
                         GatewayConfig.builder().tls(mismatched).build()))
@@ -195,7 +200,9 @@ class GatewayTlsTest {
                 Set.of("the sum of another key"),
                 TIMEOUT_MILLIS,
                 0,
-                false);
+                false,
+                0,
+                OcspPeerSettings.OFF);
         start(pinned, Authenticator.OPEN);
         StringWriter logged = new StringWriter();
         Appender appender = WriterAppender.createAppender(null, null, logged, "refusals", false, true);

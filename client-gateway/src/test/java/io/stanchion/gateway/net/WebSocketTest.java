@@ -18,6 +18,7 @@ import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.TestKeys;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
 import io.stanchion.gateway.websocket.HandshakeSettings;
@@ -145,7 +146,9 @@ class WebSocketTest {
                 Set.of(),
                 TIMEOUT_MILLIS,
                 0,
-                false);
+                false,
+                0,
+                OcspPeerSettings.OFF);
         start(Authenticator.OPEN, tls, RULES);
         Options options = options("wss").sslContext(keys.serverFor(keys)).build();
         try (Connection web = Nats.connect(options);

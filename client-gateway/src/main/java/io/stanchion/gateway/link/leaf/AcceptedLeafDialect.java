@@ -1,6 +1,7 @@
 package io.stanchion.gateway.link.leaf;
 
 import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.core.AccountHashes;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports;
@@ -68,14 +69,14 @@ final class AcceptedLeafDialect implements LinkDialect {
     @Override
     public void onOpen() {
         link.sendInfo(newInfo().put("nonce", login.nonce()));
-        if (port.config().tls().isOn() && !link.isSecure()) {
+        if (port.config().tls().isOn() && !link.isSecure() && !link.isWebSocket()) {
             link.startTls(() -> {});
         }
     }
 
     private LinkJson newInfo() {
-        sentUrls = port.urls();
-        return port.newInfo(link.id(), sentUrls);
+        sentUrls = port.urls(link);
+        return port.newInfo(link, sentUrls);
     }
 
     /** A spoke has nothing to tell after CONNECT. */
@@ -89,7 +90,7 @@ final class AcceptedLeafDialect implements LinkDialect {
         SpokeConnectOptions hello = SpokeConnectOptions.of(connect);
         SpokeConnectOptions.Refusal refusal = SpokeConnectOptions.findRefusal(
                 connect, context.clusterName(), port.config().minVersion());
-        login.check(connect.credentials(), () -> {
+        login.check(connect, () -> {
             if (refusal != null) {
                 link.fail(refusal.error(), refusal.error(), refusal.reason());
             } else if (login.renew() && tryAdmit(hello)) {
@@ -136,7 +137,11 @@ final class AcceptedLeafDialect implements LinkDialect {
         }
         Account account = context.accounts().named(user.account());
         AcceptedLeafRules rules = new AcceptedLeafRules(
-                account, login.identity(), user.permissions(), hello.deniedImports(), link::execute);
+                account,
+                login.identity(),
+                user.permissions(),
+                AccountHashes.expandLeaf(hello.deniedImports(), hello.remoteAccount(), account.name()),
+                link::execute);
         rules.chargeTo(owner);
         link.sendInfo(newInfo(account)
                 .put("connect_info", true)
@@ -182,7 +187,7 @@ final class AcceptedLeafDialect implements LinkDialect {
     /** Any thread. */
     void onUrlsChanged() {
         link.execute(() -> {
-            if (established != null && !port.urls().equals(sentUrls)) {
+            if (established != null && !port.urls(link).equals(sentUrls)) {
                 link.sendInfo(newInfo(established.account));
             }
         });

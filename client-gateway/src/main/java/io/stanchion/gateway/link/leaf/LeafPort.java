@@ -1,5 +1,6 @@
 package io.stanchion.gateway.link.leaf;
 
+import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkAcceptor;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.NodeMetadata.Topic;
@@ -7,7 +8,9 @@ import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.ocsp.OcspPeerKind;
 import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.gateway.security.tls.TlsLoader;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import java.io.IOException;
 import java.util.List;
@@ -55,12 +58,12 @@ final class LeafPort {
         }
     }
 
-    static Settings load(LeafConfig config) throws IOException {
+    static Settings load(LeafConfig config, TlsLoader loader) throws IOException {
         TlsSettings tls = config.listener().tls();
         LeafConfig.Authorization own = config.listener().authorization();
         return new Settings(
                 config,
-                ServerTls.loadIfOn(tls, "leafnodes.tls"),
+                loader.loadIfOn(tls, "leafnodes.tls", OcspPeerKind.SPOKE),
                 own.users().isEmpty()
                         ? null
                         : new Authenticator(own.users(), "", own.timeoutMillis(), ConnectionType.LEAFNODE));
@@ -69,6 +72,7 @@ final class LeafPort {
     synchronized void open() throws IOException {
         context.server().clientPort(ConnectionType.STANDARD).listenToLogins(spokes::renewLogins);
         context.facts().listen(Topic.LEAF_URL, spokes::sendUrls);
+        context.facts().listen(Topic.LEAF_WEBSOCKET_URL, spokes::sendUrls);
         listener.open(link -> new AcceptedLeafDialect(context, link, this));
         isOpen = true;
         advertise();
@@ -84,7 +88,12 @@ final class LeafPort {
     }
 
     private void advertise() {
-        context.facts().set(Topic.LEAF_URL, isOpen && !config().noAdvertise() ? ownUrls : List.of());
+        boolean isAdvertised = isOpen && !config().noAdvertise();
+        context.facts().set(Topic.LEAF_URL, isAdvertised ? ownUrls : List.of());
+        context.facts()
+                .set(
+                        Topic.LEAF_WEBSOCKET_URL,
+                        isAdvertised ? context.server().addresses().webSocket() : List.of());
         spokes.sendUrls();
     }
 
@@ -103,9 +112,39 @@ final class LeafPort {
         return settings.config.listener();
     }
 
-    Authenticator authenticator() {
+    /** The path of a WebSocket must not be a way around the certificates of this port, or around the logins of the port for WebSockets. */
+    Authenticator authenticator(Link link) {
         Authenticator own = settings.users;
-        return own == null ? context.server().authenticator().forConnectionType(ConnectionType.LEAFNODE) : own;
+        Authenticator logins = own == null ? context.server().authenticator() : own;
+        if (!link.isWebSocket()) {
+            return logins.forConnectionType(ConnectionType.LEAFNODE);
+        }
+        Authenticator ofWeb = context.server().webSocket().authenticator();
+        if (!acceptsCertificateOf(link)) {
+            logins = logins.withoutGuest();
+        } else if (own == null && ofWeb != null) {
+            logins = logins.withGuestOf(ofWeb);
+        }
+        return logins.forConnectionType(ConnectionType.LEAFNODE_WS);
+    }
+
+    /** Whether the certificate of a spoke meets the demands of this port. The port for WebSockets may trust other authorities. */
+    boolean acceptsCertificateOf(Link link) {
+        TlsSettings own = config().tls();
+        TlsSettings web = context.server().webSocket().tls();
+        return !link.isWebSocket()
+                || own.clientCertificate() == TlsSettings.ClientCertificate.NONE
+                || (link.peerCertificate() != null && web.verifiesClientsLike(own));
+    }
+
+    /** The TLS that has verified the certificate of a spoke; null without TLS, or if that certificate does not count here. */
+    @Nullable
+    ServerTls verifierOf(Link link) {
+        if (!link.isWebSocket()) {
+            return settings.tls;
+        }
+        ServerTls ofWeb = context.server().clientPort(ConnectionType.WEBSOCKET).tls();
+        return acceptsCertificateOf(link) ? ofWeb : null;
     }
 
     SpokeRegistry spokes() {
@@ -116,23 +155,30 @@ final class LeafPort {
         return loopDetectors.apply(account);
     }
 
-    /** The addresses at which spokes reach the nodes of this cluster. */
-    List<String> urls() {
-        return config().noAdvertise() ? List.of() : List.copyOf(context.facts().ofAll(Topic.LEAF_URL));
+    /** The addresses at which this spoke reaches the nodes of this cluster. */
+    List<String> urls(Link link) {
+        Topic topic = link.isWebSocket() ? Topic.LEAF_WEBSOCKET_URL : Topic.LEAF_URL;
+        return config().noAdvertise() ? List.of() : List.copyOf(context.facts().ofAll(topic));
+    }
+
+    /** The field of INFO that has those addresses. */
+    static String urlsField(Link link) {
+        return link.isWebSocket() ? "ws_connect_urls" : "leafnode_urls";
     }
 
     /**
      * The fields of every INFO. Without {@code client_id} or {@code leafnode_urls}, even an empty list, a spoke believes that it has reached a
      * port for clients. There is no {@code cluster}: a spoke would keep our markers from its other links to us, and so hide a loop.
      */
-    LinkJson newInfo(long linkId, List<String> urls) {
-        TlsSettings tls = config().tls();
+    LinkJson newInfo(Link link, List<String> urls) {
+        TlsSettings tls = link.isWebSocket() ? TlsSettings.OFF : config().tls();
         return context.newInfo()
-                .put("client_id", linkId)
+                .put("client_id", link.id())
                 .put("auth_required", true)
                 .putIfSet("tls_required", tls.isOn())
                 .putIfSet("tls_verify", tls.clientCertificate() != TlsSettings.ClientCertificate.NONE)
-                .put("leafnode_urls", urls)
+                .put("leafnode_urls", List.<String>of())
+                .put(urlsField(link), urls)
                 .put("info_on_connect", true);
     }
 }

@@ -58,6 +58,14 @@ final class ClaimFields {
         return new ClaimFields(get(name, JsonNode::isObject));
     }
 
+    boolean isText(String name) {
+        return object.path(name).isTextual();
+    }
+
+    List<String> names() {
+        return object.propertyStream().map(Map.Entry::getKey).toList();
+    }
+
     boolean has(String name) {
         return object.has(name);
     }

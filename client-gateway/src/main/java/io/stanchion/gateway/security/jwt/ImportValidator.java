@@ -41,7 +41,8 @@ final class ImportValidator {
                 List.copyOf(check.found),
                 List.copyOf(check.refusals),
                 check.until,
-                importer.importsExports().tracing());
+                importer.importsExports().tracing(),
+                MappingClaims.of(importer));
     }
 
     private void add(ImportClaim importClaim) {
@@ -82,7 +83,8 @@ final class ImportValidator {
                 importClaim.kind(),
                 importClaim.exporter(),
                 mapping,
-                new Import.Responses(export.isSingle(), export.responseMillis(), importClaim.sharesClientInfo()),
+                new Import.Responses(
+                        export.isSingle(), export.responseMillis(), importClaim.sharesClientInfo(), export.latency()),
                 importClaim.kind() == Import.Kind.STREAM ? importClaim.allowsTrace() : export.allowsTrace());
     }
 

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.security.tls;
 
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -17,6 +18,8 @@ import java.util.stream.Stream;
  * @param firstMillis how long the server waits for the handshake before it sends INFO in plain text: 0 for no wait, {@link #ALWAYS} to
  *     never send INFO in plain text
  * @param allowsPlaintext whether clients may also connect without TLS
+ * @param connectionsPerSecondMax new TLS connections, 0 for no limit; as in nats-server, only the plain client port applies it
+ * @param ocspPeer how the status of client certificates is checked
  */
 public record TlsSettings(
         List<Files> certificates,
@@ -28,12 +31,25 @@ public record TlsSettings(
         Set<String> pinnedKeys,
         long timeoutMillis,
         long firstMillis,
-        boolean allowsPlaintext) {
+        boolean allowsPlaintext,
+        long connectionsPerSecondMax,
+        OcspPeerSettings ocspPeer) {
     public static final long ALWAYS = Long.MAX_VALUE;
 
     /** No TLS. */
     public static final TlsSettings OFF = new TlsSettings(
-            List.of(), "", ClientCertificate.NONE, "TLSv1.2", List.of(), List.of(), Set.of(), 2_000, 0, false);
+            List.of(),
+            "",
+            ClientCertificate.NONE,
+            "TLSv1.2",
+            List.of(),
+            List.of(),
+            Set.of(),
+            2_000,
+            0,
+            false,
+            0,
+            OcspPeerSettings.OFF);
 
     /** PEM files with a certificate chain and its private key. */
     public record Files(String certificate, String key) {}
@@ -53,6 +69,15 @@ public record TlsSettings(
                         Stream.of(authorityFile))
                 .filter(file -> !file.isEmpty())
                 .toList();
+    }
+
+    /** Whether each client that passes the handshake of this port has a certificate that the other port accepts, if that port demands one. */
+    public boolean verifiesClientsLike(TlsSettings other) {
+        return other.clientCertificate == ClientCertificate.NONE
+                || (clientCertificate != ClientCertificate.NONE
+                        && authorityFile.equals(other.authorityFile)
+                        && (other.pinnedKeys.isEmpty() || pinnedKeys.equals(other.pinnedKeys))
+                        && (!other.ocspPeer.isOn() || ocspPeer.equals(other.ocspPeer)));
     }
 
     public boolean isOn() {

@@ -11,6 +11,7 @@ import io.stanchion.gateway.link.Traffic;
 import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.TestKeys;
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
 import io.stanchion.testkit.LoopbackPorts;
@@ -51,7 +52,9 @@ class RouteLinkServiceTest {
                 Set.of(),
                 TIMEOUT_MILLIS,
                 0,
-                false);
+                false,
+                0,
+                OcspPeerSettings.OFF);
     }
 
     /** {@link ReferenceRoutesTest} has the other versions, roles and features. */

@@ -27,6 +27,7 @@ import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.link.Resources;
 import io.stanchion.gateway.link.Traffic;
 import io.stanchion.gateway.security.TestKeys;
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
@@ -291,7 +292,9 @@ class ReferenceSuperClusterTest {
                 Set.of(),
                 TIMEOUT_MILLIS,
                 0,
-                false);
+                false,
+                0,
+                OcspPeerSettings.OFF);
     }
 
     @ParameterizedTest

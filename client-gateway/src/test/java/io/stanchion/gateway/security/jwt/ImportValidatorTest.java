@@ -2,8 +2,11 @@ package io.stanchion.gateway.security.jwt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.WeightedMapping;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.core.account.Import.Kind;
+import io.stanchion.gateway.core.account.LatencySampling;
 import io.stanchion.gateway.security.JwtException;
 import java.time.Instant;
 import java.util.List;
@@ -74,6 +77,39 @@ class ImportValidatorTest {
     }
 
     @Test
+    void shouldImportALiteralServiceUnderAPattern() throws Exception {
+        newsExports("{'subject':'ask','type':'service'}");
+        String service = "{'type':'service','account':'NEWS',";
+
+        assertMapped(shopImports(service + "'subject':'ask','local_subject':'q.*'}"), Kind.SERVICE, "ask", "q.*");
+        assertMapped(shopImports(service + "'subject':'q.>','to':'ask'}"), Kind.SERVICE, "ask", "q.>");
+    }
+
+    @Test
+    void shouldReadTheValidMappings() throws Exception {
+        book.put(AccountJwt.decode(operator.issueAccount(
+                shop, "'mappings':{'a':[{'subject':'b','cluster':'east'}],'c':[{'subject':'$1'}]}")));
+        JwtAuthenticator.Imports found = jwtAuthenticator.importsOf(shop.id());
+
+        assertThat(found.hasRules()).isTrue();
+        assertThat(found.mappings().valid())
+                .containsExactly(
+                        WeightedMapping.of("", "a", List.of(new WeightedMapping.Destination("b", 100, "east"))));
+        assertThat(found.mappings().refusals()).singleElement().asString().startsWith("\"c\": the destination");
+    }
+
+    @Test
+    void shouldLimitTheSizeOfMappings() throws Exception {
+        book.put(AccountJwt.decode(
+                operator.issueAccount(shop, "'mappings':{'a':[{'subject':'" + "b".repeat(70_000) + "'}]}")));
+
+        assertThat(jwtAuthenticator.importsOf(shop.id()).mappings().refusals())
+                .singleElement()
+                .asString()
+                .contains("use wildcards");
+    }
+
+    @Test
     void shouldTakeTheRulesForAnswersFromTheExport() throws Exception {
         newsExports("{'subject':'ask','type':'service','response_type':'Stream','response_threshold':5000000}");
 
@@ -83,6 +119,24 @@ class ImportValidatorTest {
         assertThat(found.allowed())
                 .singleElement()
                 .satisfies(one -> assertThat(one.responses()).isEqualTo(new Import.Responses(false, 5, true)));
+    }
+
+    @Test
+    void shouldTakeTheLatencySamplingFromTheExport() throws Exception {
+        assertThat(latencyFor("25")).isEqualTo(new LatencySampling(Subject.of("times"), 25));
+        assertThat(latencyFor("'headers'"))
+                .isEqualTo(new LatencySampling(Subject.of("times"), LatencySampling.HEADERS_ONLY));
+        assertThat(latencyFor("101")).isNull();
+    }
+
+    private LatencySampling latencyFor(String sampling) throws JwtException {
+        newsExports(
+                "{'subject':'ask','type':'service','service_latency':{'results':'times','sampling':" + sampling + "}}");
+        return shopImports("{'type':'service','account':'NEWS','subject':'ask'}")
+                .allowed()
+                .get(0)
+                .responses()
+                .latency();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.stanchion.gateway.security.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.security.IssuedKey;
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
 import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
 import java.io.IOException;
@@ -66,7 +67,9 @@ class ChainExpiryTest {
                 Set.of(),
                 2_000,
                 0,
-                false);
+                false,
+                0,
+                OcspPeerSettings.OFF);
 
         assertThat(ServerTls.load(settings, "tls").expiry()).isEqualTo(day(10));
     }

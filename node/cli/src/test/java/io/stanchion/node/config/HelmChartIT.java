@@ -9,6 +9,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.link.leaf.LeafConfig;
 import io.stanchion.gateway.link.network.LinksConfig;
+import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.node.server.NodeSqlDatabase;
 import io.stanchion.testkit.ChildProcess;
@@ -16,6 +17,7 @@ import io.stanchion.testkit.Documents;
 import io.stanchion.testkit.ExternalProgram;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.TestOperator;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -78,6 +80,19 @@ class HelmChartIT {
         if (values.contains(SQL) || values.contains(MIRROR)) {
             assertThat(NodeSqlDatabase.sourceOf(config).toString()).contains("db:");
         }
+    }
+
+    @Test
+    void shouldPassTheOcspSettings() throws Exception {
+        NodeConfig config = render(
+                        TLS + ",nats.tls.ocspPeer.verify=true,nats.ocsp.mode=always,nats.ocspCache=false,"
+                                + "leafnodes.enabled=true,leafnodes.tls.secret.name=tls,leafnodes.tls.ca=ca.crt,leafnodes.tls.ocspPeer=true")
+                .node();
+
+        assertThat(config.gateway().ocsp().stapling().mode()).isEqualTo(OcspSettings.Mode.ALWAYS);
+        assertThat(config.gateway().ocsp().cache().isOn()).isFalse();
+        assertThat(config.gateway().tls().ocspPeer().isOn()).isTrue();
+        assertThat(config.links().leaf().listener().tls().ocspPeer().isOn()).isTrue();
     }
 
     @Test
@@ -145,6 +160,21 @@ class HelmChartIT {
 
         assertThat(chart.node().accounts().streaming()).isEqualTo("STAN");
         assertThat(chart.only("ConfigMap") + chart.only("StatefulSet")).doesNotContain("hunter2");
+    }
+
+    @Test
+    void shouldConfigureAnAuthCallout() throws Exception {
+        RenderedChart chart = render("""
+                auth:
+                  enabled: true
+                  basic:
+                    users: [{user: auth, pass: hunter2}]
+                    timeout: 5
+                    authCallout: {issuer: %s, auth_users: [auth]}
+                """.formatted(new TestOperator().accountId()));
+
+        assertThat(chart.node().gateway().authenticator().callout().timeoutMillis())
+                .isEqualTo(5_000);
     }
 
     @Test
@@ -245,6 +275,34 @@ class HelmChartIT {
                         "7522}] from: - ipBlock: cidr: 192.0.2.0/24",
                         "6224}] from: - podSelector: matchLabels: app: nats")
                 .doesNotContain("7422");
+    }
+
+    @Test
+    void shouldServeMqtt() throws Exception {
+        RenderedChart chart = render("""
+                nats: {jetstream: {enabled: true}}
+                mqtt: {enabled: true, config: "max_ack_pending: 7"}
+                """);
+
+        assertThat(chart.node().gateway().mqtt().options().ackPendingMax()).isEqualTo(7);
+        assertThat(chart.all("Service")).allMatch(service -> service.contains("port: 1883"));
+    }
+
+    @Test
+    void shouldLinkOverWebSockets() throws Exception {
+        RenderedChart chart = render("""
+                nats: {tls: {secret: {name: clients}}, connectionRateLimit: 50}
+                websocket: {enabled: true, noTLS: true, compression: true, advertise: "hub.example.com:443"}
+                leafnodes:
+                  enabled: true
+                  remotes: [{url: "wss://top.example.com:443/nats", wsCompression: true}]
+                """);
+
+        assertThat(chart.node().gateway().tls().connectionsPerSecondMax()).isEqualTo(50);
+        assertThat(chart.node().gateway().webSocket().advertise()).isEqualTo("hub.example.com:443");
+        assertThat(chart.node().links().leaf().remotes().get(0).webSocket().compression())
+                .isTrue();
+        assertThat(chart.all("Service")).allMatch(service -> service.contains("port: 8080"));
     }
 
     @Test

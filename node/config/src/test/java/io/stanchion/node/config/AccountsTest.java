@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
+import io.stanchion.gateway.core.WeightedMapping;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.core.account.Import.Kind;
@@ -11,7 +12,9 @@ import io.stanchion.gateway.core.account.Import.Responses;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.wire.Credentials;
+import io.stanchion.node.config.security.MappingsType;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -125,13 +128,46 @@ class AccountsTest {
             stream: "a.*"                        | stream: { account: B, subject: "a.*" }, to: "b"    | same wildcards
             stream: "a"                          | stream: { account: B }                             | an account and a subject
             stream: "a"                          | strem: { account: B }                              | known are
-            stream: "a", latency: x              | stream: { account: B, subject: "a" }               | not measured here
+            stream: "a", latency: x              | stream: { account: B, subject: "a" }               | only for a service
+            service: "a", latency: "x.*"         | service: { account: B, subject: "a" }              | without wildcards
+            service: "a", latency { subject: x, sampling: 0 } | service: { account: B, subject: "a" } | from 1 to 100
             service: "a", response_type: many    | service: { account: B, subject: "a" }              | must be single
             """)
     void shouldSayWhatIsWrongWithWhatAccountsShare(String exported, String imported, String message) {
         String text = "accounts { A { imports: [{ " + imported + " }] }, B { exports: [{ " + exported + " }] } }";
         assertThat(file.problems(text))
                 .anySatisfy(problem -> assertThat(problem).contains(message));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            "a..b": c                                              | the source is not a subject
+            "a.*": "b.*"                                           | write {{wildcard(1)}}
+            "a.>": b                                               | a final >
+            a: "{{shuffle(1)}}"                                    | unknown function
+            a: { destination: b }                                  | a destination and a weight
+            a: [b]                                                 | must be a block
+            a: [{ dest: b, weight: 60% }, { dest: c, weight: 41 }] | must add up
+            """)
+    void shouldSayWhatIsWrongWithAMapping(String mapping, String message) {
+        assertThat(file.problems("mappings { " + mapping + " }"))
+                .singleElement()
+                .asString()
+                .contains(message);
+        assertThat(file.problems("accounts { A { maps { " + mapping + " } } }"))
+                .singleElement()
+                .asString()
+                .contains(message);
+    }
+
+    @Test
+    void shouldReadMappingsAsTheChartWritesThem() throws Exception {
+        String json = "mappings: {'a.*.>':'b.{{partition(3,1)}}.$1.>','q':[{'destination':'q.v2','weight':10}]}";
+        List<WeightedMapping> read =
+                file.load(json.replace('\'', '"')).accounts().rules().get("$G").mappings();
+        NodeConfig again = file.load("maps " + new MappingsType().show(read));
+
+        assertThat(again.accounts().rules().get("$G").mappings()).hasSize(2).isEqualTo(read);
     }
 
     @Test

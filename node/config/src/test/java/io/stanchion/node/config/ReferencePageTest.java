@@ -6,6 +6,8 @@ import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.node.config.settings.Setting;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.settings.SettingDefinitions;
+import io.stanchion.node.config.settings.UnsupportedSetting;
+import io.stanchion.node.config.settings.UnsupportedSettings;
 import io.stanchion.testkit.Documents;
 import io.stanchion.testkit.TestOperator;
 import java.io.IOException;
@@ -36,6 +38,7 @@ class ReferencePageTest {
     private static final Map<String, Section> TABLES = Map.ofEntries(
             Map.entry("Top level", Section.TOP),
             Map.entry("`websocket`", Section.WEBSOCKET),
+            Map.entry("Keys of `mqtt`", Section.MQTT),
             Map.entry("Keys of `jetstream`", Section.JETSTREAM),
             Map.entry("Keys of `limits` in `jetstream`", Section.JETSTREAM_LIMITS),
             Map.entry("Keys of `batch` in `limits`", Section.JETSTREAM_BATCH),
@@ -63,6 +66,16 @@ class ReferencePageTest {
         expected.get("streaming.batch_commands").add("io_batch_size"); // a setting of its own, for the flag alone
 
         assertThat(documented()).containsExactlyInAnyOrderEntriesOf(expected);
+    }
+
+    @Test
+    void shouldNameEveryRefusedSettingInTheReadme() {
+        List<String> refused = UnsupportedSettings.all().stream()
+                .filter(UnsupportedSetting::refused)
+                .map(unsupported -> "`" + unsupported.setting().name() + "`")
+                .toList();
+
+        assertThat(Documents.text(Documents.ROOT.resolve("README.md"))).contains(refused);
     }
 
     @ParameterizedTest

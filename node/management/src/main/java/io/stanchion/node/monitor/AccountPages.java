@@ -5,14 +5,18 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
+import io.stanchion.gateway.core.WeightedMapping;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.account.Import;
+import io.stanchion.gateway.core.account.LatencySampling;
 import io.stanchion.node.monitor.QueryParameters.BadQueryException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code /accountz} page of nats-server, which describes the accounts. */
@@ -62,8 +66,26 @@ final class AccountPages {
                 node.network().leafNodes(account.name()),
                 clients.size(),
                 clients.stream().mapToLong(ConnectionStatus::subscriptions).sum(),
+                mappingsOf(account),
                 account.imports().stream().map(ImportDetail::of).iterator());
     }
+
+    private static Map<String, List<DestinationDetail>> mappingsOf(Account account) {
+        Map<String, List<DestinationDetail>> bySource = new TreeMap<>();
+        for (WeightedMapping mapping : account.mappings()) {
+            bySource.put(
+                    mapping.source().toString(),
+                    mapping.destinations().stream()
+                            .map(each -> new DestinationDetail(each.subject(), each.weight(), each.cluster()))
+                            .toList());
+        }
+        return bySource;
+    }
+
+    private record DestinationDetail(
+            String subject,
+            long weight,
+            @JsonInclude(NON_EMPTY) String cluster) {}
 
     private record Accountz(
             String serverId,
@@ -82,7 +104,17 @@ final class AccountPages {
             int leafnodeConnections,
             int clientConnections,
             long subscriptions,
+            @JsonInclude(NON_EMPTY) Map<String, List<DestinationDetail>> mappings,
             @JsonInclude(NON_EMPTY) Iterator<ImportDetail> imports) {}
+
+    /** @param sampling a percentage, or {@code headers} */
+    private record LatencyDetail(Object sampling, String results) {
+        static LatencyDetail of(LatencySampling value) {
+            return new LatencyDetail(
+                    value.percent() == LatencySampling.HEADERS_ONLY ? "headers" : value.percent(),
+                    value.results().toString());
+        }
+    }
 
     private record ImportDetail(
             String subject,
@@ -92,10 +124,12 @@ final class AccountPages {
             String type,
             boolean invalid,
             boolean share,
-            boolean tracking) {
+            boolean tracking,
+            @Nullable LatencyDetail latency) {
         static ImportDetail of(Import value) {
             boolean isService = value.kind() == Import.Kind.SERVICE;
             String local = value.mapping().target().toString();
+            LatencySampling latency = value.responses().latency();
             return new ImportDetail(
                     value.mapping().source().toString(),
                     value.exporter(),
@@ -104,7 +138,8 @@ final class AccountPages {
                     isService ? "service" : "stream",
                     false,
                     value.responses().sharesClientInfo(),
-                    false);
+                    false,
+                    latency == null ? null : LatencyDetail.of(latency));
         }
     }
 }

@@ -6,6 +6,7 @@ import io.stanchion.gateway.link.status.LinkServiceStatus;
 import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.gateway.net.MqttConfig;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
@@ -172,6 +173,7 @@ final class ServerPages {
                         requests.get(),
                         node.configLoadTime(),
                         node.accounts().system().name(),
+                        ServerJson.OcspCache.of(node.ocsp()),
                         ByKind.slowConsumers(gateway, network),
                         ByKind.staleConnections(gateway, network)));
     }
@@ -212,6 +214,7 @@ final class ServerPages {
 
     private Features features(ServerLinksStatus network) {
         WebSocketConfig webSocket = node.webSocket();
+        MqttConfig mqtt = node.mqtt().config();
         ServerTls tls = node.tls();
         TlsSettings settings = tls == null ? TlsSettings.OFF : tls.settings();
         Off off = new Off();
@@ -219,7 +222,7 @@ final class ServerPages {
                 cluster(network),
                 links(network, LinkProtocol.SUPER_CLUSTER),
                 links(network, LinkProtocol.LEAF),
-                off,
+                mqtt.isOn() ? ServerJson.Mqtt.of(mqtt) : off,
                 JetStreamPages.of(nodeInfo, node)
                         .<Section>map(JetStreamPages::section)
                         .orElse(off),

@@ -5,6 +5,7 @@ import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.gateway.net.MqttStatus;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.ServerTls;
@@ -170,6 +171,11 @@ class HealthyNode implements NodeView {
     @Override
     public ClientAddresses clientAddresses() {
         return ClientAddresses.NONE;
+    }
+
+    @Override
+    public MqttStatus mqtt() {
+        return MqttStatus.OFF;
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
+import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.CertificateAuthority;
 import io.stanchion.gateway.security.tls.CertificateAuthority.Names;
 import io.stanchion.gateway.security.tls.ServerTls;
@@ -410,7 +411,9 @@ class MonitorServerTest {
                             Set.of(),
                             TIMEOUT_MILLIS,
                             0,
-                            false),
+                            false,
+                            0,
+                            OcspPeerSettings.OFF),
                     "tls");
         }
 

@@ -6,6 +6,7 @@ import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.gateway.net.MqttStatus;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
@@ -178,6 +179,11 @@ public final class PopulatedNode implements NodeView {
     @Override
     public Instant configLoadTime() {
         return Instant.parse("2024-05-01T11:00:00Z");
+    }
+
+    @Override
+    public MqttStatus mqtt() {
+        return MqttStatus.OFF;
     }
 
     @Override

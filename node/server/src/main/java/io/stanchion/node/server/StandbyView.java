@@ -5,6 +5,7 @@ import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.gateway.net.MqttStatus;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
@@ -144,6 +145,11 @@ record StandbyView(StandbyActivation activation, NatsServer server, AdminConfig 
     @Override
     public ClientAddresses clientAddresses() {
         return ClientAddresses.NONE;
+    }
+
+    @Override
+    public MqttStatus mqtt() {
+        return server.mqtt();
     }
 
     @Override

@@ -125,6 +125,7 @@ final class LeafSettings {
         }
         values.check(() -> checkUsers(values, errors));
         boolean haveClientsUsers = OperatorSettings.areOn(values)
+                || AuthCalloutSettings.service(values) != null
                 || AccountSettings.users(values).findAny().isPresent();
         boolean needClientsCertificates = ServerTlsSettings.build(values).clientCertificate() != ClientCertificate.NONE;
         if (needClientsCertificates && !haveClientsUsers && !haveLogins(values)) {
@@ -165,7 +166,10 @@ final class LeafSettings {
             LeafRemoteConfig built = remote.build(values.get(DIAL_TIMEOUT));
             checkAccount(built.account(), REMOTES, values, errors);
             if (!names.add(built.account()
-                    + built.urls().stream().map(LinkUrl::address).sorted().toList())) {
+                    + built.urls().stream()
+                            .map(LinkUrl::addressAndPath)
+                            .sorted()
+                            .toList())) {
                 errors.add(location, key, "two remotes have the same account and addresses; remove one");
             }
         }

@@ -55,7 +55,10 @@ final class LoginSettings {
         try {
             Password password = Password.of(secret);
             User single = user.isEmpty() ? User.withToken(password) : User.withPassword(user, password);
-            values.put(SettingDefinitions.AUTHORIZATION, new Authorization(List.of(single), true, timeout), location);
+            values.put(
+                    SettingDefinitions.AUTHORIZATION,
+                    new Authorization(List.of(single), true, timeout, AuthCalloutSettings.service(values)),
+                    location);
         } catch (IllegalArgumentException e) {
             errors.add(location, "the password " + e.getMessage());
         }
@@ -78,6 +81,17 @@ final class LoginSettings {
         }
         List<User> common = AccountSettings.users(values).toList();
         Authorization web = values.find(WebSocketSettings.AUTHORIZATION);
+        Authorization mqtt = values.find(MqttSettings.AUTHORIZATION);
+        checkUsers(
+                MqttSettings.AUTHORIZATION,
+                values.get(MqttSettings.TLS).clientCertificate() == ClientCertificate.IS_LOGIN,
+                values,
+                errors);
+        checkNoAuthUser(
+                MqttSettings.NO_AUTH_USER,
+                mqtt == null || mqtt.users().isEmpty() ? common : mqtt.users(),
+                values,
+                errors);
         checkNoAuthUser(SettingDefinitions.NO_AUTH_USER, common, values, errors);
         checkNoAuthUser(
                 WebSocketSettings.NO_AUTH_USER,
@@ -101,7 +115,9 @@ final class LoginSettings {
         if (names.isEmpty()) {
             return;
         }
-        if (names.contains("") || setting.equals(WebSocketSettings.AUTHORIZATION)) {
+        if (names.contains("")
+                || setting.equals(WebSocketSettings.AUTHORIZATION)
+                || setting.equals(MqttSettings.AUTHORIZATION)) {
             errors.add(
                     values.locationOf(setting),
                     setting.path(),
@@ -116,15 +132,17 @@ final class LoginSettings {
 
     /** The {@code no_auth_user} needs none. */
     private static boolean lacksCredentials(User user, SettingValues values) {
-        List<String> guests =
-                List.of(values.get(SettingDefinitions.NO_AUTH_USER), values.get(WebSocketSettings.NO_AUTH_USER));
+        List<String> guests = List.of(
+                values.get(SettingDefinitions.NO_AUTH_USER),
+                values.get(WebSocketSettings.NO_AUTH_USER),
+                values.get(MqttSettings.NO_AUTH_USER));
         return user.password() == null
                 && user.nkey() == null
                 && (user.name().isEmpty() || !guests.contains(user.name()));
     }
 
     private static boolean mapsCertificates(SettingValues values) {
-        return Stream.of(SettingDefinitions.TLS, WebSocketSettings.TLS, LeafSettings.TLS)
+        return Stream.of(SettingDefinitions.TLS, WebSocketSettings.TLS, MqttSettings.TLS, LeafSettings.TLS)
                 .anyMatch(tls -> values.get(tls).clientCertificate() == ClientCertificate.IS_LOGIN);
     }
 
@@ -147,7 +165,9 @@ final class LoginSettings {
                 : authorization.timeout().toMillis();
         return OperatorSettings.areOn(values)
                 ? OperatorSettings.authenticator(values, timeoutMillis)
-                : new Authenticator(users(values), values.get(SettingDefinitions.NO_AUTH_USER), timeoutMillis);
+                : AuthCalloutSettings.applyTo(
+                        new Authenticator(users(values), values.get(SettingDefinitions.NO_AUTH_USER), timeoutMillis),
+                        values);
     }
 
     /**

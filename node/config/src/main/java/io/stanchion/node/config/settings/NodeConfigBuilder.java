@@ -2,6 +2,7 @@ package io.stanchion.node.config.settings;
 
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.net.GatewayConfig;
+import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.ClusterConfig.Member;
@@ -100,8 +101,13 @@ final class NodeConfigBuilder {
                 .tracedBytesMax(values.get(SettingDefinitions.MAX_TRACED_MSG_LEN))
                 .limits(limits())
                 .authenticator(LoginSettings.build(values))
+                .ocsp(new OcspSettings(
+                        values.get(SettingDefinitions.OCSP),
+                        values.get(SettingDefinitions.OCSP_CACHE),
+                        store() == Store.FILE ? directory.resolve(OcspSettings.SUBDIRECTORY) : null))
                 .tls(ServerTlsSettings.build(values))
                 .webSocket(WebSocketSettings.build(values))
+                .mqtt(MqttSettings.build(values))
                 .jetStream(
                         JetStreamBlock.isOn(values)
                                 ? JetStreamBlock.build(values).settings().getDomain()
@@ -335,6 +341,11 @@ final class NodeConfigBuilder {
     private List<String> effective() {
         List<String> lines = new ArrayList<>();
         addSection(Section.TOP, "", lines);
+        if (MqttSettings.areOn(values)) {
+            lines.add("mqtt {");
+            addSection(Section.MQTT, "  ", lines);
+            lines.add("}");
+        }
         if (WebSocketSettings.areOn(values)) {
             lines.add("websocket {");
             addSection(Section.WEBSOCKET, "  ", lines);

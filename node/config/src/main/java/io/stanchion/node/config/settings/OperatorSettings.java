@@ -10,6 +10,7 @@ import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.AccountJwtCache;
 import io.stanchion.gateway.security.jwt.Jwt;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
+import io.stanchion.gateway.security.jwt.MappingClaims;
 import io.stanchion.gateway.security.jwt.OperatorJwt;
 import io.stanchion.gateway.security.jwt.TrustedOperators;
 import io.stanchion.gateway.security.jwt.UserJwt;
@@ -168,6 +169,9 @@ final class OperatorSettings {
                 errors);
         refuse(SettingDefinitions.AUTHORIZATION, hasUsers, values, errors);
         refuse(WebSocketSettings.AUTHORIZATION, hasWebUsers, values, errors);
+        Authorization mqtt = values.find(MqttSettings.AUTHORIZATION);
+        refuse(MqttSettings.AUTHORIZATION, mqtt != null && !mqtt.users().isEmpty(), values, errors);
+        refuse(MqttSettings.NO_AUTH_USER, !values.get(MqttSettings.NO_AUTH_USER).isEmpty(), values, errors);
         refuse(
                 SettingDefinitions.NO_AUTH_USER,
                 !values.get(SettingDefinitions.NO_AUTH_USER).isEmpty(),
@@ -236,10 +240,10 @@ final class OperatorSettings {
         for (AccountJwt account : values.get(PRELOAD)) {
             try {
                 trustedOperators.read(account.token(), Instant.now());
-                if (account.wantsMappings()) {
+                for (String refusal : MappingClaims.of(account).refusals()) {
                     errors.warn(
                             values.locationOf(PRELOAD),
-                            "mappings of the account " + account.head().subject() + " have no effect here");
+                            "the account " + account.head().subject() + " cannot map " + refusal);
                 }
             } catch (JwtException e) {
                 errors.warn(
@@ -272,7 +276,13 @@ final class OperatorSettings {
             accounts.put(account);
         }
         return Authenticator.withJwtVerifier(
-                new JwtAuthenticator(trustedOperators, accounts, Clock.systemUTC()), timeoutMillis);
+                new JwtAuthenticator(
+                        trustedOperators,
+                        accounts,
+                        Clock.systemUTC(),
+                        values.get(AuthCalloutSettings.DEFAULT_SENTINEL).value(),
+                        AuthCalloutSettings.serverTags(values)),
+                timeoutMillis);
     }
 
     /**

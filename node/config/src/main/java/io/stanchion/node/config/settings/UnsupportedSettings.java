@@ -67,11 +67,6 @@ public final class UnsupportedSettings {
 
     private static void server() {
         warn(Section.TOP, "server_metadata", ValueTypes.ANYTHING, "no effect here: nothing shows it");
-        warn(
-                Section.TOP,
-                "server_tags",
-                ValueTypes.ANYTHING,
-                "no effect here: every node stores every stream, whatever tags its placement has");
         warn(Section.TOP, "trace_headers", ValueTypes.BOOL, "no effect here: traces show headers with the message");
         warn(
                 Section.TOP,
@@ -94,31 +89,17 @@ public final class UnsupportedSettings {
     }
 
     private static void security() {
-        warn(
-                Section.TOP,
-                "ocsp ocsp_cache",
-                ValueTypes.ANYTHING,
-                asked("no effect here: certificates are not checked with their authority while clients connect"));
         refuse(
                 Section.TOP,
                 "trusted_keys trusted",
                 ValueTypes.ANYTHING,
                 asked("this server needs the JWT of an operator, not only its key; remove it, and write operator"));
-        refuse(
-                Section.TOP,
-                "default_sentinel proxies",
-                ValueTypes.ANYTHING,
-                asked("logins through an external auth service are not supported; remove it"));
+        refuse(Section.TOP, "proxies", ValueTypes.ANYTHING, asked("trusted proxies are not supported; remove it"));
         warn(
                 Section.TOP,
                 "no_system_account no_system no_sys_acc",
                 ValueTypes.ANYTHING,
                 "no effect here: the system account always exists");
-        refuse(
-                Section.TOP,
-                "mappings maps",
-                ValueTypes.ANYTHING,
-                asked("subjects are not mapped here; remove it, and let clients use the mapped subject"));
     }
 
     private static void jetStream() {
@@ -148,11 +129,11 @@ public final class UnsupportedSettings {
     }
 
     private static void otherProtocols() {
-        refuse(
-                Section.TOP,
-                "mqtt",
+        warn(
+                Section.MQTT,
+                "consumer_replicas consumer_memory_storage",
                 ValueTypes.ANYTHING,
-                askedFor("MQTT clients are not served; remove it, or run a nats-server for them", "port", "listen"));
+                "no effect here: every node stores every consumer on disk");
         // Accepted silently: ServerModeValidator validates them together with other settings.
         ALL.add(new UnsupportedSetting<>(ServerModeValidator.NATS_CLUSTER, false, always("")));
         ALL.add(new UnsupportedSetting<>(ServerModeValidator.ROUTES, false, always("")));
@@ -276,11 +257,6 @@ public final class UnsupportedSettings {
     /** @param idle the keys of a block that have no effect on their own */
     private static Function<ConfigValue, String> asked(String remark, String... idle) {
         return value -> FeaturePredicate.isOff(value, idle) ? "" : remark;
-    }
-
-    /** @param keys the keys of a block that enable its feature */
-    private static Function<ConfigValue, String> askedFor(String remark, String... keys) {
-        return value -> FeaturePredicate.asksFor(value, keys) ? remark : "";
     }
 
     private static <T> Function<T, String> always(String remark) {

@@ -94,7 +94,7 @@ final class WebSocketSettings {
                 values.get(PORT),
                 values.get(ADVERTISE),
                 values.get(TLS),
-                authenticator(values),
+                authenticator(values, AUTHORIZATION, NO_AUTH_USER),
                 new HandshakeSettings(
                         values.get(SAME_ORIGIN),
                         values.get(ORIGINS),
@@ -109,10 +109,11 @@ final class WebSocketSettings {
                 values.get(PING_INTERVAL).toMillis());
     }
 
-    /** Null to use the server-wide authenticator. */
-    private static @Nullable Authenticator authenticator(SettingValues values) {
-        Authorization own = values.find(AUTHORIZATION);
-        String noAuthUser = values.get(NO_AUTH_USER);
+    /** The logins of this port, or of the one for MQTT, which sets its own connection type. Null to use the server-wide authenticator. */
+    static @Nullable Authenticator authenticator(
+            SettingValues values, Setting<Authorization> block, Setting<String> guest) {
+        Authorization own = values.find(block);
+        String noAuthUser = values.get(guest);
         if (OperatorSettings.areOn(values) || (own == null && noAuthUser.isEmpty())) {
             return null; // with an operator, a block "authorization" can only have a timeout
         }
@@ -120,11 +121,12 @@ final class WebSocketSettings {
         List<User> ownUsers = own == null ? List.of() : own.users();
         boolean hasUsers = !ownUsers.isEmpty();
         Authorization timed = own == null ? common : own;
-        return new Authenticator(
+        Authenticator port = new Authenticator(
                 hasUsers ? ownUsers : LoginSettings.users(values),
                 hasUsers || !noAuthUser.isEmpty() ? noAuthUser : values.get(SettingDefinitions.NO_AUTH_USER),
                 timed == null ? Authenticator.TIMEOUT_MILLIS : timed.timeout().toMillis(),
                 ConnectionType.WEBSOCKET);
+        return AuthCalloutSettings.applyTo(port, values);
     }
 
     static void check(SettingValues values, ConfigErrors errors) {

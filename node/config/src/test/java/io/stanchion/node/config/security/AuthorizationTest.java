@@ -133,7 +133,12 @@ class AuthorizationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"publish: [], allow_responses: true", "allow_responses { max: 2 }, pub { allow: [] }"})
+    @ValueSource(
+            strings = {
+                "publish: [], allow_responses: true",
+                "publish: [], allow_responses: yes",
+                "allow_responses { max: 2 }, pub { allow: [] }"
+            })
     void shouldNotWarnOfAnEmptyListThatAllowsOnlyAnswers(String rules) throws Exception {
         String text = "authorization { users: [{ user: ann, password: pw, permissions { " + rules + " } }] }";
 
@@ -210,7 +215,7 @@ class AuthorizationTest {
             authorization { user: a, password: "$2a$11$x" }          | bcrypt
             authorization { user: a, password: "" }                  | password: is empty
             authorization { token: "" }                              | token: is empty
-            authorization { auth_callout { issuer: x } }             | auth_callout is not supported
+            authorization { auth_callout { issuer: x, users: a } }   | auth_callout.issuer: must be
             authorization { user: a, password: b, timeout: -1 }      | at least 1ms
             no_auth_user: ann                                        | no such user
             """)
