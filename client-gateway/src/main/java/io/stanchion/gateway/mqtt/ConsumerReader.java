@@ -217,6 +217,9 @@ final class ConsumerReader {
             return;
         }
         long delivery = numberIn(ack, CONSUMER_SEQUENCE);
+        if (delivery == 1) {
+            outbound.confirmOwnership(); // a successor also resets the consumer
+        }
         if (delivery == nextDelivery || delivery == 1) {
             nextDelivery = delivery + 1;
             take(message, numberIn(ack, STREAM_SEQUENCE), numberIn(ack, DELIVERIES));

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The stored messages on their way to a client, and their packet IDs. Owned by the connection's event loop.
  *
- * <p>A persistent session commits each step before the client sees it. So the next connection repeats a PUBLISH with the same ID, and never after
- * its PUBREL.
+ * <p>A persistent session commits each step of QoS 2 before the client sees it. So the next connection repeats a PUBLISH with the same ID, and never
+ * after its PUBREL. A QoS 1 message needs no commit, because its consumer keeps it until the PUBACK.
  */
 public final class OutboundMessages {
     /** In place of the number of a consumer. */
@@ -30,6 +30,9 @@ public final class OutboundMessages {
     private static final int IN_FLIGHT_MAX = 16_384;
 
     private static final int PACKET_ID_MAX = 0xffff;
+
+    /** More than can be in flight. It has no common divisor with the number of IDs. */
+    private static final int SKIPPED_IDS = 20_011;
 
     private final SessionContext context;
     private final SessionWriter writer;
@@ -71,6 +74,12 @@ public final class OutboundMessages {
             add(each.getPacketId(), each.getQos(), new Position(each.getConsumer(), each.getSequence())).isReleased =
                     each.getReleased();
         }
+    }
+
+    /** A connection that did not release its session has used further IDs. A late PUBACK for one of them should not settle another message. */
+    static int lastPacketIdAfter(StoredSession found) {
+        int stored = found.record().getLastPacketId();
+        return found.isHeld() ? (stored + SKIPPED_IDS) % PACKET_ID_MAX : stored;
     }
 
     private InFlight add(int packetId, int qos, Position position) {
@@ -129,7 +138,9 @@ public final class OutboundMessages {
                 lastPacketId = lastPacketId % PACKET_ID_MAX + 1;
             } while (byId.containsKey(lastPacketId));
             InFlight added = add(lastPacketId, qos, position);
-            output.add(writer.commitIfPersistent(), () -> write(topic, message, qos, 0, added.packetId));
+            output.add(
+                    qos == 2 || consumer == RETAINED ? writer.commitIfPersistent() : OrderedActions.NOW,
+                    () -> write(topic, message, qos, 0, added.packetId));
         } else {
             return false;
         }
@@ -141,12 +152,18 @@ public final class OutboundMessages {
         output.add(OrderedActions.NOW, action);
     }
 
+    /** Further output waits for a write, which fails if another connection has taken the session. */
+    void confirmOwnership() {
+        output.add(writer.commitIfPersistent(), () -> {});
+    }
+
     /** A consumer has delivered a message again. Returns true, and acknowledges it, if the client has it already. */
     boolean trySettle(long consumer, long sequence) {
         Position position = new Position(consumer, sequence);
         InFlight known = byPosition.get(position);
         boolean isDone = known == null || known.isReleased;
         if (isDone) {
+            confirmOwnership(); // otherwise the message may be in flight to a successor
             afterOutput(() -> settle(position));
         }
         return isDone;

@@ -105,7 +105,9 @@ public final class SessionClaim {
 
     private void take(StoredSession found) {
         boolean isResumed = found.sequence() != 0 && !found.record().getClean() && !request.isClean;
-        SessionRecord record = claimed(isResumed ? found.record().toBuilder() : newRecord());
+        int lastPacketId = OutboundMessages.lastPacketIdAfter(found);
+        SessionRecord record =
+                claimed(isResumed ? found.record().toBuilder().setLastPacketId(lastPacketId) : newRecord());
         long bytes = MqttSession.heapBytes(record);
         if (!context.tryGrow(bytes)) {
             context.client.close(SessionException.outOfMemory());
