@@ -225,7 +225,7 @@ final class MqttProtocolHandler implements MqttParser.Sink {
         }
         SessionClaim.Request request =
                 new SessionClaim.Request(clientId, flags.isCleanSession(), willOf(flags, fields));
-        setDeadline(options.openTimeout().toMillis(), this::checkKeepAlive);
+        setDeadline(options.openTimeout().toMillis(), this::checkGranted);
         // Streams may capture what the client publishes. Waiting for stopping nodes now keeps that before its PUBACK.
         operations.order().submit(() -> open(request));
         operations.order().onAnswered();
@@ -260,13 +260,18 @@ final class MqttProtocolHandler implements MqttParser.Sink {
         }
     }
 
-    /** While the input is paused, and for one period afterwards, the packets of the client may be unread. */
-    private void checkKeepAlive() {
-        if (client.session() == null) {
+    /** Restoring the subscriptions has no time limit. In a storm of reconnects, each refused device would queue its commands again. */
+    private void checkGranted() {
+        if (claim == null || !claim.isGranted()) {
             client.close(
                     "the session was not opened within mqtt.js_api_timeout; the cluster has no leader, or is overloaded",
                     CloseReason.SESSION_UNAVAILABLE);
-        } else if (silenceMillisMax > 0) {
+        }
+    }
+
+    /** While the input is paused, and for one period afterwards, the packets of the client may be unread. */
+    private void checkKeepAlive() {
+        if (silenceMillisMax > 0) {
             long leftMillis = wasPaused || readThrottle.isPaused()
                     ? silenceMillisMax
                     : silenceMillisMax - operations.idleMillis();

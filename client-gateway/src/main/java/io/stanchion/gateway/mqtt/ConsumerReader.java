@@ -65,6 +65,14 @@ final class ConsumerReader {
 
     private long nextDelivery = 1;
 
+    /** The stream sequence of the latest delivery 1. */
+    private long numberedFrom;
+
+    /** The stream sequence at which the consumer has started again. */
+    private long resetTo;
+
+    private int openResets;
+
     private enum State {
         NEW,
         READING,
@@ -145,9 +153,19 @@ final class ConsumerReader {
             if (state == State.RESTARTING) {
                 state = State.READING;
                 nextDelivery = 1;
-                context.after(context.store.resetConsumer(name), reset -> {});
+                openResets++;
+                context.after(context.store.resetConsumer(name), this::onReset);
             }
         });
+    }
+
+    /** A delivery 1 from before the reset may have been taken and acknowledged. Its successors must not hide the loss of the new delivery 1. */
+    private void onReset(long sequence) {
+        openResets--;
+        resetTo = sequence;
+        if (numberedFrom < resetTo) {
+            nextDelivery = 1;
+        }
     }
 
     private void listen() {
@@ -213,27 +231,36 @@ final class ConsumerReader {
     }
 
     private void checkOrder(ApplicationMessage message, Subject ack) {
-        if (state != State.READING) {
+        long sequence = numberIn(ack, STREAM_SEQUENCE);
+        if (state != State.READING || sequence < resetTo) {
             return;
         }
         long delivery = numberIn(ack, CONSUMER_SEQUENCE);
         if (delivery == 1) {
+            numberedFrom = sequence;
             outbound.confirmOwnership(); // a successor also resets the consumer
         }
         if (delivery == nextDelivery || delivery == 1) {
             nextDelivery = delivery + 1;
-            take(message, numberIn(ack, STREAM_SEQUENCE), numberIn(ack, DELIVERIES));
+            take(message, sequence, numberIn(ack, DELIVERIES));
         } else if (nextDelivery > 1) {
             restart();
         } else if (!isChecking) {
-            isChecking = true; // either this delivery is from before the reset, or delivery 1 is lost
-            context.schedule(RESET_MILLIS, () -> {
-                isChecking = false;
-                if (state == State.READING && nextDelivery == 1) {
-                    restart();
-                }
-            });
+            awaitFirstDelivery(); // either this delivery is from before the reset, or delivery 1 is lost
         }
+    }
+
+    /** When thousands of devices resume, a reset can wait for seconds. Another one would only lengthen that queue. */
+    private void awaitFirstDelivery() {
+        isChecking = true;
+        context.schedule(RESET_MILLIS, () -> {
+            isChecking = false;
+            if (openResets > 0) {
+                awaitFirstDelivery();
+            } else if (state == State.READING && nextDelivery == 1) {
+                restart();
+            }
+        });
     }
 
     private void take(ApplicationMessage message, long sequence, long deliveries) {

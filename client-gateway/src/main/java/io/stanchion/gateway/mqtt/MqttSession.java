@@ -49,9 +49,13 @@ public final class MqttSession {
         return subscriptions;
     }
 
-    /** Takes effect with the next version of the record. */
+    /** Precedes {@link #release}. Deleting a clean session can take longer than a successor waits, so its will is removed first. */
     public void discardWill() {
+        boolean mustWrite = identity.getClean() && identity.hasWill();
         identity = identity.toBuilder().clearWill().build();
+        if (mustWrite) {
+            var unused = writer.commit();
+        }
     }
 
     private SessionRecord toRecord() {
@@ -67,9 +71,16 @@ public final class MqttSession {
     /** Fails after a failed write. The next connection or the {@link SessionReaper} then releases the last version that was stored. */
     CompletableFuture<?> release() {
         subscriptions.close();
-        return writer.latest()
+        CompletableFuture<Void> released = writer.latest()
                 .thenComposeAsync(
                         sequence -> context.store.release(new StoredSession(clientId, sequence, toRecord())),
                         context.client::execute);
+        return released.exceptionallyComposeAsync(this::cleanUpAfter, context.client::execute);
+    }
+
+    private CompletableFuture<Void> cleanUpAfter(Throwable failure) {
+        return context.store
+                .deleteConsumersIfEnded(clientId, toRecord())
+                .thenCompose(done -> CompletableFuture.<Void>failedFuture(failure));
     }
 }

@@ -38,6 +38,7 @@ import io.stanchion.proto.stream.StreamCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +63,11 @@ final class MqttStore {
     private final StreamWrite.Target sessions;
     private final StreamWrite.Target retained;
     private final RoutedCopies copies;
+
+    /** Unanswered commands, plus one until {@link #drain}. */
+    private final AtomicInteger outstanding = new AtomicInteger(1);
+
+    private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
 
     MqttStore(StreamAccess streams, String cluster, PublishingClient client) {
         this.streams = streams;
@@ -203,7 +209,7 @@ final class MqttStore {
     }
 
     /** Marks a session as offline, or deletes a clean one. Only one caller can succeed, and that one publishes the will. */
-    CompletableFuture<?> release(StoredSession session) {
+    CompletableFuture<Void> release(StoredSession session) {
         SessionRecord record = session.record();
         CompletableFuture<Boolean> released = record.getClean()
                 ? deleteConsumers(record).thenCompose(done -> tryDelete(sessions, session.sequence()))
@@ -280,12 +286,11 @@ final class MqttStore {
         return query(Query.newBuilder().setStream(SESSIONS).setProgress(ProgressBarrier.getDefaultInstance()));
     }
 
-    /** The consumer starts again at its first unacknowledged message, and numbers its deliveries from 1. */
-    CompletableFuture<?> resetConsumer(String name) {
-        return append(
-                sessions.command().toBuilder()
-                        .setResetConsumer(ResetConsumerProto.newBuilder().setName(name)),
-                null);
+    /** The consumer starts again at its first unacknowledged message, and numbers its deliveries from 1. The result is where it starts. */
+    CompletableFuture<Long> resetConsumer(String name) {
+        StreamCommand.Builder reset = sessions.command().toBuilder()
+                .setResetConsumer(ResetConsumerProto.newBuilder().setName(name));
+        return append(reset, null).thenApply(reply -> reply.getStream().getMovedTo());
     }
 
     void acknowledge(String consumer, long sequence) {
@@ -300,11 +305,18 @@ final class MqttStore {
         return append(CommandProto.newBuilder().setDeleteConsumer(delete), JetStreamError.CONSUMER_NOT_FOUND);
     }
 
-    CompletableFuture<?> deleteConsumers(SessionRecord record) {
+    CompletableFuture<Void> deleteConsumers(SessionRecord record) {
         return CompletableFuture.allOf(record.getFiltersList().stream()
                 .filter(filter -> filter.getConsumer() != 0)
                 .map(filter -> deleteConsumer(StoredSession.consumerName(record.getId(), filter.getConsumer())))
                 .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** A successor that has ended the session has deleted its consumers. But a slow command may have created one afterwards. */
+    CompletableFuture<Void> deleteConsumersIfEnded(String clientId, SessionRecord record) {
+        return readSession(clientId)
+                .thenCompose(found ->
+                        found.record().getId().equals(record.getId()) ? completedFuture(null) : deleteConsumers(record));
     }
 
     private CompletableFuture<Boolean> tryDelete(StreamWrite.Target stream, long sequence) {
@@ -318,8 +330,24 @@ final class MqttStore {
 
     private CompletableFuture<ReplyProto> append(CommandProto.Builder command, @Nullable JetStreamError tolerated) {
         CompletableFuture<ReplyProto> result = new CompletableFuture<>();
-        streams.append(command.build(), client, reply -> complete(result, reply, errorOf(reply), tolerated));
+        outstanding.incrementAndGet();
+        streams.append(command.build(), client, reply -> {
+            complete(result, reply, errorOf(reply), tolerated);
+            onAnswered();
+        });
         return result;
+    }
+
+    /** Completes when no command of this client waits any more. To be called once. */
+    CompletableFuture<?> drain() {
+        onAnswered();
+        return drained;
+    }
+
+    private void onAnswered() {
+        if (outstanding.decrementAndGet() == 0) {
+            drained.complete(true);
+        }
     }
 
     private static @Nullable ApiError errorOf(ReplyProto reply) {

@@ -73,6 +73,11 @@ public final class SessionClaim {
         context.after(opening, done -> read());
     }
 
+    /** Whether the cluster has given the session to this connection. Its subscriptions may not be restored yet. */
+    public boolean isGranted() {
+        return session != null;
+    }
+
     private void onReplaced() {
         context.client.close(SessionException.replaced());
     }
@@ -178,7 +183,7 @@ public final class SessionClaim {
                 });
     }
 
-    /** The connection has ended. Its memory stays charged until the session is released. */
+    /** The connection has ended. Its memory stays charged until the session is released, and its queued commands are answered. */
     public void close() {
         context.close();
         service.onReleasing();
@@ -191,7 +196,8 @@ public final class SessionClaim {
                             if (interest != null) {
                                 interest.close();
                             }
-                            context.releaseMemory();
+                            var unusedToo =
+                                    context.store.drain().thenRunAsync(context::releaseMemory, context.client::execute);
                             service.onReleased(context.store, failure);
                         },
                         context.client::execute);

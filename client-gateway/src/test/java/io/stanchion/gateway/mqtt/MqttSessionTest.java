@@ -1,0 +1,147 @@
+package io.stanchion.gateway.mqtt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.mqtt.InFlightRecord;
+import org.junit.jupiter.api.Test;
+
+/** The orders of commits, commands and deliveries that a running cluster rarely produces. */
+class MqttSessionTest {
+    private static final SessionClaim.Request PERSISTENT = new SessionClaim.Request("device", false, null);
+
+    private final SessionFixture mqtt = new SessionFixture();
+
+    private void resumeUntilReset() {
+        mqtt.claim(PERSISTENT);
+        mqtt.apply(0);
+    }
+
+    private void receiveMessage10() {
+        resumeUntilReset();
+        mqtt.apply(10);
+        mqtt.deliver(1, 10, 1);
+        mqtt.commit();
+    }
+
+    @Test
+    void shouldCommitBeforeQos2ButNotBeforeQos1() {
+        receiveMessage10();
+        mqtt.deliver(2, 11, 1);
+        assertThat(mqtt.writes).isEmpty();
+
+        mqtt.deliver(3, 12, 2);
+        mqtt.deliver(4, 13, 1);
+        assertThat(mqtt.received).containsExactly("10", "11");
+
+        mqtt.commit();
+        assertThat(mqtt.received).containsExactly("10", "11", "12", "13");
+        assertThat(mqtt.acknowledged).isEmpty();
+    }
+
+    @Test
+    void shouldStoreThePacketIdsOfQos1WhenTheConnectionEnds() {
+        receiveMessage10();
+        mqtt.deliver(2, 11, 1);
+        mqtt.claim.close();
+
+        assertThat(mqtt.commit().getInFlightList())
+                .extracting(InFlightRecord::getPacketId)
+                .containsExactly(1, 2);
+    }
+
+    @Test
+    void shouldIgnoreALatePubAckForAnIdOfACrashedNode() {
+        mqtt.stored = mqtt.stored.toBuilder().setConnection("crashed").build();
+        receiveMessage10();
+
+        mqtt.session.outbound().onAck(1);
+        assertThat(mqtt.acknowledged).isEmpty();
+        mqtt.session.outbound().onAck(mqtt.lastPacketId);
+        assertThat(mqtt.acknowledged).containsExactly(10L);
+    }
+
+    @Test
+    void shouldEndWhenASuccessorHasResetTheConsumer() {
+        receiveMessage10();
+        mqtt.deliver(1, 11, 1);
+        mqtt.conflict();
+
+        assertThat(mqtt.received).containsExactly("10");
+        assertThat(mqtt.closedAs).isEqualTo(SessionException.Kind.REPLACED);
+        assertThat(mqtt.commands).as("the successor keeps the consumer").isEmpty();
+    }
+
+    @Test
+    void shouldNotAcknowledgeWhatIsInFlightToASuccessor() {
+        receiveMessage10();
+        mqtt.deliver(2, 12, 1); // only the successor has got its delivery 1, with message 11
+        mqtt.deliver(3, 11, 2);
+        mqtt.conflict();
+
+        assertThat(mqtt.acknowledged).isEmpty();
+    }
+
+    @Test
+    void shouldNotContinueTheNumbersFromBeforeAReset() {
+        resumeUntilReset();
+        mqtt.deliver(1, 10, 1);
+        mqtt.commit();
+        mqtt.session.outbound().onAck(mqtt.lastPacketId);
+        mqtt.apply(11);
+
+        mqtt.deliver(2, 12, 1); // delivery 1 is lost
+        assertThat(mqtt.received).containsExactly("10");
+
+        mqtt.passTime();
+        mqtt.apply(11);
+        mqtt.deliver(1, 11, 1);
+        mqtt.commit();
+        assertThat(mqtt.received).containsExactly("10", "11");
+    }
+
+    @Test
+    void shouldNotRepeatAResetThatStillWaits() {
+        resumeUntilReset();
+        mqtt.deliver(7, 10, 1);
+        mqtt.passTime();
+
+        assertThat(mqtt.commands).hasSize(1);
+    }
+
+    @Test
+    void shouldChargeAClosedConnectionUntilItsCommandsAreAnswered() {
+        mqtt.claim(PERSISTENT);
+        assertThat(mqtt.claim.isGranted()).isTrue();
+        mqtt.claim.close();
+        mqtt.commit();
+        assertThat(mqtt.memory.takenBytes()).isPositive();
+
+        mqtt.apply(0);
+        assertThat(mqtt.memory.takenBytes()).isZero();
+    }
+
+    @Test
+    void shouldDeleteAConsumerThatIsCreatedAfterItsSessionHasEnded() {
+        mqtt.claim(PERSISTENT);
+        mqtt.stored = mqtt.stored.toBuilder().setId("successor").build();
+        mqtt.claim.close();
+        mqtt.conflict();
+
+        assertThat(mqtt.commands)
+                .extracting(CommandProto::getCommandCase)
+                .containsExactly(CommandProto.CommandCase.PUT_CONSUMER, CommandProto.CommandCase.DELETE_CONSUMER);
+    }
+
+    @Test
+    void shouldRemoveADiscardedWillBeforeItDeletesACleanSession() {
+        ApplicationMessage will = new ApplicationMessage(Subject.of("gone"), ByteString.EMPTY, 0, false);
+        mqtt.claim(new SessionClaim.Request("device", true, will));
+        mqtt.session.discardWill();
+        mqtt.claim.close();
+
+        assertThat(mqtt.commit().hasWill()).isFalse();
+    }
+}

@@ -1,0 +1,328 @@
+package io.stanchion.gateway.mqtt;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.util.concurrent.FastThreadLocal;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.StubSender;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.Timers;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
+import io.stanchion.gateway.core.memory.MemoryCharge;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.service.ChannelPublication;
+import io.stanchion.gateway.service.LeaderRpcClient;
+import io.stanchion.gateway.service.StreamAccess;
+import io.stanchion.gateway.service.StreamLog;
+import io.stanchion.gateway.service.StreamPublication;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.StreamRecordCursor;
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.Refusal;
+import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.proto.jetstream.LeaderReply;
+import io.stanchion.proto.jetstream.LeaderRequest;
+import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.proto.jetstream.StoredMessage;
+import io.stanchion.proto.mqtt.FilterRecord;
+import io.stanchion.proto.mqtt.SessionRecord;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+/** One connection to a stored session that subscribes to "a". The test answers for the log and the leader, and all runs on its thread. */
+final class SessionFixture implements MqttTransport, MqttService.Cluster, StreamAccess, StreamLog, LeaderRpcClient {
+    final ClientMemoryQuota memory = ClientMemoryQuota.forQueuedItems(64 << 20);
+    final Queue<StreamPublication> writes = new ArrayDeque<>();
+    final Queue<CommandProto> commands = new ArrayDeque<>();
+    final List<Long> acknowledged = new ArrayList<>();
+
+    /** The payloads that the client has got. */
+    final List<String> received = new ArrayList<>();
+
+    /** What the leader reads. */
+    SessionRecord stored = SessionRecord.newBuilder()
+            .setId("s")
+            .addFilters(FilterRecord.newBuilder()
+                    .setPattern(ByteString.copyFromUtf8("a"))
+                    .setQos(2)
+                    .setConsumer(1))
+            .build();
+
+    SessionClaim claim;
+    MqttSession session;
+    SessionException.Kind closedAs;
+    int lastPacketId;
+
+    private final Router router = new Router();
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final List<Runnable> timers = new ArrayList<>();
+    private final Queue<Consumer<ReplyProto>> awaitingLog = new ArrayDeque<>();
+    private long lastSequence = 1;
+
+    /** Afterwards, the record of this connection is stored. */
+    void claim(SessionClaim.Request request) {
+        FastThreadLocal.removeAll(); // an embedded channel of another test makes this thread look like an event loop
+        claim = new MqttService(this, this::schedule).newClaim("A", this, MqttOptions.DEFAULTS, request);
+        claim.open();
+        while (writes.isEmpty()) {
+            apply(0);
+        }
+        commit();
+    }
+
+    /** Answers the next command. */
+    void apply(long movedTo) {
+        runTasks();
+        commands.remove();
+        ReplyProto.Builder reply = ReplyProto.newBuilder();
+        reply.getStreamBuilder().setMovedTo(movedTo);
+        awaitingLog.remove().accept(reply.build());
+        runTasks();
+    }
+
+    /** Stores the next version of the record, and returns it. */
+    SessionRecord commit() {
+        runTasks();
+        StreamPublication write = writes.remove();
+        write.onStored(++lastSequence);
+        runTasks();
+        StreamRecordCursor records =
+                new StreamRecordCursor(requireNonNull(write.atomicBatch()).getRecords());
+        records.next();
+        return StoredSession.of(messageOf(records.inlineData())).record();
+    }
+
+    /** Refuses the next version, because another connection has written one. */
+    void conflict() {
+        runTasks();
+        writes.remove().onError(JetStreamError.WRONG_LAST_SEQUENCE.with(++lastSequence));
+        runTasks();
+    }
+
+    /** The payload is the stream sequence. */
+    void deliver(long delivery, long sequence, int qos) {
+        String headers = ApplicationMessage.HEADER_START + qos + "\r\n\r\n";
+        router.publish(new Message(
+                Subject.of(MqttStore.deliverSubject("s_1")),
+                Subject.of("$JS.ACK.$MQTT_sessions.s_1.1." + sequence + "." + delivery + ".0.0@$MQTT.msgs.a.$"),
+                headers.length(),
+                Unpooled.wrappedBuffer((headers + sequence).getBytes(UTF_8)),
+                null,
+                null,
+                PrivateSubscriber.recipientFor("")));
+        runTasks();
+    }
+
+    /** Fires the timers of up to a few seconds. */
+    void passTime() {
+        tasks.addAll(timers);
+        timers.clear();
+        runTasks();
+    }
+
+    private void runTasks() {
+        while (!tasks.isEmpty()) {
+            tasks.remove().run();
+        }
+    }
+
+    private StoredMessage messageOf(ByteString record) {
+        return StoredMessage.newBuilder()
+                .setSubject(ByteString.copyFromUtf8(StoredSession.PREFIX + "device"))
+                .setSequence(lastSequence)
+                .setData(record)
+                .build();
+    }
+
+    @Override
+    public PublishingClient publisher() {
+        return new StubSender("", Permissions.ALL, 1);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        tasks.add(task);
+    }
+
+    @Override
+    public Timers.Timer schedule(long delayMillis, Runnable task) {
+        if (delayMillis < 10_000) {
+            timers.add(task);
+        }
+        return () -> timers.remove(task);
+    }
+
+    @Override
+    public MemoryCharge newCharge() {
+        return new MemoryCharge(memory, ClientMemoryQuota.Owner.of("A", "", 1));
+    }
+
+    @Override
+    public MemoryCharge newCharge(PublishingClient client) {
+        return newCharge();
+    }
+
+    @Override
+    public void accept(MqttSession accepted, byte[] packet) {
+        session = accepted;
+    }
+
+    @Override
+    public void write(byte[] packet) {}
+
+    @Override
+    public void write(byte[] head, ByteBuf content, int payloadBytes) {
+        lastPacketId = Unpooled.wrappedBuffer(head).getUnsignedShort(head.length - 2);
+        received.add(content.toString(UTF_8));
+    }
+
+    @Override
+    public boolean isWritable() {
+        return true;
+    }
+
+    @Override
+    public void pause() {}
+
+    @Override
+    public void resume() {}
+
+    @Override
+    public void route(Message message) {
+        router.publish(message);
+    }
+
+    @Override
+    public boolean maySubscribe(Subject pattern) {
+        return true;
+    }
+
+    @Override
+    public boolean trySubscribe(Subject pattern, Subject sid) {
+        return true;
+    }
+
+    @Override
+    public void unsubscribe(Subject sid) {}
+
+    @Override
+    public void warn(String problem) {}
+
+    @Override
+    public void close(SessionException reason) {
+        closedAs = reason.kind();
+        claim.close();
+    }
+
+    @Override
+    public String name() {
+        return "cluster";
+    }
+
+    @Override
+    public int nodeCount() {
+        return 1;
+    }
+
+    @Override
+    public boolean isLeader() {
+        return false;
+    }
+
+    @Override
+    public StreamAccess streamsOf(String account) {
+        return this;
+    }
+
+    @Override
+    public String account() {
+        return "A";
+    }
+
+    @Override
+    public Router router() {
+        return router;
+    }
+
+    @Override
+    public StreamLog log() {
+        return this;
+    }
+
+    @Override
+    public LeaderRpcClient leader() {
+        return this;
+    }
+
+    @Override
+    public boolean hasStream(String name) {
+        return true;
+    }
+
+    @Override
+    public String publisherOf(PublishingClient client) {
+        return "device";
+    }
+
+    @Override
+    public void acknowledge(String stream, String consumer, long sequence, PublishingClient client) {
+        acknowledged.add(sequence);
+    }
+
+    @Override
+    public void call(LeaderRequest request, Consumer<LeaderReply> onReply) {
+        QueryReply.Builder read = QueryReply.newBuilder().setMessage(messageOf(stored.toByteString()));
+        onReply.accept(LeaderReply.newBuilder().setRead(read).build());
+    }
+
+    @Override
+    public void append(CommandProto command, PublishingClient client, Consumer<ReplyProto> onReply) {
+        append("", command, onReply);
+    }
+
+    @Override
+    public void append(String channel, CommandProto command, Consumer<ReplyProto> onReply) {
+        commands.add(command);
+        awaitingLog.add(onReply);
+    }
+
+    @Override
+    public void appendWithNextBatch(String channel, CommandProto command, Consumer<ReplyProto> onReply) {
+        append(channel, command, onReply);
+    }
+
+    @Override
+    public void flush() {}
+
+    @Override
+    public void publish(StreamPublication publication) {
+        writes.add(publication);
+    }
+
+    @Override
+    public void publish(ChannelPublication publication) {
+        throw new AssertionError("a message of NATS Streaming");
+    }
+
+    @Override
+    public Refusal.Code publishRefusal() {
+        return Refusal.Code.NONE;
+    }
+
+    @Override
+    public boolean isSaturated() {
+        return false;
+    }
+
+    @Override
+    public void onSaturationEnded(Runnable listener) {}
+}
