@@ -254,8 +254,11 @@ public final class JetStreamMembers implements StreamConsumers {
     }
 
     public void delete(JetStreamMember member, EffectCollector out) {
+        long first = keepsOnlyFromFloor(member)
+                ? member.firstUnacknowledged()
+                : stream.channel().first();
         remove(member, out);
-        releaseAll(out);
+        releaseFrom(first, out);
         if (stream instanceof ChannelBackedStream && member.isUsed()) {
             stream.channel().touch(out.activeNanos());
             state.inactivityTimers().arm(stream.channel(), out);
@@ -295,10 +298,13 @@ public final class JetStreamMembers implements StreamConsumers {
         if (former.config().getDeliverPolicy() == ConsumerConfig.DeliverPolicy.DELIVER_LAST_PER_SUBJECT) {
             record.setLastAtCreation(stream.channel().last());
         }
+        boolean keepsAll = keepsOnlyFromFloor(former) && sequence <= former.firstUnacknowledged();
         expectStaleAcks(former, out);
         remove(former);
         add(id, record, out);
-        releaseAll(out);
+        if (!keepsAll) {
+            releaseAll(out);
+        }
     }
 
     public void pause(JetStreamMember member, long untilNanos, EffectCollector out) {
@@ -351,9 +357,23 @@ public final class JetStreamMembers implements StreamConsumers {
 
     // Retention
 
+    /** Whether the messages up to the ack floor were released when they were acknowledged. */
+    private boolean keepsOnlyFromFloor(JetStreamMember member) {
+        return featureLevel() >= FeatureLevel.SELECTIVE_RETENTION
+                && stream.config().getRetention() == StreamConfig.Retention.INTEREST
+                && member.config().getAckPolicy() == ConsumerConfig.AckPolicy.ACK_EXPLICIT
+                && member.config().getMaxDeliver() <= 0
+                && member.record().getProgress().getExhaustedCount() == 0
+                && member.record().getFilterChanges() == 0;
+    }
+
     void releaseAll(EffectCollector out) {
+        releaseFrom(stream.channel().first(), out);
+    }
+
+    private void releaseFrom(long first, EffectCollector out) {
         if (stream.config().getRetention() == StreamConfig.Retention.INTEREST) {
-            stream.release(stream.channel().first(), stream.channel().last(), out);
+            stream.release(first, stream.channel().last(), out);
         }
     }
 
@@ -415,8 +435,17 @@ public final class JetStreamMembers implements StreamConsumers {
     }
 
     @Override
-    public int filterCount() {
-        return filterCount;
+    public Candidates candidatesFor(ByteString subject) {
+        if (filterCount < WorkBudget.CONSUMERS_PER_MESSAGE || featureLevel() < FeatureLevel.SELECTIVE_RETENTION) {
+            return new Candidates(count(), filterCount);
+        }
+        List<JetStreamMember> found = new ArrayList<>();
+        byFilter.forEachBucket(subject, found::addAll);
+        int filters = 1; // the search itself
+        for (JetStreamMember member : found) {
+            filters += member.filter().patterns().size();
+        }
+        return new Candidates(found.size(), filters);
     }
 
     @Override

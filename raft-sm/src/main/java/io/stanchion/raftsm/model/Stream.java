@@ -375,13 +375,7 @@ public sealed class Stream permits ChannelBackedStream {
         if (config.getRetention() == Retention.LIMITS) {
             return sequence -> false;
         }
-        WorkBudget work = streams.work(account);
-        work.spend(WorkBudget.ofMatching(subject, filterCount()));
-        LongPredicate isNeeded = neededOf(subject);
-        return sequence -> {
-            work.spend(consumers.count() / WorkBudget.CONSUMERS_PER_MESSAGE);
-            return !isNeeded.test(sequence);
-        };
+        return neededOf(subject, streams.work(account)).negate();
     }
 
     final WorkBudget counterWork() {
@@ -392,13 +386,16 @@ public sealed class Stream permits ChannelBackedStream {
         return streams.askingWork(account);
     }
 
-    /** With how many filters {@link #neededOf} matches a subject. */
-    final int filterCount() {
-        return consumers.filterCount() + streams.copies().filterCount(this);
-    }
-
-    final LongPredicate neededOf(ByteString subject) {
-        return streams.copies().neededOf(this, subject);
+    /** Which messages of a subject the retention policy keeps. Spends work now, and for each message that is tested. */
+    final LongPredicate neededOf(ByteString subject, WorkBudget work) {
+        StreamConsumers.Candidates asked = consumers.candidatesFor(subject);
+        int filters = asked.filters() + streams.copies().filterCount(this);
+        work.spend(WorkBudget.ofMatching(subject, filters));
+        LongPredicate isNeeded = streams.copies().neededOf(this, subject);
+        return sequence -> {
+            work.spend(asked.consumers() / WorkBudget.CONSUMERS_PER_MESSAGE);
+            return isNeeded.test(sequence);
+        };
     }
 
     /** Removes what is beyond the limits, as far as the work of this entry allows. Returns whether nothing is left. */

@@ -353,13 +353,11 @@ sealed class StreamAppender permits ChannelStreamAppender {
         if (config.getRetention() != StreamConfig.Retention.INTEREST || !asking.isLeft()) {
             return true;
         }
-        asking.spend(stream.consumers().count() / WorkBudget.CONSUMERS_PER_MESSAGE);
         return needed.computeIfAbsent(subject, this::askConsumers).test(sequence);
     }
 
     private LongPredicate askConsumers(ByteString about) {
-        asking.spend(WorkBudget.ofMatching(about, stream.filterCount()));
-        return stream.neededOf(about);
+        return stream.neededOf(about, asking);
     }
 
     private @Nullable ApiError checkRoomForId() {

@@ -28,8 +28,8 @@ public interface StreamConsumers {
             }
 
             @Override
-            public int filterCount() {
-                return 0;
+            public Candidates candidatesFor(ByteString subject) {
+                return new Candidates(0, 0);
             }
 
             @Override
@@ -53,8 +53,11 @@ public interface StreamConsumers {
     /** Without the direct consumers, which no list shows. */
     int listedCount();
 
-    /** The filters of all consumers. One without a filter counts once. */
-    int filterCount();
+    /** The work of {@link #neededOf}: it matches a subject with the filters, and asks the consumers about each message. */
+    record Candidates(int consumers, int filters) {}
+
+    /** A consumer without a filter counts as one filter. */
+    Candidates candidatesFor(ByteString subject);
 
     /** Returns why the consumers do not allow this configuration, or null if they do. */
     @Nullable

@@ -44,6 +44,9 @@ public final class FeatureLevel {
     /** The subject transforms of a stream may repeat a wildcard, and have functions such as {@code partition}. */
     public static final int MAPPING_FUNCTIONS = 8;
 
+    /** Retention is charged only for the consumers that may match a subject. Deleting or resetting a consumer examines only what it has kept. */
+    public static final int SELECTIVE_RETENTION = 8;
+
     private FeatureLevel() {}
 
     /** The first version of the program that knows each level, from the first level on. */
