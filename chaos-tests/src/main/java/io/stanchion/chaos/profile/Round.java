@@ -97,10 +97,7 @@ final class Round {
                 MqttWorkload mqtt = new MqttWorkload(cluster)) {
             endPhase("nodes");
             try {
-                if (requirements.has(ClusterRequirements.Part.MQTT)) {
-                    mqtt.start(plan.seed());
-                }
-                if (injectUnderLoad(cluster, history)) {
+                if (injectUnderLoad(cluster, mqtt, history)) {
                     mqtt.finish(REST_LIMIT).forEach(what -> findings.add(new Finding("mqtt", what, List.of())));
                     comeToRest(cluster);
                     weighHeaps(cluster, history);
@@ -147,12 +144,16 @@ final class Round {
     }
 
     /** Returns false if a fault has ended the round. */
-    private boolean injectUnderLoad(ProcessCluster cluster, HistoryWriter history)
+    private boolean injectUnderLoad(ProcessCluster cluster, MqttWorkload mqtt, HistoryWriter history)
             throws IOException, InterruptedException {
         Random random = new Random(plan.seed());
         weighHeaps(cluster, history);
         cluster.awaitReady(settings.readyMax());
+        if (requirements.has(ClusterRequirements.Part.MQTT)) {
+            mqtt.start(plan.seed());
+        }
         startClients(cluster, random);
+        mqtt.awaitProgress(settings.readyMax());
         endPhase("clients");
         pass(WARM_UP);
         sample(cluster, history);
@@ -164,6 +165,7 @@ final class Round {
                 long comparedIndex = inject(nemesis, cluster, random, history);
                 if (i + 1 < plan.nemeses().size()) {
                     awaitHealed(cluster, comparedIndex);
+                    mqtt.awaitProgress(settings.readyMax());
                 }
             } catch (ClusterException e) {
                 Finding failure = RoundFailure.finding(e);

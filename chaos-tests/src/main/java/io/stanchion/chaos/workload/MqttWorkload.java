@@ -47,14 +47,19 @@ public final class MqttWorkload implements AutoCloseable {
         }
     }
 
-    /** Waits until each subscriber has all that was acknowledged so far, and a later message. Then stops, and returns the violations. */
-    public List<String> finish(Duration limit) {
+    /** Waits until each subscriber has all that was acknowledged so far, and a later message. A timeout is a violation. */
+    public void awaitProgress(Duration limit) {
         for (MqttLedger ledger : ledgers) {
             long last = ledger.acknowledged();
-            if (!Await.tryUntil(limit, () -> ledger.hasReceivedAfter(last))) {
+            if (ledger.violation().isEmpty() && !Await.tryUntil(limit, () -> ledger.hasReceivedAfter(last))) {
                 ledger.report("no message arrived after message " + last + ", which was acknowledged");
             }
         }
+    }
+
+    /** Awaits progress once more, stops, and returns the violations. */
+    public List<String> finish(Duration limit) {
+        awaitProgress(limit);
         close();
         return ledgers.stream().flatMap(ledger -> ledger.violation().stream()).toList();
     }
@@ -93,8 +98,8 @@ public final class MqttWorkload implements AutoCloseable {
                     use(new RawMqttClient(socket, SILENCE_MILLIS));
                 } catch (IOException e) {
                     log.debug("an MQTT client leaves node {}: {}", node.id(), e.toString());
-                } catch (AssertionError e) {
-                    ledger.report(String.valueOf(e.getMessage()));
+                } catch (AssertionError | RuntimeException e) {
+                    ledger.report(e.toString());
                 }
             }
         }
