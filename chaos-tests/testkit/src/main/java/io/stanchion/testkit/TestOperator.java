@@ -122,6 +122,11 @@ public final class TestOperator {
         }
     }
 
+    /** A JWT of the user without limits, with further fields. Each has a comma before it. */
+    public String userJwt(String more) {
+        return issue(account, id(user), "user", null, 1, ",\"subs\":-1,\"data\":-1,\"payload\":-1" + more);
+    }
+
     /** A credentials file for the user. */
     public byte[] credentials() throws IOException, GeneralSecurityException {
         String jwt = JwtUtils.issueUserJWT(account, id(account), id(user));

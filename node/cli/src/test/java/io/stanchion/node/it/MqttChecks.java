@@ -184,8 +184,9 @@ abstract class MqttChecks extends MqttTestBase {
         connect(first, CLEAN, "").connect(CLEAN, "").expectEnd();
     }
 
-    // The subjects of nats-server's security advisories
+    // The security advisories of nats-server, by their numbers at advisories.nats.io. MqttOperationsIT has 2026-27.
 
+    /** Advisories 2026-07 and 2026-26. */
     @Test
     void shouldApplyPermissionsToStoredAndRetainedMessagesAndToWills() throws Exception {
         RawMqttClient writer = connect(first, CLEAN, "");
@@ -201,13 +202,29 @@ abstract class MqttChecks extends MqttTestBase {
         limited.expect("p/marker=x q1");
     }
 
+    /** Advisories 2026-07 and 2026-21. */
     @Test
     void shouldRefuseSubscriptionsToTheDeliveriesOfOtherSessions() throws Exception {
-        connect(first, CLEAN | LOGIN, "", "limited", "secret")
-                .subscribe("$MQTT/sub/#", 0)
-                .expect("SUBACK 1 80");
+        RawMqttClient limited = connect(first, CLEAN | LOGIN, "", "limited", "secret");
+        limited.subscribe("$MQTT/sub/#", 0).expect("SUBACK 1 80");
+        limited.subscribe("$MQTT/deliver/pubrel/+", 1).expect("SUBACK 1 80");
     }
 
+    /** Advisory 2026-26. */
+    @Test
+    void shouldApplyPermissionsToTheBacklogOfASession() throws Exception {
+        RawMqttClient limited = connect(first, PERSISTENT | LOGIN, "replay", "limited", "secret");
+        subscribed(limited, "p/+", 1).disconnect();
+        RawMqttClient writer = connect(first, CLEAN, "");
+        publish(writer, "p/secret", "stored", 0);
+        publish(writer, "p/marker", "x", 0);
+
+        limited = open(second).connect(PERSISTENT | LOGIN, "replay", "limited", "secret");
+        limited.expect(SESSION_PRESENT);
+        assertThat(limited.read().topic()).isEqualTo("p/marker");
+    }
+
+    /** Advisory 2026-22. */
     @ParameterizedTest
     @ValueSource(strings = {"a b", "a\tb", "a\r\nPUB"})
     void shouldLetNoNameInjectNatsOperations(String name) throws Exception {
@@ -216,6 +233,7 @@ abstract class MqttChecks extends MqttTestBase {
         connect(first, CLEAN, "").publish(name, "", 0, 0, 0).expectEnd();
     }
 
+    /** Advisory 2026-06. */
     @Test
     void shouldLetNoClientIdSelectOtherSessions() throws Exception {
         for (String clientId : List.of("*", ">", "a.b")) {
@@ -223,6 +241,7 @@ abstract class MqttChecks extends MqttTestBase {
         }
     }
 
+    /** Advisory 2026-25. */
     @Test
     void shouldBufferNoHugePacketAndAcceptNothingBeforeConnect() throws Exception {
         open(first).write(new byte[] {0x10, -1, -1, -1, 0x7f}).expectEnd();
@@ -230,6 +249,7 @@ abstract class MqttChecks extends MqttTestBase {
         connect(first, CLEAN, "").write(new byte[] {0x30, -1, -1, -1, 0x7f}).expectEnd();
     }
 
+    /** Advisory 2026-05. */
     @Test
     void shouldShowTheClientButNotItsPassword() throws Exception {
         connect(first, CLEAN | LOGIN, "shown", "limited", "secret");

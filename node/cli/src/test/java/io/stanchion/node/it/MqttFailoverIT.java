@@ -51,7 +51,7 @@ class MqttFailoverIT extends MqttTestBase {
             assertThat(reader.expect("a=1 q1 dup")).isEqualTo(id);
 
             node.stop();
-            node.start(text -> text.replace("\"1s\"", "\"1h\""));
+            node.start(text -> SETTINGS.replace("listen", "max_ack_pending: 1, listen") + text);
             node.awaitReady();
 
             reader = resume(portOf(node), "reader");
