@@ -315,8 +315,9 @@ final class MqttStore {
     /** A successor that has ended the session has deleted its consumers. But a slow command may have created one afterwards. */
     CompletableFuture<Void> deleteConsumersIfEnded(String clientId, SessionRecord record) {
         return readSession(clientId)
-                .thenCompose(found ->
-                        found.record().getId().equals(record.getId()) ? completedFuture(null) : deleteConsumers(record));
+                .thenCompose(found -> found.record().getId().equals(record.getId())
+                        ? completedFuture(null)
+                        : deleteConsumers(record));
     }
 
     private CompletableFuture<Boolean> tryDelete(StreamWrite.Target stream, long sequence) {

@@ -217,8 +217,7 @@ final class ServerJson {
             int port,
             long ackWait,
             int maxAckPending,
-            @JsonInclude(NON_DEFAULT) boolean tlsOcspPeerVerify)
-            implements Section {
+            @JsonInclude(NON_DEFAULT) boolean tlsOcspPeerVerify) implements Section {
         static Mqtt of(MqttConfig config) {
             return new Mqtt(
                     config.host(),
