@@ -98,7 +98,8 @@ final class Round {
             endPhase("nodes");
             try {
                 if (injectUnderLoad(cluster, mqtt, history)) {
-                    mqtt.finish(REST_LIMIT).forEach(what -> findings.add(new Finding("mqtt", what, List.of())));
+                    mqtt.awaitProgress(REST_LIMIT);
+                    mqtt.stop();
                     comeToRest(cluster);
                     weighHeaps(cluster, history);
                     endPhase("rest");
@@ -118,7 +119,9 @@ final class Round {
                             cluster.linked().server().log());
                 }
             }
-            return findings.isEmpty() ? tryReadStores(cluster) : List.of();
+            List<NodeStore> stores = findings.isEmpty() ? tryReadStores(cluster) : List.of();
+            mqtt.violations().forEach(what -> findings.add(new Finding("mqtt", what, List.of())));
+            return stores;
         }
     }
 

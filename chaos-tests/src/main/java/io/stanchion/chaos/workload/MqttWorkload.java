@@ -57,15 +57,18 @@ public final class MqttWorkload implements AutoCloseable {
         }
     }
 
-    /** Awaits progress once more, stops, and returns the violations. */
-    public List<String> finish(Duration limit) {
-        awaitProgress(limit);
-        close();
+    /** The first violation of each QoS. */
+    public List<String> violations() {
         return ledgers.stream().flatMap(ledger -> ledger.violation().stream()).toList();
     }
 
     @Override
     public void close() {
+        stop();
+    }
+
+    /** The clients leave after their present step. */
+    public void stop() {
         isClosed = true;
         threads.shutdown();
     }
