@@ -144,13 +144,10 @@ abstract class MqttChecks extends MqttTestBase {
     }
 
     @Test
-    void shouldMapMessagesAndWills() throws Exception {
+    void shouldMapMessages() throws Exception {
         RawMqttClient reader = subscribed(connect(first, CLEAN, ""), "to/+", 1);
-        RawMqttClient writer = connect(second, CLEAN | WILL | WILL_QOS_1, "", "from/will", "x");
-        publish(writer, "from/a", "x", 0);
+        publish(connect(second, CLEAN, ""), "from/a", "x", 0);
         reader.expect("to/a=x q1");
-        writer.close();
-        reader.expect("to/will=x q1");
     }
 
     @Test

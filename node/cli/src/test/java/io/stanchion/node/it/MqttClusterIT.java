@@ -5,6 +5,8 @@ import static io.stanchion.testkit.RawMqttClient.LOGIN;
 import static io.stanchion.testkit.RawMqttClient.PERSISTENT;
 import static io.stanchion.testkit.RawMqttClient.PUBACK;
 import static io.stanchion.testkit.RawMqttClient.RETAIN;
+import static io.stanchion.testkit.RawMqttClient.WILL;
+import static io.stanchion.testkit.RawMqttClient.WILL_QOS_1;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -59,6 +61,14 @@ class MqttClusterIT extends MqttChecks {
         owner.send(0xc0).expect("PINGRESP 0");
         connect(second, CLEAN, "owned");
         owner.expectEnd();
+    }
+
+    /** nats-server maps a will before the login, so without the mappings of the user's account. */
+    @Test
+    void shouldMapAWill() throws Exception {
+        RawMqttClient reader = subscribed(connect(first, CLEAN, ""), "to/will", 1);
+        connect(second, CLEAN | WILL | WILL_QOS_1, "", "from/will", "x").close();
+        reader.expect("to/will=x q1");
     }
 
     @Test
