@@ -24,19 +24,22 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Many devices, and the rate of QoS 1, on three packaged nodes. */
 @InSuite(Suite.RESOURCES)
 class MqttLoadIT {
-    private static final Logger log = LoggerFactory.getLogger(MqttLoadIT.class);
     private static final int DEVICES = 10_000;
     private static final int WINDOW = 100;
     private static final Duration RUN = Duration.ofSeconds(10);
 
+    /** On two cores, the JIT compilers of three nodes work for about this long. */
+    private static final Duration WARM_UP = Duration.ofSeconds(30);
+
     /** How far the subscriber may be behind. It is within the default of max_ack_pending. */
     private static final int LAG = 5 * WINDOW;
+
+    /** In lockstep, the publisher also waits until the subscriber has each window. */
+    private record Rates(long lagging, long lockstep) {}
 
     private static ProcessCluster start() throws Exception {
         ProcessCluster cluster = ProcessCluster.startFor(
@@ -94,7 +97,7 @@ class MqttLoadIT {
                 }
             }
         }
-        log.warn("MQTT: {} devices connected in {}", DEVICES, Duration.ofNanos(System.nanoTime() - start));
+        System.out.printf("MQTT: %d devices connected in %s%n", DEVICES, Duration.ofNanos(System.nanoTime() - start));
     }
 
     private static void closeAll(List<RawMqttClient> clients) throws IOException {
@@ -107,7 +110,7 @@ class MqttLoadIT {
     @Test
     void shouldBeAsFastAsNatsServerWithFsync(@TempDir Path directory) throws Exception {
         int port = LoopbackPorts.free(6);
-        long reference;
+        Rates reference;
         try (ReferenceServer a = startReference(directory, port, 0);
                 ReferenceServer b = startReference(directory, port, 1);
                 ReferenceServer c = startReference(directory, port, 2)) {
@@ -116,9 +119,9 @@ class MqttLoadIT {
         }
         try (ProcessCluster cluster = start()) {
             List<Integer> ports = portsOf(cluster);
-            long own = rate(ports.get(0), ports.get(1));
-            log.warn("MQTT: {} msg/s with QoS 1, nats-server {} msg/s", own, reference);
-            assertThat(own).isGreaterThanOrEqualTo(reference);
+            Rates own = rate(ports.get(0), ports.get(1));
+            System.out.printf("MQTT, msg/s with QoS 1: %s, nats-server %s%n", own, reference);
+            assertThat(own.lagging).isGreaterThanOrEqualTo(reference.lagging);
         }
     }
 
@@ -146,32 +149,32 @@ class MqttLoadIT {
                         client -> true);
     }
 
-    /** Messages a second that are acknowledged to a publisher and delivered to a persistent session. The first run warms up. */
-    private static long rate(int writerPort, int readerPort) throws IOException {
+    /** Messages a second that are acknowledged to a publisher and delivered to a persistent session. */
+    private static Rates rate(int writerPort, int readerPort) throws IOException {
         try (RawMqttClient reader = connect(readerPort, PERSISTENT, "reader");
                 RawMqttClient writer = connect(writerPort, CLEAN, "writer")) {
             reader.subscribe("rate", 1).expect("SUBACK 1 01");
-            run(writer, reader);
-            return run(writer, reader);
+            run(writer, reader, WARM_UP, LAG);
+            return new Rates(run(writer, reader, RUN, LAG), run(writer, reader, RUN, 0));
         }
     }
 
-    private static long run(RawMqttClient writer, RawMqttClient reader) throws IOException {
+    private static long run(RawMqttClient writer, RawMqttClient reader, Duration time, int lag) throws IOException {
         String payload = "x".repeat(128);
         long start = System.nanoTime();
         long count = 0;
-        for (; System.nanoTime() - start < RUN.toNanos(); count += WINDOW) {
+        for (; System.nanoTime() - start < time.toNanos(); count += WINDOW) {
             for (int id = 1; id <= WINDOW; id++) {
                 writer.publish("rate", payload, 1, 0, id);
             }
             for (int id = 1; id <= WINDOW; id++) {
                 writer.expect("PUBACK " + id);
-                if (count >= LAG) {
+                if (count >= lag) {
                     reader.send(PUBACK, reader.read().id());
                 }
             }
         }
-        for (int i = 0; i < Math.min(count, LAG); i++) {
+        for (int i = 0; i < Math.min(count, lag); i++) {
             reader.send(PUBACK, reader.read().id());
         }
         return count * 1_000_000_000 / (System.nanoTime() - start);
