@@ -29,7 +29,7 @@ public final class MqttService {
 
         boolean isLeader();
 
-        /** Null unless the account has JetStream with atomic batches. */
+        /** Null unless the account has JetStream, and the cluster has the feature level for MQTT. */
         @Nullable
         StreamAccess streamsOf(String account);
     }

@@ -203,6 +203,7 @@ final class MqttStore {
                 .setRecords(ByteString.copyFrom(records))
                 .addConditions(PublishConditions.newBuilder()
                         .setExpectedLastSubjectSequence(expected)
+                        .setMayUseReserve(expected != 0)
                         .setRollup(PublishConditions.Rollup.SUBJECT))
                 .build();
         return new StreamWrite(sessions, publisher, ByteString.EMPTY, batch).submitTo(streams.log());

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * before the batch, and the limits must have room for all messages, also for those that replace others.
  */
 final class AtomicBatchCheck {
+    /** Beyond the storage limits. An MQTT client must replace its session record before it can receive the messages that fill the store. */
+    private static final long RESERVE_BYTES = 4 << 20;
+
     private final StreamConfig config;
     private final StreamContentEditor editor;
     private final StorageQuota.Room room;
@@ -61,7 +64,7 @@ final class AtomicBatchCheck {
 
     /** Counts the next message. Returns the limit that the batch exceeds with it, or null. */
     @Nullable
-    ApiError add(ByteString subject, int size, Rollup rollup, CounterMessage.@Nullable Result sum) {
+    ApiError add(ByteString subject, int size, PublishConditions conditions, CounterMessage.@Nullable Result sum) {
         int ofSubject = messagesBySubject.merge(subject, 1, Integer::sum);
         messages++;
         bytes += size;
@@ -70,7 +73,7 @@ final class AtomicBatchCheck {
             sums.add(sum);
         }
         StreamContent content = editor.content();
-        if (content.bytes + bytes > room.bytes()) {
+        if (content.bytes + bytes - (conditions.getMayUseReserve() ? RESERVE_BYTES : 0) > room.bytes()) {
             return room.error();
         } else if (config.getDiscard() != StreamConfig.Discard.NEW) {
             return null;
@@ -78,7 +81,7 @@ final class AtomicBatchCheck {
             return JetStreamError.MAX_MESSAGES_EXCEEDED.toProto();
         } else if (config.getMaxBytes() > 0 && content.bytes + bytes > config.getMaxBytes()) {
             return JetStreamError.MAX_BYTES_EXCEEDED.toProto();
-        } else if (!config.getDiscardNewPerSubject() || rollup != Rollup.NONE) {
+        } else if (!config.getDiscardNewPerSubject() || conditions.getRollup() != Rollup.NONE) {
             return null;
         }
         SubjectRow row = editor.subject(subject);

@@ -158,7 +158,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
         error = error != null ? error : batch.checkConflicts(subject, conditions);
         error = error != null ? error : checkConditions(conditions);
         error = error != null || id.isEmpty() ? error : checkRoomForId();
-        return error != null ? error : batch.add(subject, size, conditions.getRollup(), sum);
+        return error != null ? error : batch.add(subject, size, conditions, sum);
     }
 
     private void forEach(List<PublishConditions> conditions, Step step) {

@@ -4,7 +4,9 @@ import static io.stanchion.testkit.RawMqttClient.CLEAN;
 import static io.stanchion.testkit.RawMqttClient.DUP;
 import static io.stanchion.testkit.RawMqttClient.LOGIN;
 import static io.stanchion.testkit.RawMqttClient.PERSISTENT;
+import static io.stanchion.testkit.RawMqttClient.PUBREC;
 import static io.stanchion.testkit.RawMqttClient.RETAIN;
+import static io.stanchion.testkit.RawMqttClient.WILL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -121,6 +123,28 @@ class MqttOperationsIT extends MqttTestBase {
                 .setErr(writer)
                 .execute(backups.toString(), "-c", node.file().toString());
         assertThat(status).as(out.toString()).isZero();
+    }
+
+    @Test
+    void shouldDeliverTheBacklogThatFillsTheStorage() throws Exception {
+        String settings = SETTINGS.replace("jetstream {}", "jetstream { max_file_store: 1MB }");
+        try (TestCluster cluster = TestCluster.startWith(settings, 1)) {
+            int port = portOf(cluster.awaitLeader());
+            subscribed(connect(port, PERSISTENT, "reader"), "a", 2).disconnect();
+            RawMqttClient writer = connect(port, PERSISTENT, "writer");
+            String large = "x".repeat((1 << 20) - 2_000);
+            writer.publish("a", large, 2, 0, 1).expect("PUBREC 1");
+            String tooMuch = "x".repeat(2_000);
+            writer.publish("a", tooMuch, 2, 0, 2).expectEnd();
+            open(port).connect(PERSISTENT | WILL, "new", "will", tooMuch).expect("CONNACK 3");
+
+            RawMqttClient reader = open(port);
+            reader.connect(PERSISTENT | WILL, "reader", "will", tooMuch).expect(SESSION_PRESENT);
+            int id = reader.expect("a=" + large + " q2");
+            reader.send(PUBREC, id).expect("PUBREL " + id);
+
+            await().untilAsserted(() -> connect(port, PERSISTENT | WILL, "new", "will", tooMuch));
+        }
     }
 
     /** Advisory 2026-27 of nats-server. */

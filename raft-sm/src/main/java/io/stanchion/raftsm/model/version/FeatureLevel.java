@@ -47,6 +47,9 @@ public final class FeatureLevel {
     /** Retention is charged only for the consumers that may match a subject. Deleting or resetting a consumer examines only what it has kept. */
     public static final int SELECTIVE_RETENTION = 8;
 
+    /** The record of an MQTT session can be replaced while the storage is full. */
+    public static final int MQTT = 8;
+
     private FeatureLevel() {}
 
     /** The first version of the program that knows each level, from the first level on. */

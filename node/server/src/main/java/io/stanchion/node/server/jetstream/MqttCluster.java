@@ -22,6 +22,6 @@ record MqttCluster(String name, JetStreamParts parts, StreamCatalog catalog, Raf
     @Override
     public @Nullable StreamAccess streamsOf(String account) {
         JetStreamService service = catalog.services().get(account);
-        return service == null || parts.machine().featureLevel() < FeatureLevel.NATS_2_15 ? null : service.newAccess();
+        return service == null || parts.machine().featureLevel() < FeatureLevel.MQTT ? null : service.newAccess();
     }
 }
