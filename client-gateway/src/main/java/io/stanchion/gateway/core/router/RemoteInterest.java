@@ -55,12 +55,8 @@ final class RemoteInterest {
         destination = count < former.count ? former.destination : null;
     }
 
-    boolean isAt(Peer otherPeer, @Nullable Subject otherGroup) {
-        return Objects.equals(queueGroup, otherGroup) && peer.equals(otherPeer);
-    }
-
     boolean differsOnlyInCount(RemoteInterest other) {
-        return isAt(other.peer, other.queueGroup) && login.equals(other.login);
+        return Objects.equals(queueGroup, other.queueGroup) && peer.equals(other.peer) && login.equals(other.login);
     }
 
     /** @param recipient null for a message that every subscriber receives */

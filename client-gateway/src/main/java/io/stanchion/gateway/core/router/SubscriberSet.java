@@ -7,6 +7,8 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The subscribers of one pattern, or of all patterns that match one subject. Immutable; the arrays are never written to. */
@@ -79,7 +81,7 @@ final class SubscriberSet {
         return groups;
     }
 
-    /** What other nodes have announced for this one pattern; {@link #peers} and {@link #groups} are its sums. Empty after a merge. */
+    /** What other nodes have announced for this one pattern, sorted by queue group; {@link #peers} and {@link #groups} are its sums. Empty after a merge. */
     RemoteInterest[] remote() {
         return remote;
     }
@@ -173,20 +175,24 @@ final class SubscriberSet {
 
     /** The result is that of {@link Arrays#binarySearch}. */
     private int indexOfGroup(Subject name) {
+        int index = lowerBound(groups, QueueGroupInterest::name, name);
+        return index < groups.length && groups[index].name().equals(name) ? index : -index - 1;
+    }
+
+    /** The index of the first element whose group is not before this one. Elements without a group come first. */
+    private static <T> int lowerBound(T[] sorted, Function<T, @Nullable Subject> groupOf, Subject name) {
         int low = 0;
-        int high = groups.length - 1;
-        while (low <= high) {
+        int high = sorted.length;
+        while (low < high) {
             int middle = (low + high) >>> 1;
-            int order = GROUP_ORDER.compare(groups[middle].name(), name);
-            if (order == 0) {
-                return middle;
-            } else if (order < 0) {
+            Subject group = groupOf.apply(sorted[middle]);
+            if (group == null || GROUP_ORDER.compare(group, name) < 0) {
                 low = middle + 1;
             } else {
-                high = middle - 1;
+                high = middle;
             }
         }
-        return -low - 1;
+        return low;
     }
 
     /** The cost of routing a message, in receivers. The count may stop above the limit. */
@@ -201,12 +207,36 @@ final class SubscriberSet {
     /** The entry that {@link #withRemote} would replace; null if there is none. */
     @Nullable
     RemoteInterest find(RemoteInterest changed) {
-        for (RemoteInterest known : remote) {
-            if (known.differsOnlyInCount(changed)) {
-                return known;
+        int index = indexOfRemote(changed);
+        return index < 0 ? null : remote[index];
+    }
+
+    /** The result is that of {@link Arrays#binarySearch}. A new entry follows the others of its queue group. */
+    private int indexOfRemote(RemoteInterest wanted) {
+        int index = firstRemoteOf(wanted.queueGroup());
+        for (; isInGroup(index, wanted.queueGroup()); index++) {
+            if (remote[index].differsOnlyInCount(wanted)) {
+                return index;
             }
         }
-        return null;
+        return -index - 1;
+    }
+
+    private int firstRemoteOf(@Nullable Subject name) {
+        return name == null ? 0 : lowerBound(remote, RemoteInterest::queueGroup, name);
+    }
+
+    private boolean isInGroup(int index, @Nullable Subject name) {
+        return index < remote.length && Objects.equals(remote[index].queueGroup(), name);
+    }
+
+    /** The subscriptions of all users of a peer in one queue group, or its plain ones. */
+    private int countAt(Peer peer, @Nullable Subject name) {
+        int count = 0;
+        for (int i = firstRemoteOf(name); isInGroup(i, name); i++) {
+            count += remote[i].peer().equals(peer) ? remote[i].count() : 0;
+        }
+        return count;
     }
 
     SubscriberSet withLocal(LocalInterest local) {
@@ -228,21 +258,22 @@ final class SubscriberSet {
     }
 
     SubscriberSet withRemote(RemoteInterest changed) {
-        RemoteInterest known = find(changed);
-        if (changed.count() == (known == null ? 0 : known.count())) {
+        int index = indexOfRemote(changed);
+        int added = changed.count() - (index < 0 ? 0 : remote[index].count());
+        if (added == 0) {
             return this;
         }
-        if (known != null) {
-            changed.succeed(known);
-        }
-        RemoteInterest[] others = known == null ? remote : CopyOnWriteArrays.without(remote, known);
-        RemoteInterest[] all = changed.count() == 0 ? others : CopyOnWriteArrays.with(others, changed);
-        int count = 0;
-        for (RemoteInterest interest : all) {
-            count += interest.isAt(changed.peer(), changed.queueGroup()) ? interest.count() : 0;
+        RemoteInterest[] all;
+        if (index < 0) {
+            all = CopyOnWriteArrays.withAt(remote, -index - 1, changed);
+        } else if (changed.count() == 0) {
+            all = CopyOnWriteArrays.withoutAt(remote, index);
+        } else {
+            changed.succeed(remote[index]);
+            all = CopyOnWriteArrays.replacedAt(remote, index, changed);
         }
         return new SubscriberSet(plain, peers, groups, serviceGroups, all, links)
-                .withPeer(changed.peer(), changed.queueGroup(), count);
+                .withPeer(changed.peer(), changed.queueGroup(), countAt(changed.peer(), changed.queueGroup()) + added);
     }
 
     SubscriberSet withLink(LinkInterest changed) {
