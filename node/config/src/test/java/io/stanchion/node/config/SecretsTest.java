@@ -105,6 +105,9 @@ class SecretsTest {
                         "http_admins",
                         "authorization", // of websocket
                         "authentication",
+                        "authorization", // of mqtt
+                        "authentication",
+                        "default_sentinel",
                         "key",
                         "ek",
                         "encryption_key", // of jetstream
