@@ -6,7 +6,7 @@ import io.stanchion.gateway.core.Subject;
 final class ReservedSubjects {
     private static final Subject GATEWAY_REPLY = Subject.of("_GR_.");
     private static final Subject SERVICE_REPLY = Subject.of("_R_.");
-    private static final Subject JETSTREAM_ACK = Subject.of("$JS.ACK.");
+    private static final Subject JETSTREAM = Subject.of("$JS.");
     private static final Subject RAFT = Subject.of("$NRG.");
 
     private ReservedSubjects() {}
@@ -16,6 +16,6 @@ final class ReservedSubjects {
     }
 
     static boolean isReservedReply(Subject reply) {
-        return reply.startsWith(SERVICE_REPLY) || reply.startsWith(JETSTREAM_ACK) || reply.startsWith(GATEWAY_REPLY);
+        return reply.startsWith(SERVICE_REPLY) || reply.startsWith(JETSTREAM) || reply.startsWith(GATEWAY_REPLY);
     }
 }

@@ -102,6 +102,13 @@ class AccountMappingsTest {
     }
 
     @Test
+    void shouldRefuseAReplySubjectOfJetStream() {
+        assertThat(publish("ask $JS.API.STREAM.PURGE.S"))
+                .contains("Publish with Reply")
+                .doesNotContain("MSG");
+    }
+
+    @Test
     void shouldNotMapADeniedSubjectToAPermittedOne() {
         configure(mapping("closed", "open"));
         ClientAuthorizer authorizer = new ClientAuthorizer(accounts.global(), () -> 0);

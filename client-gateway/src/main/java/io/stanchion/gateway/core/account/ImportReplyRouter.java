@@ -165,7 +165,7 @@ final class ImportReplyRouter implements AutoCloseable {
             if (hops == null) {
                 return false;
             }
-            sender = ImportedService.Requester.of(sender, hops, "");
+            sender = ImportedService.Requester.of(sender, hops, "", true);
         }
         Subject reply = answer.reply();
         Subject back = reply == null ? null : replyInImporter(reply, answer.sender());

@@ -49,13 +49,16 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
      * own account, and another account can use the same names. So the streaming service refuses requests from other accounts.
      *
      * @param path the path by which the request arrived
+     * @param isOnBehalf whether the message may be a response or a delivery, whose subject somebody else has chosen
      */
-    record Requester(PublishingClient client, ImportPath path, String importer) implements CrossAccountSender {
+    record Requester(PublishingClient client, ImportPath path, String importer, boolean isOnBehalf)
+            implements CrossAccountSender {
         /** In a chain of imports, the first account remains the importer. */
-        static Requester of(PublishingClient sender, ImportPath path, String importer) {
+        static Requester of(PublishingClient sender, ImportPath path, String importer, boolean isOnBehalf) {
             return sender instanceof Requester before
-                    ? new Requester(before.client, path, before.importer.isEmpty() ? importer : before.importer)
-                    : new Requester(sender, path, importer);
+                    ? new Requester(
+                            before.client, path, before.importer.isEmpty() ? importer : before.importer, isOnBehalf)
+                    : new Requester(sender, path, importer, isOnBehalf);
         }
 
         @Override
@@ -155,10 +158,11 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
             return false; // rewriting them would take several times their size
         }
         Subject subject = exporter.map(there.apply(request.subject()));
-        if (subject == null) {
+        boolean isOnBehalf = isOnBehalf(request, sender);
+        if (subject == null || (isOnBehalf && JetStreamControlSubjects.contains(subject))) {
             return false;
         }
-        Requester requester = Requester.of(sender, path, importerName);
+        Requester requester = Requester.of(sender, path, importerName, isOnBehalf);
         Subject reply = request.reply();
         String client = requester.describe(rules.sharesClientInfo());
         Subject crossing;
@@ -181,6 +185,18 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
             }
         }
         return isTaken;
+    }
+
+    private static boolean isOnBehalf(Message message, PublishingClient sender) {
+        if (JetStreamControlSubjects.contains(message.subject())) {
+            return false; // no alias, so the checks of reply and deliver subjects have recognized it
+        } else if (sender instanceof Requester before) {
+            return before.isOnBehalf();
+        } else if (sender instanceof LinkAsSender && JetStreamControlSubjects.mayBeFromServer(message.reply())) {
+            return true;
+        }
+        Permissions user = sender.permissions();
+        return user.responsesMax() != 0 && !user.publish().permits(message.subject());
     }
 
     /** The publisher has no right to its destination in the other account, so the destination crosses like a reply subject. */

@@ -5,6 +5,7 @@ import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.account.JetStreamControlSubjects;
 import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.core.router.LinkServingMode;
 import io.stanchion.gateway.core.router.RoutedReplyPrefix;
@@ -132,17 +133,23 @@ final class LeafForwarder {
                 binding.deliver(frame, frame.subject(), plainReply);
             } else if (!link.isDialled() || binding.accountLink().serviceMode() == LinkServingMode.SERVED) {
                 // A hub may send the message to each node, and each would draw another destination.
-                binding.deliverMapped(frame, map(frame.subject()), plainReply);
+                binding.deliverMapped(frame, map(frame.subject(), reply), plainReply);
             }
         }
         return true;
     }
 
     /** As in nats-server, the allow list of a link names the subjects on the wire. Returns null if the message is dropped. */
-    private @Nullable Subject map(Subject subject) {
+    private @Nullable Subject map(Subject subject, @Nullable Subject reply) {
         Subject mapped = router.map(subject);
         if (mapped == null || mapped.equals(subject)) {
             return mapped;
+        }
+        if (JetStreamControlSubjects.contains(mapped)
+                && !JetStreamControlSubjects.contains(subject)
+                && JetStreamControlSubjects.mayBeFromServer(reply)) {
+            logDropped("Publish Violation by a mapping to JetStream; send a request with a reply subject", mapped);
+            return null;
         }
         boolean isPermitted = router.streaming().isRequest(mapped)
                 ? rules.takesMessage(binding.match(mapped))
@@ -157,6 +164,10 @@ final class LeafForwarder {
     private boolean checkReply(Subject reply) {
         if (RoutedReplyPrefix.isIn(reply)) {
             logDropped("Publish Violation by a reply with two prefixes", reply);
+            return false;
+        }
+        if (JetStreamControlSubjects.isApi(reply)) {
+            logDropped("Publish Violation by a reply subject in the JetStream API", reply);
             return false;
         }
         for (Subject shown : JetStreamDelivery.shownSubjects(reply)) {

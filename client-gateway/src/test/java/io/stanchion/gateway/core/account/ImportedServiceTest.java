@@ -74,6 +74,28 @@ class ImportedServiceTest {
     }
 
     @Test
+    void shouldNotTurnAResponseIntoARequestToJetStream() {
+        Subject alias = Subject.of("purge");
+        List<Import> imports = List.of(
+                new Import(Kind.SERVICE, "NEWS", SubjectMapping.of("a.b", "a.b"), Responses.DEFAULT),
+                new Import(
+                        Kind.SERVICE, "NEWS", SubjectMapping.of("$JS.API.STREAM.PURGE.S", "purge"), Responses.DEFAULT));
+        accounts.change("SHOP", new AccountLimitsAndImports(AccountLimitsAndImports.Limits.NONE, imports));
+        List<Message> asked = listen("NEWS");
+        List<Message> purges = new ArrayList<>();
+        news.subscribe(Subject.of("$JS.API.>"), null, SubscriptionScope.CLUSTER, purges::add);
+        var responder = new StubSender("service", new Permissions(SubjectRules.NONE, SubjectRules.ALL, 1, 1_000), 0);
+
+        shop.publish(request(SUBJECT, alias));
+        news.publish(request(asked.get(0).reply(), null));
+        shop.publish(request(alias, Subject.of("in"), responder));
+        assertThat(purges).isEmpty();
+
+        shop.publish(request(alias, null));
+        assertThat(purges).hasSize(1);
+    }
+
+    @Test
     void shouldNotPauseAResponderForABacklogOfTheImporter() {
         importAll("SHOP", "NEWS", List.of("a.b"));
         List<Message> asked = listen("NEWS");

@@ -12,11 +12,13 @@ import io.stanchion.gateway.core.FixedStreamingGuard;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.WeightedMapping;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports;
+import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.TlsSettings;
@@ -80,6 +82,51 @@ class AcceptedLeafDialectTest {
         spoke.sync();
 
         assertThat(received).containsExactly("out.open");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"mapped, $G", "imported, OWNER", "chained, OWNER"})
+    void shouldPassOnlyRequestsThroughAnAliasOfJetStream(String alias, String account) throws Exception {
+        startHub(Permissions.ALL);
+        change("BETWEEN", service("OWNER", "$JS.API.*", "between.*"));
+        change("$G", service("OWNER", "$JS.API.*", "imported.*"), service("BETWEEN", "between.*", "chained.*"));
+        var api = new WeightedMapping.Destination("$JS.API.$1", 100, "");
+        hub.router().setMappings(List.of(WeightedMapping.of("", "mapped.*", List.of(api))), "");
+        List<String> received = new CopyOnWriteArrayList<>();
+        hub.router(account)
+                .subscribe(
+                        Subject.of("$JS.API.*"),
+                        null,
+                        SubscriptionScope.CLUSTER,
+                        message -> received.add(message.subject().toString()));
+        ScriptedPeer spoke = link();
+        for (String rest : List.of("response", "delivery $JS.ACK.S.C.1.1.1.1.0", "request inbox")) {
+            spoke.say("LMSG " + alias + "." + rest + " 0", "");
+        }
+        spoke.sync();
+
+        assertThat(received).containsExactly("$JS.API.request");
+    }
+
+    private static Import service(String exporter, String exported, String local) {
+        return new Import(Import.Kind.SERVICE, exporter, SubjectMapping.of(exported, local), Import.Responses.DEFAULT);
+    }
+
+    private void change(String account, Import... imports) {
+        hub.server()
+                .change(account, new AccountLimitsAndImports(AccountLimitsAndImports.Limits.NONE, List.of(imports)));
+    }
+
+    @Test
+    void shouldDropARequestWhoseResponseWouldCallJetStream() throws Exception {
+        startHub(Permissions.ALL);
+        List<String> received = hub.subscribe("ask.*");
+        ScriptedPeer spoke = link();
+        spoke.say("LMSG ask.a $JS.API.STREAM.PURGE.S 0", "", "LMSG ask.b $JS.hub.API.STREAM.PURGE.S 0", "");
+        spoke.say("LMSG ask.c $JS.ACK.API.C.1.1.1.1.0 0", "");
+        spoke.sync();
+
+        assertThat(received).containsExactly("ask.c");
     }
 
     @Test

@@ -266,7 +266,7 @@ class JetStreamAccountsIT {
             clerk.publish("echo", reply, new byte[0]);
         }
         logIn("visitor").publish("echo", "shop.api.STREAM.DELETE.S", new byte[0]);
-        for (int i = 0; i < 4; i++) {
+        for (int i = 0; i < 3; i++) { // the request with a reply subject under $JS. is refused
             lab.publish(requests.nextMessage(Timeouts.TIMEOUT).getReplyTo(), new byte[0]);
         }
         lab.flush(Timeouts.TIMEOUT);
