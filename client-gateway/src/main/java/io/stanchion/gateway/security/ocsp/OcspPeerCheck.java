@@ -69,9 +69,13 @@ public final class OcspPeerCheck {
                 OcspCertificate certificate = path.get(i - 1);
                 List<String> responders = respondersOf(certificate);
                 if (kind == OcspPeerKind.SERVER || !responders.isEmpty()) {
+                    List<X509Certificate> authorities = path.stream()
+                            .skip(i - 1L)
+                            .map(OcspCertificate::issuer)
+                            .toList();
                     result = result.thenCompose(found -> found.isPresent()
                             ? CompletableFuture.completedFuture(found)
-                            : lookUp(certificate, responders));
+                            : lookUp(certificate, responders, authorities));
                 }
             }
         } catch (GeneralSecurityException | IllegalArgumentException | IllegalStateException e) {
@@ -88,7 +92,8 @@ public final class OcspPeerCheck {
                 : certificate.responders();
     }
 
-    private CompletableFuture<Optional<Objection>> lookUp(OcspCertificate certificate, List<String> responders) {
+    private CompletableFuture<Optional<Objection>> lookUp(
+            OcspCertificate certificate, List<String> responders, List<X509Certificate> authorities) {
         Instant now = service.now();
         OcspStatus cached = requests.cache().get(certificate.fingerprint(), status -> status.isCurrent(now, rules));
         if (cached != null && cached.isCurrent(now, rules)) {
@@ -97,7 +102,7 @@ public final class OcspPeerCheck {
         boolean excusesSilence = rules.allowsUnreachable() && (cached == null || !cached.isRevoked());
         var query = new OcspHttpClient.Query(
                 certificate, responders, rules.timeout(), status -> status.isCurrent(service.now(), rules));
-        return requests.fetch(query, rules).handle((status, failure) -> {
+        return requests.fetch(query, rules, authorities).handle((status, failure) -> {
             if (failure == null) {
                 return judge(certificate, status);
             }

@@ -19,6 +19,7 @@ final class OcspPeerRequests {
 
     // Guarded by this.
     private final Map<Key, CompletableFuture<OcspStatus>> inFlight = new HashMap<>();
+    private final Map<X509Certificate, Integer> countBelowAuthority = new HashMap<>();
     private final Map<X509Certificate, Integer> countByIssuer = new HashMap<>();
 
     private record Key(String fingerprint, List<String> responders, OcspPeerSettings rules) {}
@@ -32,8 +33,13 @@ final class OcspPeerRequests {
         return cache;
     }
 
-    /** Fails with an {@link OcspLookupException}. */
-    CompletableFuture<OcspStatus> fetch(OcspHttpClient.Query query, OcspPeerSettings rules) {
+    /**
+     * Fails with an {@link OcspLookupException}.
+     *
+     * @param authorities from the issuer of the certificate up to the trusted one
+     */
+    CompletableFuture<OcspStatus> fetch(
+            OcspHttpClient.Query query, OcspPeerSettings rules, List<X509Certificate> authorities) {
         Key key = new Key(query.certificate().fingerprint(), query.responders(), rules);
         X509Certificate issuer = query.certificate().issuer();
         CompletableFuture<OcspStatus> result = new CompletableFuture<>();
@@ -42,30 +48,49 @@ final class OcspPeerRequests {
             if (running != null) {
                 return running;
             } else if (inFlight.size() >= REQUESTS_MAX
-                    || countByIssuer.getOrDefault(issuer, 0) >= REQUESTS_PER_ISSUER_MAX) {
+                    || countByIssuer.getOrDefault(issuer, 0) >= REQUESTS_PER_ISSUER_MAX
+                    || !hasRoomBelow(authorities)) {
                 return CompletableFuture.failedFuture(new OcspLookupException(
                         Reason.OVERLOADED, "too many certificates wait for their responder; connect again"));
             }
             inFlight.put(key, result);
+            authorities.forEach(authority -> countBelowAuthority.merge(authority, 1, Integer::sum));
             countByIssuer.merge(issuer, 1, Integer::sum);
         }
         var unused = http.fetch(query).whenComplete((signed, failure) -> {
             if (failure == null) {
                 cache.put(key.fingerprint(), signed.status());
-                end(key, issuer);
+                end(key, issuer, authorities);
                 result.complete(signed.status());
             } else {
-                end(key, issuer);
+                end(key, issuer, authorities);
                 result.completeExceptionally(failure);
             }
         });
         return result;
     }
 
-    private synchronized void end(Key key, X509Certificate issuer) {
+    /** An authority can make any number of issuers. So all below it get three quarters of what the authority above it gets. */
+    private boolean hasRoomBelow(List<X509Certificate> authorities) {
+        int share = REQUESTS_MAX;
+        for (int i = authorities.size() - 1; i >= 0; i--) {
+            share -= share / 4;
+            if (countBelowAuthority.getOrDefault(authorities.get(i), 0) >= share) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private synchronized void end(Key key, X509Certificate issuer, List<X509Certificate> authorities) {
         inFlight.remove(key);
-        if (countByIssuer.merge(issuer, -1, Integer::sum) == 0) {
-            countByIssuer.remove(issuer);
+        decrement(countByIssuer, issuer);
+        authorities.forEach(authority -> decrement(countBelowAuthority, authority));
+    }
+
+    private static void decrement(Map<X509Certificate, Integer> counts, X509Certificate key) {
+        if (counts.merge(key, -1, Integer::sum) == 0) {
+            counts.remove(key);
         }
     }
 }

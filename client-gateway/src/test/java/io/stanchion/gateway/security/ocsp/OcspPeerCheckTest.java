@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -154,6 +155,22 @@ class OcspPeerCheckTest {
     }
 
     @Test
+    void shouldLeaveRoomBesideAnAuthorityThatMakesManyIssuers() throws Exception {
+        var root = authority.chain(OpensslAuthority.ROOT).get(0);
+        var team = authority.chain(authority.issue("team", Answer.GOOD)).get(0);
+        var requests = new OcspPeerRequests(new OcspHttpClient(task -> {}, Instant::now), new OcspPeerCache());
+        for (String name : List.of("a", "b", "c", "d")) {
+            var issuer = authority.chain(authority.issue(name, Answer.GOOD)).get(0);
+            for (int i = 0; i < 128; i++) {
+                var unused = fetch(requests, issuer, i, team, root);
+            }
+        }
+
+        assertThat(fetch(requests, team, 0, root)).isCompletedExceptionally();
+        assertThat(fetch(requests, root, 0)).isNotDone();
+    }
+
+    @Test
     void shouldLimitTheRequestsOfOneIssuerAndLeaveRoomForOthers() throws Exception {
         var root = authority.chain(OpensslAuthority.ROOT).get(0);
         var team = authority.chain(authority.issue("team", Answer.GOOD)).get(0);
@@ -167,10 +184,14 @@ class OcspPeerCheckTest {
         assertThat(fetch(requests, root, 128)).isNotDone();
     }
 
-    private CompletableFuture<OcspStatus> fetch(OcspPeerRequests requests, X509Certificate issuer, int number) {
+    private CompletableFuture<OcspStatus> fetch(
+            OcspPeerRequests requests, X509Certificate issuer, int number, X509Certificate... above) {
         List<String> responders = List.of(authority.url("app" + number));
         var query = new OcspHttpClient.Query(new OcspCertificate(issuer, issuer), responders, TIMEOUT, status -> true);
-        return requests.fetch(query, OcspPeerSettings.ON);
+        return requests.fetch(
+                query,
+                OcspPeerSettings.ON,
+                Stream.concat(Stream.of(issuer), Stream.of(above)).toList());
     }
 
     @Test

@@ -59,7 +59,7 @@ final class CertificateReloader implements AutoCloseable {
             poll(clientFiles, gateway.clientPort(ConnectionType.STANDARD));
             poll(webSocketFiles, gateway.clientPort(ConnectionType.WEBSOCKET));
             poll(mqttFiles, gateway.clientPort(ConnectionType.MQTT));
-            linkFiles.poll(serverLinks.tlsFiles(), serverLinks::reloadTls);
+            linkFiles.poll(serverLinks.tlsFiles(), serverLinks::reloadTls, CertificateReloader::loadInBackground);
             pollPeerFiles(links);
             if (resolver != null) {
                 resolverFiles.poll(resolverConfig.tlsFiles(), resolver::renewCertificates);
@@ -70,7 +70,15 @@ final class CertificateReloader implements AutoCloseable {
 
     private static void poll(WatchedTlsFiles files, ClientPortSettings port) {
         ServerTls tls = port.tls();
-        files.poll(tls == null ? List.of() : tls.settings().files(), port::reloadTls);
+        files.poll(
+                tls == null ? List.of() : tls.settings().files(),
+                port::reloadTls,
+                CertificateReloader::loadInBackground);
+    }
+
+    /** A slow OCSP responder must not delay the files of other blocks. */
+    private static void loadInBackground(Runnable load) {
+        Threads.startDaemon("certificate-loader", load);
     }
 
     private synchronized void pollPeerFiles(ClusterPeers links) {

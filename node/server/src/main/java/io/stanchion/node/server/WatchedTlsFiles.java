@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,10 +20,19 @@ final class WatchedTlsFiles {
     private static final int COMPARED_BYTES_MAX = 4 << 20;
     private static final long UNREADABLE = -1;
 
+    /** Each attempt may ask an OCSP responder. */
+    private static final int QUICK_ATTEMPTS = 10;
+
+    private static final int POLLS_PER_LATE_ATTEMPT = 30;
+
     private final String block;
     private List<Long> loaded;
     private List<Long> seen;
     private List<Long> refused = List.of();
+    private long pollsSinceChange;
+
+    /** While it is set, the other fields belong to the thread that loads. */
+    private volatile boolean isLoading;
 
     /** Puts the files in force, or throws and changes nothing. */
     interface Loader {
@@ -38,14 +48,31 @@ final class WatchedTlsFiles {
 
     /**
      * Loads changed files once two calls in a row have seen the same content. A half-written chain can be valid PEM, so validation alone is not
-     * enough. Unusable files are logged once and tried at each call, because a certificate may just not be valid yet.
+     * enough. Unusable files are logged once and tried again, because a certificate may just not be valid yet.
      */
     void poll(List<String> files, Loader loader) {
+        poll(files, loader, Runnable::run);
+    }
+
+    /** For a loader that may wait for an OCSP responder. Does nothing while it runs. */
+    void poll(List<String> files, Loader loader, Executor executor) {
+        if (isLoading) {
+            return;
+        }
         List<Long> previous = seen;
         seen = checksums(files);
         if (seen.isEmpty() || !seen.equals(previous) || seen.equals(loaded)) {
+            pollsSinceChange = 0;
             return;
         }
+        pollsSinceChange++;
+        if (pollsSinceChange <= QUICK_ATTEMPTS || pollsSinceChange % POLLS_PER_LATE_ATTEMPT == 0) {
+            isLoading = true;
+            executor.execute(() -> load(loader));
+        }
+    }
+
+    private void load(Loader loader) {
         try {
             loader.load();
             loaded = seen;
@@ -58,6 +85,10 @@ final class WatchedTlsFiles {
                         "changed certificate files are not used, and the previous ones stay in force: {}",
                         e.getMessage());
             }
+        } catch (RuntimeException e) {
+            log.error("cannot reload the files of {}", block, e);
+        } finally {
+            isLoading = false;
         }
     }
 

@@ -56,6 +56,26 @@ class WatchedTlsFilesTest {
     }
 
     @Test
+    void shouldRunOneLoadAtATimeAndSlowDownAfterFailures() throws IOException {
+        Files.writeString(file, "new");
+        List<Runnable> started = new ArrayList<>();
+        WatchedTlsFiles.Loader failing = () -> {
+            loaded.add("attempt");
+            throw new IOException("no OCSP staple");
+        };
+        for (int i = 0; i < 5; i++) {
+            watched.poll(List.of(file.toString()), failing, started::add);
+        }
+        assertThat(started).hasSize(1);
+
+        started.get(0).run();
+        for (int i = 0; i < 60; i++) {
+            watched.poll(List.of(file.toString()), failing);
+        }
+        assertThat(loaded).hasSize(12);
+    }
+
+    @Test
     void shouldTryUnusableFilesAgain() throws IOException {
         Files.delete(file);
         poll(3);
