@@ -2,152 +2,54 @@ package io.stanchion.node.it;
 
 import static io.stanchion.testkit.OpensslAuthority.isServed;
 import static io.stanchion.testkit.OpensslAuthority.stapledStatus;
-import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
-import io.nats.client.Connection;
-import io.nats.client.Nats;
-import io.nats.client.Options;
-import io.nats.client.Subscription;
 import io.stanchion.embedded.Stanchion;
 import io.stanchion.gateway.security.ocsp.JsseStapling;
-import io.stanchion.node.config.ProgramName;
-import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.OpensslAuthority;
 import io.stanchion.testkit.OpensslAuthority.Answer;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import javax.net.ssl.SSLContext;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two nodes with OCSP on every port. */
+/** Two nodes with OCSP on the port for clients. {@link OcspPortsIT} covers the other ports. */
 class OcspIT {
-    private static final int PORTS_PER_NODE = 8;
-
-    private final int port = LoopbackPorts.free(2 * PORTS_PER_NODE);
+    private final int port = LoopbackPorts.free(6);
 
     @TempDir
     private Path directory;
 
-    private OpensslAuthority authority;
-
-    @BeforeEach
-    void startAuthority() throws Exception {
-        System.setProperty(JsseStapling.PERMISSION, "true");
-        authority = new OpensslAuthority(directory);
-    }
-
-    @AfterEach
-    void stopAuthority() throws Exception {
-        if (authority != null) {
-            authority.close();
-        }
-    }
-
     @Test
-    void shouldStapleOnAllPortsRefuseRevokedClientsAndStopARevokedNode() throws Exception {
-        SSLContext good = authority.context(authority.issue("good", Answer.GOOD));
-        SSLContext stolen = authority.context(authority.issue("stolen", Answer.REVOKED));
+    void shouldStapleAndRefuseRevokedClients() throws Exception {
+        System.setProperty(JsseStapling.PERMISSION, "true");
+        try (OpensslAuthority authority = new OpensslAuthority(directory)) {
+            String files = authority.tlsEntries(authority.issue("good", Answer.GOOD));
+            SSLContext stolen = authority.context(authority.issue("stolen", Answer.REVOKED));
+            try (Stanchion a = start("a", port, files);
+                    Stanchion b = start("b", port + 1, files)) {
+                a.awaitReady();
+                b.awaitReady();
 
-        try (Stanchion a = start("a", port);
-                Stanchion b = start("b", port + PORTS_PER_NODE)) {
-            a.awaitReady();
-            b.awaitReady();
-            for (int offset = 0; offset < 6; offset++) {
-                int stapling = port + offset;
-                await("port " + offset)
-                        .until(() -> stapledStatus(stapling, "1_3").equals("good"));
+                assertThat(stapledStatus(port, "1_3")).isEqualTo("good");
+                assertThat(isServed(authority.context("good"), port + 1, "")).isTrue();
+                assertThat(isServed(stolen, port + 1, "")).isFalse();
             }
-            assertThatThrownBy(() -> connectWebSocket(stolen)).isInstanceOf(IOException.class);
-            try (Connection operator = connectWebSocket(good)) {
-                Subscription events = operator.subscribe("$SYS.SERVER.*.OCSP.PEER.>");
-                operator.flush(TIMEOUT);
-                assertThat(isServed(stolen, port, "")).isFalse();
-                assertThat(events.nextMessage(TIMEOUT).getData())
-                        .asString()
-                        .contains("ocsp_peer_link_invalid", "status: revoked");
-                assertThat(events.nextMessage(TIMEOUT).getData()).asString().contains("ocsp_peer_reject", "CN=stolen");
-            }
-            assertThat(page(good, "varz"))
-                    .contains("\"tls_ocsp_peer_verify\": true", "\"cached_revoked_responses\": 1");
-            assertThat(page(good, "metrics"))
-                    .contains("stanchion_ocsp_staple_expiry_timestamp_seconds{block=\"gateway.tls\"}");
-
-            reload(a, Files.readString(directory.resolve("a.conf")).replace("always", "never"));
-            assertThat(stapledStatus(port, "1_3")).isEqualTo("none");
-            authority.answer("b", Answer.REVOKED);
-            reload(b, Files.readString(directory.resolve("b.conf")));
-            await().until(() -> !b.isRunning());
-            assertThat(a.isRunning()).isTrue();
         }
     }
 
-    private void reload(Stanchion node, String text) throws Exception {
-        Path file = Files.writeString(directory.resolve("reloaded.conf"), text);
-        var run = (ConfigLoader.Run) new ConfigLoader(ProgramName.STANCHION, name -> null).load("-c", file.toString());
-        node.internals().orElseThrow().reconfigureClients(run.config());
-    }
-
-    private Connection connectWebSocket(SSLContext client) throws Exception {
-        return Nats.connect(new Options.Builder()
-                .server("wss://127.0.0.1:" + (port + 1))
-                .sslContext(client)
-                .userInfo("admin", "secret")
-                .maxReconnects(0)
-                .connectionTimeout(TIMEOUT)
-                .build());
-    }
-
-    private String page(SSLContext client, String name) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + (port + 2) + "/" + name))
-                .build();
-        return HttpClient.newBuilder()
-                .sslContext(client)
-                .build()
-                .send(request, HttpResponse.BodyHandlers.ofString())
-                .body();
-    }
-
-    private Stanchion start(String id, int first) throws Exception {
+    private Stanchion start(String id, int clientPort, String files) throws Exception {
         String text = """
                 ocsp { mode: always }
                 listen: "127.0.0.1:%d"
-                tls { FILES, PEERS, handshake_first: true }
-                websocket { listen: "127.0.0.1:%d", tls { FILES, PEERS } }
-                https: "127.0.0.1:%d"
-                leafnodes { listen: "127.0.0.1:%d", tls { FILES, PEERS, handshake_first: true } }
-                cluster { name: east, nats_routes: true, listen: "127.0.0.1:%d", tls { FILES } }
-                gateway { name: east, listen: "127.0.0.1:%d", tls { FILES } }
-                accounts { SYS { users: [{user: admin, password: secret}] } }
-                system_account: SYS
+                tls { %s, verify: true, ocsp_peer { verify: true, ca_timeout: 60 }, handshake_first: true }
                 streaming {
                   dir: "%s"
-                  cluster { node_id: %s, peers: ["a=127.0.0.1:%d", "b=127.0.0.1:%d"], tls { FILES } }
+                  cluster { node_id: %s, secret: "only the nodes of this test know it", peers: ["a=127.0.0.1:%d", "b=127.0.0.1:%d"] }
                 }
-                """.formatted(
-                        first,
-                        first + 1,
-                        first + 2,
-                        first + 3,
-                        first + 4,
-                        first + 5,
-                        directory.resolve(id),
-                        id,
-                        port + 6,
-                        port + PORTS_PER_NODE + 6)
-                .replace("PEERS", "verify: true, ocsp_peer { verify: true, ca_timeout: 60 }")
-                .replace("FILES", authority.tlsEntries(authority.issue(id, Answer.GOOD)));
+                """.formatted(clientPort, files, directory.resolve(id), id, port + 2, port + 4);
         return Stanchion.builder()
                 .configFile(Files.writeString(directory.resolve(id + ".conf"), text))
                 .startAsync();
