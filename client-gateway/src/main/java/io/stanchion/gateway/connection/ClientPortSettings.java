@@ -9,6 +9,7 @@ import io.stanchion.gateway.security.tls.TlsLoader;
 import io.stanchion.gateway.wire.ServerInfo;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -118,10 +119,18 @@ public final class ClientPortSettings {
         }
     }
 
-    /** See {@link ServerTls#expiryWarnings}. */
-    public List<String> expiryWarnings(Instant now) {
+    /** The {@link ServerTls#expiryWarnings}, and one for a missing staple. */
+    public List<String> certificateWarnings(Instant now) {
         ServerTls current = tls.get();
-        return current == null ? List.of() : current.expiryWarnings(tlsBlock(), now);
+        if (current == null) {
+            return List.of();
+        }
+        List<String> warnings = new ArrayList<>(current.expiryWarnings(tlsBlock(), now));
+        if (current.lacksStaple()) {
+            warnings.add("a certificate in " + tlsBlock()
+                    + ".cert_file has Must-Staple, but ocsp is off, so clients may refuse it; set ocsp: true");
+        }
+        return warnings;
     }
 
     private String tlsBlock() {

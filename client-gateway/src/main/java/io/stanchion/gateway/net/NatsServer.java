@@ -278,7 +278,7 @@ public final class NatsServer implements AutoCloseable {
         state.limit(changed.limits(), changed.connectionsMax(), changed.tracedBytesMax());
         configureAccess(changed, tls, webTls);
         mqtt.configure(changed, mqttTls);
-        warnOfExpiry(Instant.now());
+        warnOfCertificates(Instant.now());
         if (plain.boundPort() > 0) {
             plain.change(
                     ServerInfoFactory.of(changed, plain.boundPort(), serverId()),
@@ -309,11 +309,11 @@ public final class NatsServer implements AutoCloseable {
         return plain.port().tls();
     }
 
-    /** Logs a warning for each certificate and authority of the ports for clients that expires soon. */
-    public void warnOfExpiry(Instant now) {
-        plain.port().expiryWarnings(now).forEach(log::warn);
-        mqtt.port().expiryWarnings(now).forEach(log::warn);
-        web.port().expiryWarnings(now).forEach(log::warn);
+    /** Logs a warning for each certificate and authority of the ports for clients that expires soon, or lacks its staple. */
+    public void warnOfCertificates(Instant now) {
+        plain.port().certificateWarnings(now).forEach(log::warn);
+        mqtt.port().certificateWarnings(now).forEach(log::warn);
+        web.port().certificateWarnings(now).forEach(log::warn);
     }
 
     /** The port for plain NATS connections, whose TLS also serves monitoring, or the port for WebSockets or for MQTT. */
@@ -340,6 +340,13 @@ public final class NatsServer implements AutoCloseable {
 
     public Authenticator authenticator() {
         return plain.port().authenticator();
+    }
+
+    /** Whether a user of any port has permissions. */
+    public boolean hasRestrictedUser() {
+        return authenticator().hasRestrictedUser()
+                || web.port().authenticator().hasRestrictedUser()
+                || mqtt.port().authenticator().hasRestrictedUser();
     }
 
     /** The addresses at which clients reach this node. */

@@ -3,6 +3,7 @@ package io.stanchion.gateway.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.mqtt.MqttOptions;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
@@ -54,6 +55,28 @@ class MqttConfigTest {
         assertThat(logins.beforeConnect()).isNull();
         assertThat(logins.find(AS_DEVICE, "")).isNull();
         assertThat(logins.find(AS_ANN, "")).isEqualTo(ANN);
+    }
+
+    @Test
+    void shouldFindARestrictedUserOfAnyPort() throws Exception {
+        User restricted = new User("device", null, null, Permissions.NONE, Set.of());
+        Authenticator own = new Authenticator(List.of(restricted), "", Authenticator.TIMEOUT_MILLIS);
+        try (NatsServer server = NatsServer.start(ports(null, null), new Accounts(), () -> false, () -> true)) {
+            assertThat(server.hasRestrictedUser()).isFalse();
+            server.reconfigure(ports(own, null));
+            assertThat(server.hasRestrictedUser()).isTrue();
+            server.reconfigure(ports(null, own));
+            assertThat(server.hasRestrictedUser()).isTrue();
+        }
+    }
+
+    private static GatewayConfig ports(Authenticator ofWeb, Authenticator ofMqtt) {
+        return GatewayConfig.builder()
+                .address("127.0.0.1", 0)
+                .threads(1)
+                .webSocket(web(TlsSettings.OFF, ofWeb))
+                .mqtt(mqtt(TlsSettings.OFF, ofMqtt))
+                .build();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.stanchion.gateway.security.tls;
 import io.stanchion.gateway.security.ocsp.CertificatePaths;
 import io.stanchion.gateway.security.ocsp.JsseStapling;
 import io.stanchion.gateway.security.ocsp.OcspPeerCheck;
+import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.gateway.security.ocsp.OcspStaple;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
 import io.stanchion.platform.Platform;
@@ -48,6 +49,7 @@ public final class ServerTls {
     private final @Nullable CertificateChainVerifier authorities;
 
     private final Ocsp ocsp;
+    private final boolean lacksStaple;
 
     record Ocsp(List<OcspStaple> staples, @Nullable OcspPeerCheck peerCheck) {
         boolean permits(X509Certificate own) {
@@ -68,6 +70,8 @@ public final class ServerTls {
             @Nullable CertificateChainVerifier authorities,
             Ocsp ocsp) {
         this.ocsp = ocsp;
+        this.lacksStaple = ocsp.staples().isEmpty()
+                && own.stream().anyMatch(key -> OcspSettings.Stapling.DEFAULTS.appliesTo(key.certificate()));
         this.authorities = authorities;
         this.settings = settings;
         this.context = context;
@@ -164,6 +168,11 @@ public final class ServerTls {
     /** The staples of a port; none without TLS. */
     public static List<OcspStaple> staplesOf(@Nullable ServerTls tls) {
         return tls == null ? List.of() : tls.ocsp.staples();
+    }
+
+    /** Whether stapling is off although a certificate has Must-Staple. */
+    public boolean lacksStaple() {
+        return lacksStaple;
     }
 
     /** Null if the status of the other side's certificate is not checked. */

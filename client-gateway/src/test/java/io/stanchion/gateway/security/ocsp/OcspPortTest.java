@@ -108,7 +108,13 @@ class OcspPortTest {
 
         try (NatsServer server = start(Mode.NEVER)) {
             assertThat(stapledStatus(server.port(), "1_3")).isEqualTo("none");
-            server.clientPort(ConnectionType.STANDARD).secure(load(Mode.AUTO, "server", OcspPeerKind.CLIENT));
+            var port = server.clientPort(ConnectionType.STANDARD);
+            assertThat(port.certificateWarnings(Instant.EPOCH))
+                    .singleElement()
+                    .asString()
+                    .contains("Must-Staple");
+            port.secure(load(Mode.AUTO, "server", OcspPeerKind.CLIENT));
+            assertThat(port.certificateWarnings(Instant.EPOCH)).isEmpty();
             assertThat(stapledStatus(server.port(), "1_2")).isEqualTo("good");
             assertThat(stapledStatus(server.port(), "1_3")).isEqualTo("good");
             ahead = OpensslAuthority.VALIDITY;

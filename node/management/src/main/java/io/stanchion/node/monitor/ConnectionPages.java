@@ -191,7 +191,7 @@ final class ConnectionPages {
      * client can impersonate that client.
      */
     static String shown(String subject, NodeView node) {
-        return node.authenticator().hasRestrictedUser() ? INBOX.matcher(subject).replaceFirst("$1hidden") : subject;
+        return node.hasRestrictedUser() ? INBOX.matcher(subject).replaceFirst("$1hidden") : subject;
     }
 
     private Interest interest(ClientSubscriptionStatus status) {

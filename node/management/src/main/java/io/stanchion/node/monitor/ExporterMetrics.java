@@ -121,6 +121,6 @@ final class ExporterMetrics {
 
     /** Hidden from restricted users, as on the pages. Then a number takes its place, because no two series may have the same labels. */
     private String inbox(SubscriptionStatus subscription) {
-        return node.authenticator().hasRestrictedUser() ? "hidden-" + subscription.id() : subscription.inbox();
+        return node.hasRestrictedUser() ? "hidden-" + subscription.id() : subscription.inbox();
     }
 }

@@ -267,7 +267,7 @@ public final class JetStreamPages {
         ObjectNode config = info.withObjectProperty("config");
         if (!options.config) {
             info.remove("config");
-        } else if (config.has("deliver_subject") && node.authenticator().hasRestrictedUser()) {
+        } else if (config.has("deliver_subject") && node.hasRestrictedUser()) {
             config.put("deliver_subject", "hidden");
         }
         return info;

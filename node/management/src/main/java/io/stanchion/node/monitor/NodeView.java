@@ -126,6 +126,9 @@ public interface NodeView {
     /** Who may connect. A reload of the configuration can change it. */
     Authenticator authenticator();
 
+    /** Whether a user of any port has permissions. Then the pages hide inboxes. */
+    boolean hasRestrictedUser();
+
     /** The certificate of this node for clients and monitoring, which a reload can change; null if there is none. */
     @Nullable
     ServerTls tls();

@@ -223,7 +223,7 @@ final class StreamingPages {
      * impersonate the session's client, and monitoring has no login.
      */
     private String shown(String inbox) {
-        return node.authenticator().hasRestrictedUser() ? "" : inbox;
+        return node.hasRestrictedUser() ? "" : inbox;
     }
 
     private Head head() {

@@ -54,6 +54,11 @@ class HealthyNode implements NodeView {
     }
 
     @Override
+    public boolean hasRestrictedUser() {
+        return authenticator().hasRestrictedUser();
+    }
+
+    @Override
     public Authenticator authenticator() {
         return Authenticator.OPEN;
     }

@@ -232,6 +232,11 @@ public final class PopulatedNode implements NodeView {
     }
 
     @Override
+    public boolean hasRestrictedUser() {
+        return gateway.hasRestrictedUser();
+    }
+
+    @Override
     public Authenticator authenticator() {
         return gateway.authenticator();
     }

@@ -104,7 +104,9 @@ final class ClientTransport {
     void start() {
         node.closeStack().add("gateway", gateway);
         FailureLoggingTask.daily(
-                node.scheduler(), "watching the certificates for clients", () -> gateway.warnOfExpiry(Instant.now()));
+                node.scheduler(),
+                "watching the certificates for clients",
+                () -> gateway.warnOfCertificates(Instant.now()));
     }
 
     /** Loads the classes behind the client port in the background. */

@@ -220,6 +220,11 @@ record RunningNodeView(
     }
 
     @Override
+    public boolean hasRestrictedUser() {
+        return clients.gateway().hasRestrictedUser();
+    }
+
+    @Override
     public Authenticator authenticator() {
         return clients.gateway().authenticator();
     }

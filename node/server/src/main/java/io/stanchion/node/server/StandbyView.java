@@ -193,6 +193,11 @@ record StandbyView(StandbyActivation activation, NatsServer server, AdminConfig 
     }
 
     @Override
+    public boolean hasRestrictedUser() {
+        return server.hasRestrictedUser();
+    }
+
+    @Override
     public Authenticator authenticator() {
         return server.authenticator();
     }
