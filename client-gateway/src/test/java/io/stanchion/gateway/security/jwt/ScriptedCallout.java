@@ -25,7 +25,7 @@ public final class ScriptedCallout {
     private final Issuer issuer = Issuer.account();
     private final BlockingQueue<Request> requests = new LinkedBlockingQueue<>();
 
-    /** @param claims in JSON with ' in place of " */
+    /** The claims are JSON with ' in place of ". */
     public record Request(Router router, Subject inbox, String claims) {
         public String field(String name) {
             return claims.replaceFirst(".*'" + name + "':'([^']*)'.*", "$1");
@@ -73,7 +73,7 @@ public final class ScriptedCallout {
         return request;
     }
 
-    /** @param head the standard claims of the user */
+    /** A response that admits a user with the standard claims in {@code head}. */
     public String grant(Request request, String head) {
         return request.response(issuer, request.user(issuer, head));
     }

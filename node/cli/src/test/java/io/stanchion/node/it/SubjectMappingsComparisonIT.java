@@ -14,6 +14,7 @@ import io.stanchion.testkit.Timeouts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -110,7 +111,7 @@ class SubjectMappingsComparisonIT {
     }
 
     private static Socket logIn(int port, String user) throws IOException {
-        Socket socket = new Socket("127.0.0.1", port);
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout((int) Timeouts.TIMEOUT.toMillis());
         exchange(socket, "CONNECT {\"verbose\":false,\"user\":\"" + user + "\",\"pass\":\"pw\"}\r\nSUB > 1\r\n");
         return socket;
