@@ -3,6 +3,7 @@ package io.stanchion.node.raft;
 import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.PublishConditions.Rollup;
 import io.stanchion.proto.stream.StreamCommand;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -87,9 +88,15 @@ final class ApplyTimeLimiter {
         } else if (item instanceof ProposalItem.Publish publish
                 && publish.publication() instanceof StreamPublication message) {
             PublishConditions.Builder conditions = message.conditions();
-            return conditions == null || conditions.getExpectedSubject().isEmpty() ? 0 : SEARCH_NANOS;
+            return conditions != null && searches(conditions) ? SEARCH_NANOS : 0;
         }
         return 0;
+    }
+
+    /** A rollup is a purge with a message. */
+    private static boolean searches(PublishConditions.Builder conditions) {
+        return conditions.getRollup() != Rollup.NONE
+                || !conditions.getExpectedSubject().isEmpty();
     }
 
     private static long nanosMinOf(CommandProto command) {
