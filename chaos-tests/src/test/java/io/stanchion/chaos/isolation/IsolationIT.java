@@ -62,6 +62,7 @@ class IsolationIT {
                 LIMITS/LARGE_MESSAGES/SUBSCRIPTIONS/MANY_UNMATCHED/PUBLISH/MANY_AT_EACH_NODE
                 LAST_VALUE/MANY_SUBJECTS/REDELIVERIES/DEEP_UNMATCHED/PURGE/MANY_AT_EACH_NODE
                 WORK_QUEUE/MANY_SUBJECTS/SUBSCRIPTIONS/DEEP_UNMATCHED/GET_LAST/MANY_AT_EACH_NODE
+                LIMITS/FEW/QUEUE_GROUPS/MANY_UNMATCHED/ROLLUP/MANY_AT_EACH_NODE
                 """;
         return System.getProperty("attack", known).replace(',', '\n').lines().map(Attack::parse);
     }

@@ -1,12 +1,10 @@
 package io.stanchion.gateway.core.flow;
 
-import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.gateway.core.ImporterResubscribeLimit;
 import io.stanchion.gateway.core.SubscriptionOwner;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,9 +19,6 @@ public final class ExportFanOutLimiter {
     static final int MATCHES_MAX = 512;
 
     private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
-    /** Set while a thread without jobs runs an operation. */
-    private static final FastThreadLocal<@Nullable ExportFanOutLimiter> RUNNING = new FastThreadLocal<>();
 
     // The present operation: its first message with a large fan-out, or else its latest one
     private @Nullable Object message;
@@ -47,22 +42,8 @@ public final class ExportFanOutLimiter {
      */
     public static void onExported(Object exported, @Nullable SubscriptionOwner receiver, int subscriptions) {
         ResumableJob job = ResumableJob.running();
-        ExportFanOutLimiter guard =
-                job == null ? RUNNING.getIfExists() : job.share().exports();
-        if (guard != null && receiver != null) {
-            guard.onMatches(exported, receiver, subscriptions);
-        }
-    }
-
-    /** Runs an operation of the exporter outside of a {@link ResumableJob}. */
-    void run(Runnable operation, LongSupplier nanoTime) {
-        long start = nanoTime.getAsLong();
-        RUNNING.set(this);
-        try {
-            operation.run();
-        } finally {
-            RUNNING.set(null);
-            onOperation(start, nanoTime.getAsLong());
+        if (job != null && receiver != null) {
+            job.share().exports().onMatches(exported, receiver, subscriptions);
         }
     }
 

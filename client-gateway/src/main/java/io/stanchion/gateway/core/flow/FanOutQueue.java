@@ -3,8 +3,6 @@ package io.stanchion.gateway.core.flow;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.stanchion.fair.ConcurrencyLimits;
-import io.stanchion.fair.FairExecutor;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
@@ -12,6 +10,9 @@ import io.stanchion.memory.MemoryPool;
 import io.stanchion.thread.Threads;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -23,12 +24,14 @@ import org.slf4j.LoggerFactory;
  * Publishes the messages of the cluster itself that are expensive to route. A client chooses its inbox, and may subscribe to it 50 000 times. Each
  * PubAck or delivery would then take milliseconds on a thread that all accounts need, so the thread {@code fan-out} takes over. The messages of
  * one subject keep their order. The same holds for the replies of an imported service. One for each router; thread-safe.
+ *
+ * <p>The queue is subject to {@link Backpressure}. A PubAck for 15 000 queue groups on another node carries all their names, and a few dozen of
+ * them in the mesh would delay the frames of all accounts by a second.
  */
 public final class FanOutQueue {
     private static final Logger log = LoggerFactory.getLogger(FanOutQueue.class);
-    private static final FairExecutor THREAD =
-            new FairExecutor(Threads.numberedDaemons("fan-out"), ConcurrencyLimits.of(1));
-    private static final AtomicLong NUMBERS = new AtomicLong();
+    private static final long IDLE_SECONDS = 5;
+    private static final ScheduledExecutorService THREAD = newThread();
 
     /** Further messages are dropped. */
     private static final long BYTES_MAX = MemoryPool.FAN_OUT.fixedBytes();
@@ -38,19 +41,23 @@ public final class FanOutQueue {
     /** The heap that a queued message takes besides its subject and content. */
     private static final int OVERHEAD_BYTES = 384;
 
-    /** A router does not know the name of its account. */
-    private final String account = Long.toString(NUMBERS.incrementAndGet());
-
     private final Consumer<Message> publish;
-    private final LongSupplier nanoTime;
-    private final ExportFanOutLimiter exports = new ExportFanOutLimiter();
+    private final ResumableTaskQueue tasks;
     private final Map<Subject, Integer> queuedBySubject = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicBoolean isDropLogged = new AtomicBoolean();
 
     public FanOutQueue(Consumer<Message> publish, LongSupplier nanoTime) {
         this.publish = publish;
-        this.nanoTime = nanoTime;
+        this.tasks = new ResumableTaskQueue(new TimeSliceScheduler(THREAD, nanoTime), Backpressure.Policy.SERVER);
+    }
+
+    /** The thread starts on demand, and ends when idle. */
+    private static ScheduledExecutorService newThread() {
+        var executor = new ScheduledThreadPoolExecutor(1, Threads.numberedDaemons("fan-out"));
+        executor.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+        executor.allowCoreThreadTimeOut(true);
+        return executor;
     }
 
     /** If true, the next message with this subject must be queued too. */
@@ -64,7 +71,18 @@ public final class FanOutQueue {
 
     /** Runs a short task in the turn of this account. The caller limits the number of its tasks. */
     public void execute(Runnable task) {
-        THREAD.execute(account, () -> exports.run(task, nanoTime));
+        tasks.add(() -> runReportingErrors(task));
+        THREAD.execute(tasks::run);
+    }
+
+    /** A scheduled executor would hide the error, and the tasks behind this one would be stranded. */
+    private static void runReportingErrors(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error e) {
+            Thread thread = Thread.currentThread();
+            thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
+        }
     }
 
     public void add(Message message) {
@@ -85,7 +103,7 @@ public final class FanOutQueue {
                 + (ChunkedBuffer.isChunked(content) ? 0L : content.readableBytes());
         bytes.addAndGet(size);
         queuedBySubject.merge(message.subject(), 1, Integer::sum);
-        THREAD.execute(account, () -> publishQueued(kept, size));
+        execute(() -> publishQueued(kept, size));
         if (message.sender() != null && !isWritable()) {
             Backpressure.onSlowSubscriber((int) size);
         }
@@ -107,7 +125,7 @@ public final class FanOutQueue {
 
     private void publishQueued(Message message, long size) {
         try {
-            exports.run(() -> publish.accept(message), nanoTime);
+            publish.accept(message);
         } finally {
             message.content().release();
             queuedBySubject.computeIfPresent(message.subject(), (subject, count) -> count == 1 ? null : count - 1);

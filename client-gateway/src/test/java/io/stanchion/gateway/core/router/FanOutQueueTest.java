@@ -8,6 +8,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.gateway.core.flow.FanOutQueue;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -75,6 +76,25 @@ class FanOutQueueTest {
         } finally {
             checked.complete(true);
         }
+    }
+
+    @Test
+    void shouldWaitForACongestedWindowWhileOtherAccountsPass() {
+        int windowBytes = 1 << 20;
+        SendWindows.Window window = new SendWindows(64L * windowBytes, windowBytes, () -> false)
+                .of("eve")
+                .plain();
+        FanOutQueue congested = new FanOutQueue(message -> {}, () -> 0);
+        FanOutQueue other = new FanOutQueue(message -> {}, () -> 0);
+
+        congested.execute(() -> window.add(windowBytes));
+        congested.execute(() -> received.add("congested"));
+        other.execute(() -> received.add("other"));
+
+        await().until(() -> received.contains("other"));
+        assertThat(received).containsExactly("other");
+        window.release(windowBytes);
+        await().until(() -> received.contains("congested"));
     }
 
     @ParameterizedTest
