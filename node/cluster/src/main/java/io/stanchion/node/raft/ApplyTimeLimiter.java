@@ -4,6 +4,8 @@ import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.PublishConditions.Rollup;
+import io.stanchion.proto.stream.PublishConditionsOrBuilder;
+import io.stanchion.proto.stream.PublishProto;
 import io.stanchion.proto.stream.StreamCommand;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -87,6 +89,13 @@ final class ApplyTimeLimiter {
             return nanosMinOf(command.proto());
         } else if (item instanceof ProposalItem.Publish publish
                 && publish.publication() instanceof StreamPublication message) {
+            PublishProto batch = message.atomicBatch();
+            if (batch != null) {
+                return SEARCH_NANOS
+                        * batch.getConditionsList().stream()
+                                .filter(ApplyTimeLimiter::searches)
+                                .count();
+            }
             PublishConditions.Builder conditions = message.conditions();
             return conditions != null && searches(conditions) ? SEARCH_NANOS : 0;
         }
@@ -94,7 +103,7 @@ final class ApplyTimeLimiter {
     }
 
     /** A rollup is a purge with a message. */
-    private static boolean searches(PublishConditions.Builder conditions) {
+    private static boolean searches(PublishConditionsOrBuilder conditions) {
         return conditions.getRollup() != Rollup.NONE
                 || !conditions.getExpectedSubject().isEmpty();
     }

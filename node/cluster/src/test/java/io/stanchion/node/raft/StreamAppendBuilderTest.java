@@ -14,6 +14,7 @@ import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.PublishConditions.Rollup;
 import io.stanchion.proto.stream.PublishProto;
 import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamCommand;
@@ -24,6 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StreamAppendBuilderTest {
     private final LogBatch batch = new LogBatch();
@@ -205,6 +208,27 @@ class StreamAppendBuilderTest {
 
         assertThat(answers)
                 .containsExactly("a 10", "b duplicate of 3", "c 11", "d WRONG_STREAM", "e WRONG_STREAM", "f 12");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldThrottleABurstOfRollupsBeforeTheFirstIsMeasured(boolean isAtomic) {
+        Published message = new Published("S", "a");
+        PublishConditions.Builder rollup = PublishConditions.newBuilder().setRollup(Rollup.SUBJECT);
+        if (isAtomic) {
+            message.atomicBatch =
+                    PublishProto.newBuilder().addConditions(rollup).build();
+        } else {
+            message.conditions = rollup;
+        }
+        ApplyTimeLimiter window = new ApplyTimeLimiter();
+        ApplyTimeLimiter.Charges inFlight = new ApplyTimeLimiter.Charges();
+
+        for (int i = 0; i < 300; i++) {
+            inFlight.add(window, new ProposalItem.Publish(message, 0), 1);
+        }
+
+        assertThat(window.isFull()).isTrue();
     }
 
     @Test
