@@ -55,6 +55,7 @@ public final class FanOutQueue {
     /** The thread starts on demand, and ends when idle. */
     private static ScheduledExecutorService newThread() {
         var executor = new ScheduledThreadPoolExecutor(1, Threads.numberedDaemons("fan-out"));
+        executor.setMaximumPoolSize(1); // or a task that arrives while the thread ends could start two
         executor.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
         executor.allowCoreThreadTimeOut(true);
         return executor;
@@ -89,7 +90,7 @@ public final class FanOutQueue {
         if (bytes.get() >= BYTES_MAX) {
             if (!isDropLogged.getAndSet(true)) {
                 log.warn(
-                        "dropping responses and deliveries, because their subjects match too many subscriptions; use fewer subject={}",
+                        "dropping responses and deliveries, because their subjects match too many subscriptions for this node or its links; use fewer subject={}",
                         message.subject());
             }
             return;
