@@ -32,9 +32,13 @@ public final class MqttSession {
     static long heapBytes(SessionRecord record) {
         return (long) InboundMessages.PACKET_ID_BYTES * record.getReceivedCount()
                 + (long) OutboundMessages.IN_FLIGHT_BYTES * record.getInFlightCount()
-                + record.getFiltersList().stream()
-                        .mapToLong(SessionSubscriptions::heapBytes)
-                        .sum();
+                + filterBytes(record);
+    }
+
+    static long filterBytes(SessionRecord record) {
+        return record.getFiltersList().stream()
+                .mapToLong(SessionSubscriptions::heapBytes)
+                .sum();
     }
 
     public InboundMessages inbound() {

@@ -191,9 +191,17 @@ final class MqttStore {
                         : StoredSession.of(found.getMessages(0)));
     }
 
-    /** Replaces the record at {@code expected} and stores the messages, or does neither. The result is the sequence of the new record. */
+    /**
+     * Replaces the record at {@code expected} and stores the messages, or does neither. The result is the sequence of the new record.
+     *
+     * @param mayUseReserve whether the record may exceed the storage limits. All sessions share the reserve, so it is not for growth
+     */
     CompletableFuture<Long> writeSession(
-            String clientId, long expected, SessionRecord record, List<ApplicationMessage> messages) {
+            String clientId,
+            long expected,
+            SessionRecord record,
+            List<ApplicationMessage> messages,
+            boolean mayUseReserve) {
         List<ByteString> records = new ArrayList<>();
         records.add(RunRecordCursor.of(StreamRecordCursor.of(
                 ByteString.copyFromUtf8(StoredSession.PREFIX + clientId), ByteString.EMPTY, record.toByteString())));
@@ -203,7 +211,7 @@ final class MqttStore {
                 .setRecords(ByteString.copyFrom(records))
                 .addConditions(PublishConditions.newBuilder()
                         .setExpectedLastSubjectSequence(expected)
-                        .setMayUseReserve(expected != 0)
+                        .setMayUseReserve(mayUseReserve)
                         .setRollup(PublishConditions.Rollup.SUBJECT))
                 .build();
         return new StreamWrite(sessions, publisher, ByteString.EMPTY, batch).submitTo(streams.log());
@@ -218,7 +226,8 @@ final class MqttStore {
                                 session.clientId(),
                                 session.sequence(),
                                 record.toBuilder().clearConnection().clearWill().build(),
-                                List.of())
+                                List.of(),
+                                true)
                         .thenApply(sequence -> true);
         return released.thenCompose(isFirst -> isFirst ? publishWill(record) : completedFuture(null));
     }

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Takes the session of a client ID for one connection, and releases it in the end. Owned by the connection's event loop.
@@ -20,11 +22,16 @@ import org.jspecify.annotations.Nullable;
  * not, a new version of the record fences it off.
  */
 public final class SessionClaim {
+    private static final Logger log = LoggerFactory.getLogger(SessionClaim.class);
+
     /** The waits double, so the holder has about a second in total. */
     private static final long WAIT_MILLIS_MAX = 512;
 
     /** A request to release is lost while nodes cannot reach each other, so the holder also reads the record now and then. */
     private static final long VERIFY_MILLIS = 60_000;
+
+    /** The largest will with which a client can connect while the storage is full. */
+    private static final int RESERVE_WILL_BYTES_MAX = 4 << 10;
 
     /** The objects of a session without subscriptions. */
     private static final int SESSION_BYTES = 3 << 10;
@@ -118,17 +125,17 @@ public final class SessionClaim {
             context.client.close(SessionException.outOfMemory());
             return;
         }
+        boolean mayUseReserve = found.sequence() != 0 && record.getWill().getSerializedSize() <= RESERVE_WILL_BYTES_MAX;
         opening = (isResumed ? OrderedActions.NOW : context.store.deleteConsumers(found.record()))
-                .thenCompose(done -> context.store.writeSession(request.clientId, found.sequence(), record, List.of()))
+                .thenCompose(done -> context.store.writeSession(
+                        request.clientId, found.sequence(), record, List.of(), mayUseReserve))
                 .whenCompleteAsync(
                         (sequence, failure) -> {
                             if (failure == null) {
                                 MqttSession taken =
                                         new MqttSession(context, new StoredSession(request.clientId, sequence, record));
                                 session = taken;
-                                context.after(
-                                        context.store.publishWill(found.record()),
-                                        done -> resume(taken, Packets.accepted(isResumed)));
+                                context.after(publishWillOf(found), done -> resume(taken, Packets.accepted(isResumed)));
                             } else if (SessionException.of(failure).kind() == SessionException.Kind.REPLACED) {
                                 context.shrink(bytes);
                                 context.execute(this::read);
@@ -137,6 +144,17 @@ public final class SessionClaim {
                             }
                         },
                         context.client::execute);
+    }
+
+    /** The will is no longer in the record, so refusing the client would not save it. */
+    private CompletableFuture<Void> publishWillOf(StoredSession former) {
+        return context.store.publishWill(former.record()).exceptionally(failure -> {
+            log.warn(
+                    "the will of an MQTT client was published but not stored: {} client={}",
+                    SessionException.of(failure).getMessage(),
+                    former.clientId());
+            return null;
+        });
     }
 
     private SessionRecord.Builder newRecord() {

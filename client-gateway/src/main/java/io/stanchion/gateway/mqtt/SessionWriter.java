@@ -24,12 +24,15 @@ final class SessionWriter {
 
     /** Whether the snapshot for {@link #latest} is yet to be taken. */
     private boolean isCollecting;
+    /** Of the last snapshot. */
+    private long filterBytes;
 
     SessionWriter(SessionContext context, StoredSession opened, Supplier<SessionRecord> snapshot) {
         this.context = context;
         this.clientId = opened.clientId();
         this.isClean = opened.record().getClean();
         this.snapshot = snapshot;
+        this.filterBytes = MqttSession.filterBytes(opened.record());
         this.latest = completedFuture(opened.sequence());
     }
 
@@ -64,6 +67,9 @@ final class SessionWriter {
         List<ApplicationMessage> batch = messages;
         messages = new ArrayList<>();
         isCollecting = false;
-        return context.store.writeSession(clientId, expected, snapshot.get(), batch);
+        SessionRecord record = snapshot.get();
+        long before = filterBytes;
+        filterBytes = MqttSession.filterBytes(record);
+        return context.store.writeSession(clientId, expected, record, batch, filterBytes <= before);
     }
 }

@@ -137,6 +137,12 @@ class MqttOperationsIT extends MqttTestBase {
             String tooMuch = "x".repeat(2_000);
             writer.publish("a", tooMuch, 2, 0, 2).expectEnd();
             open(port).connect(PERSISTENT | WILL, "new", "will", tooMuch).expect("CONNACK 3");
+            open(port)
+                    .connect(PERSISTENT | WILL, "writer", "will", tooMuch.repeat(3))
+                    .expect("CONNACK 3");
+            RawMqttClient greedy = open(port);
+            greedy.connect(PERSISTENT, "writer").expect(SESSION_PRESENT);
+            greedy.subscribe(tooMuch, 0).expectEnd();
 
             RawMqttClient reader = open(port);
             reader.connect(PERSISTENT | WILL, "reader", "will", tooMuch).expect(SESSION_PRESENT);
