@@ -3,9 +3,9 @@ package io.stanchion.gateway.security.ocsp;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.testkit.OcspTestBase;
 import io.stanchion.testkit.OpensslAuthority;
 import io.stanchion.testkit.OpensslAuthority.Answer;
-import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,34 +13,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The verdicts on peers, with responses of OpenSSL and a clock that can jump. */
-class OcspPeerCheckTest {
+class OcspPeerCheckTest extends OcspTestBase {
     private volatile Duration ahead = Duration.ZERO;
     private OcspService service = newService();
-
-    @TempDir
-    private Path directory;
-
-    private OpensslAuthority authority;
-
-    @BeforeEach
-    void startAuthority() throws Exception {
-        authority = new OpensslAuthority(directory);
-    }
-
-    @AfterEach
-    void stopAuthority() throws Exception {
-        if (authority != null) {
-            authority.close();
-        }
-    }
 
     private OcspService newService() {
         return new OcspService(() -> Instant.now().plus(ahead));

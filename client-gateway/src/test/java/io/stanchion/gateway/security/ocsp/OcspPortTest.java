@@ -22,11 +22,11 @@ import io.stanchion.gateway.security.ocsp.OcspSettings.Mode;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsLoader;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.testkit.OcspTestBase;
 import io.stanchion.testkit.OpensslAuthority;
 import io.stanchion.testkit.OpensslAuthority.Answer;
 import io.stanchion.thread.Threads;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -37,33 +37,17 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Staples and checks at a real port, and the renewal of staples with a clock that can jump. */
-class OcspPortTest {
+class OcspPortTest extends OcspTestBase {
     private volatile Duration ahead = Duration.ZERO;
     private final OcspService service = new OcspService(() -> Instant.now().plus(ahead));
     private final Accounts accounts = new Accounts();
 
-    @TempDir
-    private Path directory;
-
-    private OpensslAuthority authority;
-
-    @BeforeEach
-    void startAuthority() throws Exception {
-        System.setProperty(JsseStapling.PERMISSION, "true");
-        authority = new OpensslAuthority(directory);
-    }
-
     @AfterEach
-    void stopAuthority() throws Exception {
+    void closeService() {
         service.close();
-        if (authority != null) {
-            authority.close();
-        }
     }
 
     private OcspSettings settings(Mode mode) {

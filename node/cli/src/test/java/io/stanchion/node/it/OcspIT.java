@@ -5,27 +5,19 @@ import static io.stanchion.testkit.OpensslAuthority.stapledStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.embedded.Stanchion;
-import io.stanchion.gateway.security.ocsp.JsseStapling;
 import io.stanchion.testkit.LoopbackPorts;
-import io.stanchion.testkit.OpensslAuthority;
+import io.stanchion.testkit.OcspTestBase;
 import io.stanchion.testkit.OpensslAuthority.Answer;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes with OCSP on the port for clients. {@link OcspPortsIT} covers the other ports. */
-class OcspIT {
+class OcspIT extends OcspTestBase {
     private final int port = LoopbackPorts.free(6);
-
-    @TempDir
-    private Path directory;
 
     @Test
     void shouldStapleAndRefuseRevokedClients() throws Exception {
-        System.setProperty(JsseStapling.PERMISSION, "true");
-        try (OpensslAuthority authority = new OpensslAuthority(directory)) {
             String files = authority.tlsEntries(authority.issue("good", Answer.GOOD));
             SSLContext stolen = authority.context(authority.issue("stolen", Answer.REVOKED));
             try (Stanchion a = start("a", port, files);
@@ -36,7 +28,6 @@ class OcspIT {
                 assertThat(stapledStatus(port, "1_3")).isEqualTo("good");
                 assertThat(isServed(authority.context("good"), port + 1, "")).isTrue();
                 assertThat(isServed(stolen, port + 1, "")).isFalse();
-            }
         }
     }
 

@@ -12,12 +12,11 @@ import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.stanchion.embedded.Stanchion;
-import io.stanchion.gateway.security.ocsp.JsseStapling;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
-import io.stanchion.testkit.OpensslAuthority;
+import io.stanchion.testkit.OcspTestBase;
 import io.stanchion.testkit.OpensslAuthority.Answer;
 import io.stanchion.testkit.Suite;
 import java.io.IOException;
@@ -28,35 +27,14 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import javax.net.ssl.SSLContext;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes with OCSP on every port. */
 @InSuite(Suite.LINKS)
-class OcspPortsIT {
+class OcspPortsIT extends OcspTestBase {
     private static final int PORTS_PER_NODE = 8;
 
     private final int port = LoopbackPorts.free(2 * PORTS_PER_NODE);
-
-    @TempDir
-    private Path directory;
-
-    private OpensslAuthority authority;
-
-    @BeforeEach
-    void startAuthority() throws Exception {
-        System.setProperty(JsseStapling.PERMISSION, "true");
-        authority = new OpensslAuthority(directory);
-    }
-
-    @AfterEach
-    void stopAuthority() throws Exception {
-        if (authority != null) {
-            authority.close();
-        }
-    }
 
     @Test
     void shouldStapleOnAllPortsRefuseRevokedClientsAndStopARevokedNode() throws Exception {

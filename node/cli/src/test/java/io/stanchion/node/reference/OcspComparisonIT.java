@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.stanchion.embedded.Stanchion;
-import io.stanchion.gateway.security.ocsp.JsseStapling;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.OcspTestBase;
 import io.stanchion.testkit.OpensslAuthority;
 import io.stanchion.testkit.OpensslAuthority.Answer;
 import io.stanchion.testkit.ReferenceServer;
@@ -18,36 +18,14 @@ import java.io.InputStream;
 import java.net.URI;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The same OCSP settings and responses at nats-server and here, and links between the two. */
 @InSuite(Suite.REFERENCE)
-class OcspComparisonIT {
-    @TempDir
-    private Path directory;
-
-    private OpensslAuthority authority;
-
-    @BeforeEach
-    void startAuthority() throws Exception {
-        System.setProperty(JsseStapling.PERMISSION, "true");
-        authority = new OpensslAuthority(directory);
-    }
-
-    @AfterEach
-    void stopAuthority() throws Exception {
-        if (authority != null) {
-            authority.close();
-        }
-    }
-
+class OcspComparisonIT extends OcspTestBase {
     @ParameterizedTest
     @CsvSource({
         "'', true, GOOD, good",
