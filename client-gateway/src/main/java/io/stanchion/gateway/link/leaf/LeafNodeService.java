@@ -5,6 +5,7 @@ import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkService;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
+import io.stanchion.gateway.security.tls.TlsLoader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -53,15 +54,19 @@ public final class LeafNodeService implements LinkService {
     }
 
     /**
-     * Applies everything but the address of the port. A link stays up unless its remote, its login or its permissions have changed.
+     * The change applies everything but the address of the port. A link stays up unless its remote, its login or its permissions have changed.
      *
      * @throws IOException if a file is unusable; then nothing changes
      */
-    public synchronized void reconfigure(LeafConfig changed) throws IOException {
-        List<HubConnector.Settings> remotes =
-                HubConnector.loadAll(changed, context.gateway().tlsLoader());
-        if (port != null) {
-            port.reconfigure(LeafPort.load(changed, context.gateway().tlsLoader()));
+    public Change prepare(LeafConfig changed, TlsLoader loader) throws IOException {
+        List<HubConnector.Settings> remotes = HubConnector.loadAll(changed, loader);
+        LeafPort.Settings ofPort = port == null ? null : LeafPort.load(changed, loader);
+        return () -> apply(changed, remotes, ofPort);
+    }
+
+    private synchronized void apply(LeafConfig changed, List<HubConnector.Settings> remotes, LeafPort.@Nullable Settings ofPort) throws IOException {
+        if (port != null && ofPort != null) {
+            port.reconfigure(ofPort);
         }
         config = changed;
         for (LeafRemoteConfig remote : new ArrayList<>(hubs.keySet())) {

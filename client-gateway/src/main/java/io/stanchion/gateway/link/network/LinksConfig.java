@@ -10,10 +10,8 @@ import io.stanchion.gateway.link.status.LinkCertificates.OfRemote;
 import io.stanchion.gateway.link.supercluster.RemoteClusterConfig;
 import io.stanchion.gateway.link.supercluster.SuperClusterConfig;
 import io.stanchion.gateway.link.wire.LinkProtocol;
-import io.stanchion.gateway.security.ocsp.OcspPeerKind;
 import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import io.stanchion.gateway.security.tls.ServerTls;
-import io.stanchion.gateway.security.tls.TlsLoader;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -65,15 +63,6 @@ public record LinksConfig(
             RemoteCredentials.read(remote);
         }
         return new LinkCertificates(List.copyOf(ports), List.copyOf(remotes));
-    }
-
-    /** @throws IOException if a port needs an OCSP staple and cannot get it. The port for leaf nodes never needs one. */
-    public void checkStaples(TlsLoader loader) throws IOException {
-        for (PortTls port : tlsOfPorts()) {
-            if (port.protocol != LinkProtocol.LEAF) {
-                loader.loadIfOn(port.settings, port.block, OcspPeerKind.SERVER);
-            }
-        }
     }
 
     private List<PortTls> tlsOfPorts() {

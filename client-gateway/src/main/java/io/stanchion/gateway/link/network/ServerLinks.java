@@ -9,6 +9,7 @@ import io.stanchion.gateway.link.status.LinkCertificates;
 import io.stanchion.gateway.link.status.ServerLinksStatus;
 import io.stanchion.gateway.link.supercluster.SuperCluster;
 import io.stanchion.gateway.link.supercluster.SuperClusterConfig;
+import io.stanchion.gateway.security.tls.TlsLoader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,22 +83,27 @@ public final class ServerLinks implements AutoCloseable {
     }
 
     /**
-     * Applies settings with the same ports and names, and reads all files again.
+     * Reads all files of settings with the same ports and names, and changes nothing. May wait for an OCSP responder. Any thread.
      *
-     * @throws IOException if a file is unusable; then nothing changes
+     * @throws IOException if a file is unusable, or a port cannot get the staple that it needs
      */
-    public void reconfigure(LinksConfig changed) throws IOException {
+    public LinkService.Change prepare(LinksConfig changed, TlsLoader loader) throws IOException {
         LinkCertificates read = changed.readFiles();
-        changed.checkStaples(context.gateway().tlsLoader());
-        setMemoryAside(changed);
-        leafNodes.reconfigure(changed.leaf());
+        List<LinkService.Change> changes = new ArrayList<>();
+        changes.add(leafNodes.prepare(changed.leaf(), loader));
         if (superCluster != null) {
-            superCluster.reconfigure(Objects.requireNonNull(changed.superCluster()));
+            changes.add(superCluster.prepare(Objects.requireNonNull(changed.superCluster()), loader));
         }
         if (routes != null) {
-            routes.reconfigure(Objects.requireNonNull(changed.routes()));
+            changes.add(routes.prepare(Objects.requireNonNull(changed.routes()), loader));
         }
-        certificates = read;
+        return () -> {
+            setMemoryAside(changed);
+            for (LinkService.Change change : changes) {
+                change.apply();
+            }
+            certificates = read;
+        };
     }
 
     /** Any thread. */

@@ -8,6 +8,7 @@ import io.stanchion.gateway.link.LinkService;
 import io.stanchion.gateway.link.NodeMetadata.Topic;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
+import io.stanchion.gateway.security.tls.TlsLoader;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -48,12 +49,13 @@ public final class RouteLinkService implements LinkService {
         diallers.open();
     }
 
-    /** Applies all settings but the address of the listener, and reads the certificates again. Nothing changes if that fails. */
-    public void reconfigure(RouteConfig changed) throws IOException {
-        LoadedRouteConfig settings = LoadedRouteConfig.load(
-                changed,
-                context.limits().pingIntervalMillis(),
-                context.gateway().tlsLoader());
+    /** Reads the certificates again. The change applies all settings but the address of the listener. */
+    public Change prepare(RouteConfig changed, TlsLoader loader) throws IOException {
+        LoadedRouteConfig settings = LoadedRouteConfig.load(changed, context.limits().pingIntervalMillis(), loader);
+        return () -> apply(settings);
+    }
+
+    private void apply(LoadedRouteConfig settings) {
         synchronized (this) {
             greeting = greeting.with(settings);
         }

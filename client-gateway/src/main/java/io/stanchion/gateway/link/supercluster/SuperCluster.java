@@ -9,6 +9,7 @@ import io.stanchion.gateway.link.LinkService;
 import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
+import io.stanchion.gateway.security.tls.TlsLoader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,14 +64,17 @@ public final class SuperCluster implements LinkService {
     }
 
     /**
-     * Reads the certificates again, and applies all settings but the name and the addresses of this node. Links stay open unless the new
+     * Reads the certificates again. The change applies all settings but the name and the addresses of this node. Links stay open unless the new
      * settings refuse their login or their cluster.
      *
      * @throws IOException if a certificate cannot be read; then nothing has changed
      */
-    public synchronized void reconfigure(SuperClusterConfig config) throws IOException {
-        LoadedSuperClusterConfig loaded = new LoadedSuperClusterConfig(
-                config, context.limits().pingIntervalMillis(), context.gateway().tlsLoader());
+    public Change prepare(SuperClusterConfig config, TlsLoader loader) throws IOException {
+        var loaded = new LoadedSuperClusterConfig(config, context.limits().pingIntervalMillis(), loader);
+        return () -> apply(loaded);
+    }
+
+    private synchronized void apply(LoadedSuperClusterConfig loaded) {
         local.reconfigure(loaded);
         listener.configure(loaded.timeouts(), loaded.tls());
         if (!registrations.isEmpty()) {

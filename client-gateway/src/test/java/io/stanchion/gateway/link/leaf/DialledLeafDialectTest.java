@@ -145,13 +145,13 @@ class DialledLeafDialectTest {
         spoke = network.node("spoke", Authenticator.OPEN, config(Listener.OFF, kept));
         ScriptedPeer first = accept(port, "");
 
-        spoke.leafNodes().reconfigure(config(Listener.OFF, added, kept));
+        spoke.reconfigure(config(Listener.OFF, added, kept));
         ScriptedPeer second = accept(other, "");
         assertThat(connect).contains("'remote_account':'SHOP'");
         first.sync();
         second.sync();
 
-        spoke.leafNodes().reconfigure(config(Listener.OFF, added));
+        spoke.reconfigure(config(Listener.OFF, added));
         first.readAll();
         second.sync();
         assertThat(spoke.leafNodes().status().remotes())
@@ -167,7 +167,7 @@ class DialledLeafDialectTest {
         LeafRemoteConfig unusable =
                 remote(port.getLocalPort()).credentialsFile(file).build();
 
-        assertThatThrownBy(() -> spoke.leafNodes().reconfigure(config(Listener.OFF, unusable)))
+        assertThatThrownBy(() -> spoke.reconfigure(config(Listener.OFF, unusable)))
                 .hasMessageContaining("empty.creds does not contain the JWT and the seed of a user");
         hub.sync();
     }

@@ -36,7 +36,7 @@ class LeafLoopTest {
                     .skip(1)
                     .mapToObj(hub -> remote(nodes.get(hub - 'a').leafPort()).build())
                     .toArray(LeafRemoteConfig[]::new);
-            nodes.get(i).leafNodes().reconfigure(config(asHub.listener(), hubs));
+            nodes.get(i).reconfigure(config(asHub.listener(), hubs));
         }
 
         await().until(() -> nodes.stream().anyMatch(node -> node.hasClosedALinkFor(CloseReason.LOOP_DETECTED)));

@@ -106,8 +106,7 @@ class ReferenceAccessTest {
         TestLeafNode spoke = network.spoke(remote("edge:wrong@127.0.0.1:" + port));
         hub.awaitLog("authentication error");
 
-        spoke.leafNodes()
-                .reconfigure(config(
+        spoke.reconfigure(config(
                         Listener.OFF, remote("edge:p%40ss@127.0.0.1:" + port).build()));
 
         assertLinked(spoke, Account.GLOBAL, hub);
@@ -205,8 +204,7 @@ class ReferenceAccessTest {
         hub.awaitLog("handshake error");
         assertThat(spoke.links()).isEmpty();
 
-        spoke.leafNodes()
-                .reconfigure(config(Listener.OFF, tlsRemote(hubKeys, isTlsFirst).build()));
+        spoke.reconfigure(config(Listener.OFF, tlsRemote(hubKeys, isTlsFirst).build()));
 
         assertLinked(spoke, Account.GLOBAL, hub);
     }
@@ -358,7 +356,7 @@ class ReferenceAccessTest {
         assertLinked(node, Account.GLOBAL, reference);
         long startNanos = System.nanoTime();
 
-        node.leafNodes().reconfigure(config(asHub.listener(), remote(port).build()));
+        node.reconfigure(config(asHub.listener(), remote(port).build()));
 
         await().until(() -> count(reference, "Leafnode connection created") > 2);
         assertThat(reference.log()).contains("Loop detected");

@@ -171,7 +171,7 @@ class SpokeLoginTest extends SpokeFixture {
         hub = network.node("hub", Authenticator.OPEN, hubConfig(TlsSettings.OFF, user("ann", Permissions.ALL)));
         ScriptedPeer spoke = link(ANN);
 
-        hub.leafNodes().reconfigure(hubConfig(TlsSettings.OFF, User.withPassword("ann", Password.of("new"))));
+        hub.reconfigure(hubConfig(TlsSettings.OFF, User.withPassword("ann", Password.of("new"))));
 
         assertThat(spoke.readAll()).endsWith(REFUSED);
     }

@@ -62,6 +62,10 @@ final class TestLeafNode implements AutoCloseable {
         return server;
     }
 
+    void reconfigure(LeafConfig changed) throws IOException {
+        leafNodes.prepare(changed, context.gateway().tlsLoader()).apply();
+    }
+
     LeafNodeService leafNodes() {
         return leafNodes;
     }

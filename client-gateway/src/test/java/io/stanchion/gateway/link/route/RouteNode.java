@@ -140,7 +140,7 @@ final class RouteNode implements AutoCloseable {
     }
 
     void reload(Settings changed) throws IOException {
-        routes.reconfigure(changed.toConfig());
+        routes.prepare(changed.toConfig(), context.gateway().tlsLoader()).apply();
     }
 
     void becomeLameDuck() {

@@ -121,7 +121,7 @@ final class TestNode implements AutoCloseable {
     }
 
     void reload(Settings changed) throws IOException {
-        superCluster.reconfigure(changed.toConfig());
+        superCluster.prepare(changed.toConfig(), context.gateway().tlsLoader()).apply();
     }
 
     void becomeLameDuck() {

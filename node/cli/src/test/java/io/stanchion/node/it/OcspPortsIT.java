@@ -12,6 +12,7 @@ import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.stanchion.embedded.Stanchion;
+import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.testkit.InSuite;
@@ -74,10 +75,38 @@ class OcspPortsIT extends OcspTestBase {
         }
     }
 
-    private void reload(Stanchion node, String text) throws Exception {
+    @Test
+    void shouldReloadAndStopWhileRenewedLinkCertificatesWaitForTheResponder() throws Exception {
+        String text = """
+                ocsp { mode: always }
+                listen: "127.0.0.1:-1"
+                gateway { name: east, listen: "127.0.0.1:%d", tls { FILES } }
+                streaming { dir: "%s" }
+                """.formatted(port, directory.resolve("data"));
+        String first = text.replace("FILES", authority.tlsEntries(authority.issue("renewed", Answer.GOOD)));
+        String second = text.replace("FILES", authority.tlsEntries(authority.issue("other", Answer.GOOD)));
+
+        try (Stanchion node = Stanchion.builder().config(first).start()) {
+            authority.issue("renewed", Answer.SLOW);
+            await().until(() -> authority.requests("renewed") > 0);
+            node.internals().orElseThrow().reconfigureLinks(load(second));
+        }
+
+        assertThat(Thread.getAllStackTraces().keySet())
+                .as("the renewal still waits")
+                .anyMatch(thread -> thread.getName().contains("certificate-loader"));
+        assertThat(authority.requests("renewed")).isOne();
+    }
+
+    private NodeConfig load(String text) throws Exception {
         Path file = Files.writeString(directory.resolve("reloaded.conf"), text);
-        var run = (ConfigLoader.Run) new ConfigLoader(ProgramName.STANCHION, name -> null).load("-c", file.toString());
-        node.internals().orElseThrow().reconfigureClients(run.config());
+        return ((ConfigLoader.Run) new ConfigLoader(ProgramName.STANCHION, name -> null).load("-c", file.toString())).config();
+    }
+
+    private void reload(Stanchion node, String text) throws Exception {
+        NodeConfig changed = load(text);
+        node.internals().orElseThrow().renewCertificates(changed);
+        node.internals().orElseThrow().reconfigureClients(changed);
     }
 
     private Connection connectWebSocket(SSLContext client) throws Exception {

@@ -1,6 +1,7 @@
 package io.stanchion.node.server;
 
 import io.stanchion.gateway.link.LinkContext;
+import io.stanchion.gateway.link.LinkService;
 import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.link.NodeMetadata.Topic;
 import io.stanchion.gateway.link.network.LinksConfig;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -29,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The leaf nodes, gateways and routes of a node. Their ports are reserved at the start, and open with the port for clients. Thread-safe:
- * the threads that open, reload and stop the node take turns.
+ * the threads that open, reload and stop the node take turns. None of them waits for an OCSP responder during its turn.
  */
 final class NodeLinks implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeLinks.class);
@@ -41,11 +43,12 @@ final class NodeLinks implements AutoCloseable {
     private final ServerLinks links;
     private final Lock lock = new ReentrantLock();
 
-    /** Changed under the lock. */
+    // Changed under the lock.
     private volatile LinksConfig config;
+    private volatile boolean isStopping;
+    private final AtomicLong appliedChanges = new AtomicLong();
 
-    // Guarded by the lock.
-    private boolean isStopping;
+    /** Guarded by the lock. */
     private boolean isClosed;
 
     /**
@@ -116,8 +119,7 @@ final class NodeLinks implements AutoCloseable {
      */
     void check(LinksConfig changed, OcspSettings ocsp) throws IOException {
         checkPrecondition(changed);
-        changed.readFiles();
-        changed.checkStaples(new TlsLoader(context.gateway().ocsp(), ocsp));
+        var unused = links.prepare(changed, new TlsLoader(context.gateway().ocsp(), ocsp));
     }
 
     private void checkPrecondition(LinksConfig changed) throws IOException {
@@ -133,15 +135,30 @@ final class NodeLinks implements AutoCloseable {
      * @throws IOException if a certificate is unusable; then nothing changes
      */
     void reconfigure(LinksConfig changed) throws IOException {
-        lock.lock();
-        try {
-            if (!isStopping && (config.isOn() || changed.isOn())) {
-                checkPrecondition(changed);
-                links.reconfigure(changed);
-                config = changed;
+        load(() -> changed);
+    }
+
+    /** Starts over if another thread has applied a change meanwhile, because that change may have newer settings or files. */
+    private void load(Supplier<LinksConfig> settings) throws IOException {
+        while (!isStopping) {
+            long appliedBefore = appliedChanges.get();
+            LinksConfig changed = settings.get();
+            if (!config.isOn() && !changed.isOn()) {
+                return;
             }
-        } finally {
-            lock.unlock();
+            checkPrecondition(changed);
+            LinkService.Change change = links.prepare(changed, context.gateway().tlsLoader());
+            lock.lock();
+            try {
+                if (!isStopping && appliedChanges.get() == appliedBefore) {
+                    change.apply();
+                    config = changed;
+                    appliedChanges.incrementAndGet();
+                    return;
+                }
+            } finally {
+                lock.unlock();
+            }
         }
     }
 
@@ -152,12 +169,7 @@ final class NodeLinks implements AutoCloseable {
 
     /** @throws IOException if a certificate is unusable; then nothing changes */
     void reloadTls() throws IOException {
-        lock.lock();
-        try {
-            reconfigure(config);
-        } finally {
-            lock.unlock();
-        }
+        load(() -> config);
     }
 
     LinkCertificates certificates() {
