@@ -135,18 +135,24 @@ class OcspPeerCheckTest extends OcspTestBase {
     }
 
     @Test
-    void shouldLeaveRoomBesideAnAuthorityThatMakesManyIssuers() throws Exception {
+    void shouldLeaveRoomBesideSeveralAuthoritiesThatMakeManyIssuers() throws Exception {
         var root = authority.chain(OpensslAuthority.ROOT).get(0);
-        var team = authority.chain(authority.issue("team", Answer.GOOD)).get(0);
         var requests = new OcspPeerRequests(new OcspHttpClient(task -> {}, Instant::now), new OcspPeerCache());
         for (String name : List.of("a", "b", "c", "d")) {
-            var issuer = authority.chain(authority.issue(name, Answer.GOOD)).get(0);
-            for (int i = 0; i < 128; i++) {
-                var unused = fetch(requests, issuer, i, team, root);
+            var team = authority.chain(authority.issue(name, Answer.GOOD)).get(0);
+            for (int made = 0; made < 3; made++) {
+                var issuer = authority.chain(authority.issue(name + made, Answer.GOOD)).get(0);
+                for (int i = 0; i < 128; i++) {
+                    var unused = fetch(requests, issuer, i, team, root);
+                }
+                assertThat(fetch(requests, issuer, 128, team, root)).isCompletedExceptionally();
             }
         }
 
-        assertThat(fetch(requests, team, 0, root)).isCompletedExceptionally();
+        var honest = authority.chain(authority.issue("honest", Answer.GOOD)).get(0);
+        for (int i = 0; i < 16; i++) {
+            assertThat(fetch(requests, honest, i, root)).isNotDone();
+        }
         assertThat(fetch(requests, root, 0)).isNotDone();
     }
 
