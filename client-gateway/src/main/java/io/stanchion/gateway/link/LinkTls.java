@@ -9,6 +9,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Objects;
 import java.util.stream.Stream;
+import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -112,9 +113,27 @@ final class LinkTls {
     /** With TLS 1.3, a dialler learns only after its handshake that its certificate was refused. */
     void onError(Throwable cause) {
         link.fail(
-                "TLS handshake error: " + TlsErrors.ofHandshake(cause),
+                "TLS handshake error: " + TlsErrors.ofHandshake(cause) + (mayLackStaple(cause) ? stapleAdvice() : ""),
                 "",
                 link.wasEstablished() ? CloseReason.READ_ERROR : CloseReason.TLS_HANDSHAKE_FAILURE);
+    }
+
+    /** A nats-server that staples for routes or gateways demands a staple of the dialler too, but its alert does not say so. */
+    private boolean mayLackStaple(Throwable cause) {
+        MeteredSslHandler handler = handler();
+        return endpoint instanceof LinkEndpoint.Dialled
+                && link.protocol() != LinkProtocol.LEAF
+                && String.valueOf(cause.getMessage()).contains("bad_certificate")
+                && handler != null
+                && handler.session() instanceof ExtendedSSLSession agreed
+                && !agreed.getStatusResponses().isEmpty();
+    }
+
+    private String stapleAdvice() {
+        return "; the other server uses OCSP stapling. A nats-server then demands a staple, which this node cannot send when it dials. "
+                + (link.protocol() == LinkProtocol.ROUTE
+                        ? "List this node in cluster.routes of that server, so that it dials"
+                        : "Give gateway.tls of that server a certificate without Must-Staple, and do not use the ocsp mode always there");
     }
 
     private static X509Certificate[] chainOf(SSLSession session) {

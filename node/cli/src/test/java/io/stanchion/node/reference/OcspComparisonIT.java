@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.stanchion.embedded.Stanchion;
+import io.stanchion.gateway.connection.ClientErrorLog;
+import io.stanchion.testkit.AuditLines;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.OcspTestBase;
@@ -135,6 +137,23 @@ class OcspComparisonIT extends OcspTestBase {
                 await("a second attempt").until(() -> authority.requests("theirs") >= (other.equals("route") ? 4 : 2));
                 assertThat(read(page)).doesNotContain('"' + reference.name() + '"');
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"always", "never"})
+    void shouldExplainWhyAStaplingServerRefusesAGateway(String ownMode) throws Exception {
+        int port = LoopbackPorts.free(2);
+        String files = authority.tlsEntries(authority.issue("server", Answer.GOOD));
+        String gateway = "ocsp {mode: %s}\ngateway {name: %s, listen: '127.0.0.1:%d', tls {%s}, gateways: [{name: west, url: 'nats://127.0.0.1:%d'}]}";
+        String theirs = gateway.formatted("always", "west", port, files, port);
+        String ours = "listen: '127.0.0.1:-1'\n" + storage() + gateway.formatted(ownMode, "east", port + 1, files, port);
+
+        try (AuditLines log = new AuditLines(ClientErrorLog.class);
+                ReferenceServer ignored = ReferenceServer.start(ReferenceServer.Version.LATEST, "other", theirs);
+                Stanchion node = Stanchion.builder().config(ours).start()) {
+            await().untilAsserted(() -> assertThat(log.lines()).anyMatch(line -> line.contains("without Must-Staple")));
+            assertThat(node.isRunning()).isTrue();
         }
     }
 
