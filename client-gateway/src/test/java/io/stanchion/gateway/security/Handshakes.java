@@ -18,7 +18,7 @@ public final class Handshakes {
 
     public static SSLContext contextOf(ReloadableTlsIdentity identity) throws GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLSv1.3");
-        context.init(new KeyManager[] {identity.keyManager()}, new TrustManager[] {identity.trustManager()}, null);
+        context.init(new KeyManager[] {identity.keyManager()}, new TrustManager[] {identity.trustManager(true)}, null);
         return context;
     }
 

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.Date;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1OctetString;
@@ -128,6 +129,15 @@ record OcspCertificate(X509Certificate certificate, X509Certificate issuer) {
             throw e;
         } catch (IOException | OCSPException | GeneralSecurityException | RuntimeException e) {
             throw invalid("the response is malformed"); // Bouncy Castle reports that with many unchecked exceptions
+        }
+    }
+
+    /** Empty if the response is missing, damaged or forged. */
+    Optional<SignedOcspStatus> tryVerify(byte[] encoded, Instant now) {
+        try {
+            return Optional.of(verify(encoded, now));
+        } catch (OcspLookupException e) {
+            return Optional.empty();
         }
     }
 

@@ -3,14 +3,12 @@ package io.stanchion.gateway.security.ocsp;
 import io.stanchion.gateway.security.ocsp.OcspLookupException.Reason;
 import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.gateway.wire.Json;
-import java.net.URI;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +22,7 @@ public final class OcspPeerCheck {
     private final OcspPeerKind kind;
     private final OcspPeerSettings rules;
     private final CertificatePaths paths;
-    private final List<String> serverResponders;
+    private final OcspSettings.Stapling stapling;
 
     /** @param reason for events; the detail is for the log */
     private record Objection(X509Certificate certificate, String reason, String detail) {
@@ -50,8 +48,7 @@ public final class OcspPeerCheck {
         this.kind = kind;
         this.rules = rules;
         this.paths = paths;
-        this.serverResponders =
-                stapling.responders().stream().map(URI::toString).toList();
+        this.stapling = stapling;
     }
 
     /**
@@ -87,9 +84,7 @@ public final class OcspPeerCheck {
 
     private List<String> respondersOf(OcspCertificate certificate) {
         return kind == OcspPeerKind.SERVER
-                ? Stream.concat(serverResponders.stream(), certificate.responders().stream())
-                        .toList()
-                : certificate.responders();
+                ? stapling.respondersFor(certificate) : certificate.responders();
     }
 
     private CompletableFuture<Optional<Objection>> lookUp(

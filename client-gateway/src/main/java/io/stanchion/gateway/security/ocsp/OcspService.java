@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -28,6 +29,7 @@ public final class OcspService implements AutoCloseable {
 
     private final AtomicReference<@Nullable Consumer<String>> stopListener = new AtomicReference<>();
     private volatile Consumer<OcspRejection> rejectionListener = rejection -> {};
+    private volatile Supplier<Optional<OcspNodeCheck>> nodes = Optional::empty;
 
     // Changed under the lock of this, which event loops never take.
     private volatile OcspSettings settings = OcspSettings.DEFAULTS;
@@ -56,6 +58,11 @@ public final class OcspService implements AutoCloseable {
         ports.add(port);
     }
 
+    /** Renews the statuses of the other nodes, by the check that is in force at the time. */
+    public void watchNodes(Supplier<Optional<OcspNodeCheck>> check) {
+        nodes = check;
+    }
+
     /** The listener is called once, on any thread, if the status of a certificate requires the node to stop. */
     public void setStopListener(Consumer<String> listener) {
         stopListener.set(listener);
@@ -68,6 +75,7 @@ public final class OcspService implements AutoCloseable {
 
     /** Starts the work that is due, and returns at once. One thread calls it each second. */
     public void poll() {
+        nodes.get().ifPresent(OcspNodeCheck::renewIfDue);
         for (Supplier<List<OcspStaple>> port : ports) {
             for (OcspStaple staple : port.get()) {
                 staple.renewIfDue();

@@ -7,6 +7,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,12 +37,19 @@ public record OcspSettings(
      * The setting {@code ocsp}.
      *
      * @param responders replace the responders that a certificate names; empty to use those
+     * @param isExplicit whether the configuration has the setting; only then does it apply between the nodes of a cluster
      */
-    public record Stapling(Mode mode, List<URI> responders) {
-        public static final Stapling DEFAULTS = new Stapling(Mode.AUTO, List.of());
-        public static final Stapling OFF = new Stapling(Mode.NEVER, List.of());
+    public record Stapling(Mode mode, List<URI> responders, boolean isExplicit) {
+        public static final Stapling DEFAULTS = new Stapling(Mode.AUTO, List.of(), false);
+        public static final Stapling ON = new Stapling(Mode.AUTO, List.of(), true);
+        public static final Stapling OFF = new Stapling(Mode.NEVER, List.of(), true);
 
         private static final String TLS_FEATURE = "1.3.6.1.5.5.7.1.24";
+
+        /** The responders for the certificate of another server: those of the setting, then those of the certificate. */
+        List<String> respondersFor(OcspCertificate other) {
+            return Stream.concat(responders.stream().map(URI::toString), other.responders().stream()).toList();
+        }
 
         /** Loads no ASN.1 classes for a certificate without the extension. */
         public boolean appliesTo(X509Certificate certificate) {
@@ -59,6 +67,15 @@ public record OcspSettings(
      */
     public record Cache(boolean isOn, @Nullable Path directory, boolean preservesRevoked, Duration saveInterval) {
         public static final Cache DEFAULTS = new Cache(true, null, false, Duration.ofMinutes(5));
+    }
+
+    public OcspSettings with(Stapling changed) {
+        return new OcspSettings(changed, cache, directory);
+    }
+
+    /** The file for the latest response about a certificate; null without a directory. */
+    @Nullable Path fileOf(OcspCertificate certificate) {
+        return directory == null ? null : directory.resolve(certificate.fingerprint() + ".der");
     }
 
     /** Empty unless the text is an HTTP or HTTPS URL with a host. */

@@ -10,7 +10,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,9 +21,9 @@ import org.slf4j.LoggerFactory;
 /** The OCSP response that handshakes present with one certificate of this node. It is renewed in the background. Thread-safe. */
 public final class OcspStaple {
     private static final Logger log = LoggerFactory.getLogger(OcspStaple.class);
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration RENEWAL_MAX = Duration.ofDays(1);
-    private static final Duration RETRY_MAX = Duration.ofMinutes(2);
+    static final Duration RETRY_MAX = Duration.ofMinutes(2);
 
     /** Handshakes fail without a staple, so the responder is asked more often then. */
     private static final Duration RETRY_WITHOUT_STAPLE = Duration.ofSeconds(10);
@@ -37,11 +39,21 @@ public final class OcspStaple {
     /** {@link Instant#MAX} while a request is in flight. */
     private volatile Instant renewal = Instant.MIN;
 
-    /**
-     * @param block the name of the TLS block, and {@code file} its certificate file, for messages
-     * @param isRequired false if the port also works without a good status
-     */
-    public record Source(String block, String file, List<X509Certificate> chain, boolean isRequired) {
+    /** What a port needs of its staple. */
+    public enum Need {
+        /** A current response. With the modes must and always, its status must be good. */
+        RESPONSE,
+        /** No response, but a response that arrives counts as for {@link #RESPONSE}. */
+        NO_OBJECTION,
+        NOTHING
+    }
+
+    /** @param block the name of the TLS block, and {@code file} its certificate file, for messages */
+    public record Source(String block, String file, List<X509Certificate> chain, Need need) {
+        boolean isRequired() {
+            return need == Need.RESPONSE;
+        }
+
         @Override
         public String toString() {
             return block + ".cert_file " + file;
@@ -56,9 +68,8 @@ public final class OcspStaple {
                 settings.stapling().responders().stream().map(URI::toString).toList();
         this.query = new OcspHttpClient.Query(
                 certificate, configured.isEmpty() ? certificate.responders() : configured, TIMEOUT, this::isCurrent);
-        Path directory = settings.directory();
-        this.file = directory == null ? null : directory.resolve(certificate.fingerprint() + ".der");
-        this.mustBeGood = source.isRequired() && settings.stapling().mode() != OcspSettings.Mode.AUTO;
+        this.file = settings.fileOf(certificate);
+        this.mustBeGood = source.need() != Need.NOTHING && settings.stapling().mode() != OcspSettings.Mode.AUTO;
     }
 
     /**
@@ -69,19 +80,19 @@ public final class OcspStaple {
      */
     public static Optional<OcspStaple> load(
             OcspService service, OcspSettings settings, Source source, CertificatePaths paths) throws IOException {
+        OcspStaple staple;
         try {
             JsseStapling.checkAvailable();
             X509Certificate issuer = paths.findIssuer(source.chain(), service.now())
                     .orElseThrow(
                             () -> new IOException(
                                     "OCSP stapling needs the certificate of the issuer; append it to this file, or add it to ca_file"));
-            OcspStaple staple = new OcspStaple(
+            staple = new OcspStaple(
                     service,
                     settings,
                     source,
                     new OcspCertificate(source.chain().get(0), issuer));
             staple.loadResponse();
-            return Optional.of(staple);
         } catch (IOException | IllegalArgumentException e) {
             if (source.isRequired()) {
                 throw new IOException(source + ": " + e.getMessage(), e);
@@ -89,6 +100,11 @@ public final class OcspStaple {
             log.warn("{} is presented without an OCSP staple: {}", source, e.getMessage());
             return Optional.empty();
         }
+        Optional<String> problem = staple.stopReason();
+        if (problem.isPresent()) {
+            throw new IOException(source + ": " + problem.get());
+        }
+        return Optional.of(staple);
     }
 
     private void loadResponse() throws IOException {
@@ -115,21 +131,14 @@ public final class OcspStaple {
                 Thread.currentThread().interrupt();
                 throw new InterruptedIOException("interrupted while waiting for the OCSP responder");
             }
-        }
-        Optional<String> problem = stopReason();
-        if (problem.isPresent()) {
-            throw new IOException(problem.get());
+        } else if (source.need() == Need.NO_OBJECTION) {
+            // So that a renewed certificate with a bad status is refused, and does not come into force and stop the node.
+            renew().copy().completeOnTimeout(false, OcspNodeCheck.WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS).join();
         }
     }
 
     private Optional<SignedOcspStatus> readStored() {
-        try {
-            return file == null
-                    ? Optional.empty()
-                    : Optional.of(certificate().verify(OcspFiles.read(file), service.now()));
-        } catch (OcspLookupException e) {
-            return Optional.empty(); // missing or damaged
-        }
+        return file == null ? Optional.empty() : certificate().tryVerify(OcspFiles.read(file), service.now());
     }
 
     /** The clock of the responder may be ahead. There is no such tolerance at the end, where clients would refuse the staple. */
@@ -142,18 +151,22 @@ public final class OcspStaple {
 
     /** Returns at once. Called by one thread. */
     void renewIfDue() {
-        if (service.now().isBefore(renewal)) {
-            return;
+        if (!service.now().isBefore(renewal)) {
+            var unused = renew();
         }
+    }
+
+    /** Completes with whether a response has arrived. */
+    private CompletableFuture<Boolean> renew() {
         renewal = Instant.MAX;
-        var unused = http.fetch(query)
-                .whenCompleteAsync(
+        return http.fetch(query).handleAsync(
                         (fetched, failure) -> {
                             if (failure == null) {
                                 onFetched(fetched);
                             } else {
                                 onRenewalFailed(OcspLookupException.of(failure));
-                            }
+}
+return failure == null;
                         },
                         service.executor());
     }
@@ -194,13 +207,9 @@ public final class OcspStaple {
         }
     }
 
-    /** When half of the remaining validity has passed, or the limit if that comes first. */
     private Instant halfLife(Duration limit) {
-        Instant now = service.now();
-        return now.plus(expiry().filter(now::isBefore)
-                .map(end -> Duration.between(now, end).dividedBy(2))
-                .filter(half -> half.compareTo(limit) < 0)
-                .orElse(limit));
+        SignedOcspStatus present = response;
+        return present == null ? service.now().plus(limit) : present.status().halfLife(service.now(), limit);
     }
 
     Optional<SignedOcspStatus> current() {

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.security.ocsp;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,12 @@ record OcspStatus(Value value, Instant thisUpdate, @Nullable Instant nextUpdate)
 
     boolean isRevoked() {
         return value == Value.REVOKED;
+    }
+
+    /** When half of the remaining validity has passed, or the limit if that comes first. */
+    Instant halfLife(Instant now, Duration limit) {
+        Duration half = nextUpdate == null || !now.isBefore(nextUpdate) ? limit : Duration.between(now, nextUpdate).dividedBy(2);
+        return now.plus(half.compareTo(limit) < 0 ? half : limit);
     }
 
     boolean isCurrent(Instant now, OcspPeerSettings rules) {

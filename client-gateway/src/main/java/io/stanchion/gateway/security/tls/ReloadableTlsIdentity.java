@@ -5,8 +5,9 @@ import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
+import java.util.List;
 import java.util.function.BiConsumer;
+import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -40,22 +41,17 @@ public final class ReloadableTlsIdentity {
         current = next;
     }
 
-    /** The current certificate. */
-    public X509Certificate certificate() {
-        return current.certificate();
-    }
-
-    /** See {@link TlsIdentity#expiry}. */
-    public Instant expiry() {
-        return current.expiry();
+    public TlsIdentity current() {
+        return current;
     }
 
     public X509ExtendedKeyManager keyManager() {
         return new Keys();
     }
 
-    public X509ExtendedTrustManager trustManager() {
-        return new Trust();
+    /** @param mayWait whether handshakes run on threads that may wait for an OCSP responder */
+    public X509ExtendedTrustManager trustManager(boolean mayWait) {
+        return new Trust(mayWait);
     }
 
     private final class Keys extends X509ExtendedKeyManager {
@@ -108,12 +104,20 @@ public final class ReloadableTlsIdentity {
 
     /** Does not compare the name in a certificate with the address of the connection: addresses of nodes change, and the authority decides. */
     private final class Trust extends X509ExtendedTrustManager {
+        private final boolean mayWait;
+
+        Trust(boolean mayWait) {
+            this.mayWait = mayWait;
+        }
+
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
             try {
-                current.trust().checkClientTrusted(chain, authType);
+                TlsIdentity own = current;
+own.trust().checkClientTrusted(chain, authType);
                 // Every node is a server as well. A certificate that is only for clients does not belong to a node.
-                current.trust().checkServerTrusted(chain, ANY_TYPE);
+                own.trust().checkServerTrusted(chain, ANY_TYPE);
+own.checkStatus(chain, List.of(), mayWait);
             } catch (CertificateException e) {
                 refusals.accept("", e);
                 throw e;
@@ -134,24 +138,27 @@ public final class ReloadableTlsIdentity {
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-            checkServer("", chain, authType);
+            checkServer("", chain, authType, List.of());
         }
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String authType, @Nullable Socket socket)
                 throws CertificateException {
-            checkServer("", chain, authType);
+            checkServer("", chain, authType, List.of());
         }
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String authType, @Nullable SSLEngine engine)
                 throws CertificateException {
-            checkServer(engine == null ? "" : engine.getPeerHost() + ":" + engine.getPeerPort(), chain, authType);
+            List<byte[]> staples = engine != null && engine.getHandshakeSession() instanceof ExtendedSSLSession session ? session.getStatusResponses() : List.of();
+checkServer(engine == null ? "" : engine.getPeerHost() + ":" + engine.getPeerPort(), chain, authType, staples);
         }
 
-        private void checkServer(String address, X509Certificate[] chain, String authType) throws CertificateException {
+        private void checkServer(String address, X509Certificate[] chain, String authType, List<byte[]> staples) throws CertificateException {
             try {
-                current.trust().checkServerTrusted(chain, authType);
+                TlsIdentity own = current;
+own.trust().checkServerTrusted(chain, authType);
+own.checkStatus(chain, staples, mayWait);
             } catch (CertificateException e) {
                 refusals.accept(address, e);
                 throw e;

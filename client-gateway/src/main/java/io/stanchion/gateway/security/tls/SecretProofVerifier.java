@@ -80,7 +80,7 @@ final class SecretProofVerifier implements X509TrustManager {
         return authorities.getAcceptedIssuers();
     }
 
-    private static X509Certificate[] withoutProof(X509Certificate[] chain) throws CertificateException {
+    static X509Certificate[] withoutProof(X509Certificate[] chain) throws CertificateException {
         if (chain.length < 3
                 || !chain[0].getSubjectX500Principal().equals(NAME)
                 || !chain[0].getIssuerX500Principal().equals(NAME)) {

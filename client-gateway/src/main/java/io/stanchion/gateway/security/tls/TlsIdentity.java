@@ -1,11 +1,17 @@
 package io.stanchion.gateway.security.tls;
 
+import io.stanchion.gateway.security.ocsp.CertificatePaths;
+import io.stanchion.gateway.security.ocsp.OcspNodeCheck;
+import io.stanchion.gateway.security.ocsp.OcspService;
+import io.stanchion.gateway.security.ocsp.OcspSettings;
+import io.stanchion.gateway.security.ocsp.OcspStaple;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -20,6 +26,14 @@ public final class TlsIdentity {
     private final Instant expiry;
     private final Supplier<Credentials> source;
     private final AtomicReference<@Nullable Credentials> credentials = new AtomicReference<>();
+
+    /** Null unless the identity was read from files. */
+    private final @Nullable Origin origin;
+
+    private final List<OcspStaple> staples;
+    private final @Nullable OcspNodeCheck nodeCheck;
+
+    private record Origin(Named certificateFile, CertifiedKey key) {}
 
     /**
      * PEM files, and the setting that names each of them.
@@ -39,14 +53,17 @@ public final class TlsIdentity {
         }
     }
 
-    TlsIdentity(CertifiedKey own, X509TrustManager trust) {
-        this(ChainExpiry.of(own.chain(), List.of(trust.getAcceptedIssuers())), () -> new Credentials(own, trust));
-    }
-
     /** @param source called at the first use. If threads race, all of them use the same result. */
     TlsIdentity(Instant expiry, Supplier<Credentials> source) {
+        this(expiry, source, null, List.of(), null);
+    }
+
+    private TlsIdentity(Instant expiry, Supplier<Credentials> source, @Nullable Origin origin, List<OcspStaple> staples, @Nullable OcspNodeCheck nodeCheck) {
         this.expiry = expiry;
         this.source = source;
+        this.origin = origin;
+        this.staples = staples;
+        this.nodeCheck = nodeCheck;
     }
 
     /**
@@ -64,15 +81,54 @@ public final class TlsIdentity {
         CertificateChainVerifier trust = CertificateChainVerifier.read(
                 files.authority().setting(), files.authority().file());
         checkOwn(own.chain().toArray(X509Certificate[]::new), trust, files);
-        TlsIdentity certified = new TlsIdentity(own, trust);
-        if (secret.isEmpty()) {
-            return certified;
-        }
+        Credentials read = secret.isEmpty() ? new Credentials(own, trust) : withProof(own, trust, secret, clusterId);
+        Instant expiry = ChainExpiry.of(own.chain(), List.of(trust.getAcceptedIssuers()));
+        return new TlsIdentity(expiry, () -> read, new Origin(files.certificate(), own), List.of(), null);
+    }
+
+    private static Credentials withProof(CertifiedKey own, X509TrustManager trust, String secret, String clusterId) throws IOException {
         SecretProofVerifier both =
                 new SecretProofVerifier(trust, SharedSecretTls.stretch(secret, clusterId, SharedSecretTls.ITERATIONS));
-        Credentials proven =
-                new Credentials(own.certificate(), new CertificateSelector(List.of(both.withProof(own))), both);
-        return new TlsIdentity(certified.expiry(), () -> proven);
+        return new Credentials(own.certificate(), new CertificateSelector(List.of(both.withProof(own))), both);
+    }
+
+    /**
+     * Adds a staple and the check of the other nodes, if the settings apply to this certificate. Waits for the responder for two seconds at most.
+     *
+     * @param inForce the identity that the result will replace
+     * @throws IOException if the node must not run with the status of this certificate
+     */
+    public TlsIdentity withOcsp(OcspService service, OcspSettings settings, TlsIdentity inForce) throws IOException {
+        if (origin == null || !settings.stapling().isExplicit() || !settings.stapling().appliesTo(certificate())) {
+            return this;
+        }
+        CertificatePaths paths = new CertificatePaths(List.of(trust().getAcceptedIssuers()));
+        Named file = origin.certificateFile();
+        String block = file.setting().replace(".cert_file", "");
+        Optional<OcspStaple> staple = OcspStaple.load(
+                service, settings, new OcspStaple.Source(block, file.file(), origin.key().chain(), OcspStaple.Need.NO_OBJECTION), paths);
+        // With a secret, the chain begins with the certificate of a random key, which has no status.
+        Credentials presented = staple.isEmpty() || trust() instanceof SecretProofVerifier
+                ? credentials()
+                : new Credentials(new CertifiedKey(origin.key().key(), staple.get().chain()), trust());
+        return new TlsIdentity(expiry, () -> presented, origin, staple.stream().toList(), new OcspNodeCheck(service, settings, paths, inForce.nodeCheck));
+    }
+
+    /** The staple of the certificate, if it has one. */
+    public List<OcspStaple> staples() {
+        return staples;
+    }
+
+    public Optional<OcspNodeCheck> nodeCheck() {
+        return Optional.ofNullable(nodeCheck);
+    }
+
+    /** See {@link OcspNodeCheck#check}. Does nothing without OCSP. */
+    void checkStatus(X509Certificate[] chain, List<byte[]> stapled, boolean mayWait) throws CertificateException {
+        if (nodeCheck != null) {
+            X509Certificate[] certified = trust() instanceof SecretProofVerifier ? SecretProofVerifier.withoutProof(chain) : chain;
+            nodeCheck.check(List.of(certified), stapled, mayWait);
+        }
     }
 
     /** Peers trust the same CAs. A certificate that they would reject is rejected here, where the administrator sees the reason. */

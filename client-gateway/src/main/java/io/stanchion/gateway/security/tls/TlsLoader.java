@@ -7,6 +7,7 @@ import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.ocsp.OcspService;
 import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.gateway.security.ocsp.OcspStaple;
+import io.stanchion.gateway.security.ocsp.OcspStaple.Need;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ public final class TlsLoader {
             if (settings.stapling().appliesTo(key.certificate())) {
                 // nats-server does not staple for leaf nodes, so its files may have any certificate there.
                 var source = new OcspStaple.Source(
-                        block, tls.certificates().get(i).certificate(), key.chain(), peers != OcspPeerKind.SPOKE);
+                        block, tls.certificates().get(i).certificate(), key.chain(), peers == OcspPeerKind.SPOKE ? Need.NOTHING : Need.RESPONSE);
                 Optional<OcspStaple> staple = OcspStaple.load(service, settings, source, pathsTo(authorities));
                 if (staple.isPresent()) {
                     staples.add(staple.get());

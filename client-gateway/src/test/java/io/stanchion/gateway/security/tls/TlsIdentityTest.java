@@ -129,8 +129,8 @@ class TlsIdentityTest {
     }
 
     private static TlsIdentity signedFor(KeyPurposeId... purposes) throws Exception {
-        return new TlsIdentity(
-                issue(new X500Principal("CN=somebody"), purposes), identity(a).trust());
+        var credentials = new TlsIdentity.Credentials(issue(new X500Principal("CN=somebody"), purposes), identity(a).trust());
+        return new TlsIdentity(SharedSecretTls.NO_EXPIRY, () -> credentials);
     }
 
     private static CertifiedKey issue(X500Principal subject, KeyPurposeId... purposes) throws Exception {

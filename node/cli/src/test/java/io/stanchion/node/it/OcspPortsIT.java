@@ -15,6 +15,8 @@ import io.stanchion.embedded.Stanchion;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
+import io.stanchion.node.peer.AdminCalls;
+import io.stanchion.node.peer.PeerTls;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.OcspTestBase;
@@ -46,7 +48,7 @@ class OcspPortsIT extends OcspTestBase {
                 Stanchion b = start("b", port + PORTS_PER_NODE)) {
             a.awaitReady();
             b.awaitReady();
-            for (int offset = 0; offset < 6; offset++) {
+            for (int offset = 0; offset < PORTS_PER_NODE; offset++) {
                 int stapling = port + offset;
                 await("port " + offset)
                         .until(() -> stapledStatus(stapling, "1_3").equals("good"));
@@ -68,11 +70,37 @@ class OcspPortsIT extends OcspTestBase {
 
             reload(a, Files.readString(directory.resolve("a.conf")).replace("always", "never"));
             assertThat(stapledStatus(port, "1_3")).isEqualTo("none");
+            assertThat(stapledStatus(port + 7, "1_3")).isEqualTo("none");
             authority.answer("b", Answer.REVOKED);
             reload(b, Files.readString(directory.resolve("b.conf")));
             await().until(() -> !b.isRunning());
             assertThat(a.isRunning()).isTrue();
         }
+    }
+
+    @Test
+    void shouldFormAClusterWithoutTheResponderAndWithANodeThatDoesNotStaple() throws Exception {
+        PeerTls stolen = PeerTls.with(load(member("b", "", authority.issue("stolen", Answer.REVOKED))).cluster().security().identity().orElseThrow());
+        String stapling = member("a", "ocsp { mode: always }", authority.issue("a", Answer.SLOW));
+        String plain = member("b", "", authority.issue("b", Answer.SLOW));
+
+        try (Stanchion a = Stanchion.builder().config(stapling).startAsync();
+                Stanchion b = Stanchion.builder().config(plain).startAsync()) {
+            a.awaitReady();
+            b.awaitReady();
+
+            await().untilAsserted(() -> assertThatThrownBy(() -> new AdminCalls(stolen).firstStatus("127.0.0.1", port)).isInstanceOf(IOException.class));
+            UnauthenticatedRaftPeer.assertGetsNoAnswer(port + 1, stolen);
+            new AdminCalls(stolen).firstStatus("127.0.0.1", port + 2);
+        }
+    }
+
+    private String member(String id, String ocsp, String certificate) {
+        return """
+                %s
+                listen: "127.0.0.1:-1"
+                streaming { dir: "%s", cluster { node_id: %s, peers: ["a=127.0.0.1:%d", "b=127.0.0.1:%d"], tls { %s } } }
+                """.formatted(ocsp, directory.resolve(id), id, port, port + 2, authority.tlsEntries(certificate));
     }
 
     @Test

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.stanchion.embedded.Stanchion;
-import io.stanchion.gateway.connection.ClientErrorLog;
+import io.stanchion.gateway.connection.GatewayContext;
 import io.stanchion.testkit.AuditLines;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
@@ -149,7 +149,7 @@ class OcspComparisonIT extends OcspTestBase {
         String theirs = gateway.formatted("always", "west", port, files, port);
         String ours = "listen: '127.0.0.1:-1'\n" + storage() + gateway.formatted(ownMode, "east", port + 1, files, port);
 
-        try (AuditLines log = new AuditLines(ClientErrorLog.class);
+        try (AuditLines log = new AuditLines(GatewayContext.class);
                 ReferenceServer ignored = ReferenceServer.start(ReferenceServer.Version.LATEST, "other", theirs);
                 Stanchion node = Stanchion.builder().config(ours).start()) {
             await().untilAsserted(() -> assertThat(log.lines()).anyMatch(line -> line.contains("without Must-Staple")));

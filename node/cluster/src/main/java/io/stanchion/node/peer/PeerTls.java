@@ -9,6 +9,10 @@ import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.stanchion.gateway.net.NettySocketTransport;
+import io.stanchion.gateway.security.ocsp.JsseStapling;
+import io.stanchion.gateway.security.ocsp.OcspNodeCheck;
+import io.stanchion.gateway.security.ocsp.OcspService;
+import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.gateway.security.tls.ReloadableTlsIdentity;
 import io.stanchion.gateway.security.tls.TlsErrors;
 import io.stanchion.gateway.security.tls.TlsIdentity;
@@ -16,9 +20,9 @@ import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.raftsm.transport.TransportSettings;
 import io.stanchion.raftsm.transport.TransportSettings.Security;
 import io.stanchion.raftsm.transport.TransportSettings.Sockets;
+import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -27,7 +31,6 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,6 +70,22 @@ public final class PeerTls {
 
     private final @Nullable ReloadableTlsIdentity identity;
 
+    /** Null in the commands of the command line. */
+    private volatile @Nullable OcspService ocsp;
+
+    private enum Port {
+        /** gRPC verifies certificates on {@link GrpcThreads}, which may wait for an OCSP responder. */
+        PEER,
+        /** Verifies certificates on event loops, which must not wait. */
+        RAFT
+    }
+
+    private enum Role {
+        CLIENT,
+        SERVER,
+        STAPLING_SERVER
+    }
+
     private PeerTls(@Nullable ReloadableTlsIdentity identity) {
         this.identity = identity;
     }
@@ -76,7 +95,9 @@ public final class PeerTls {
     }
 
     private static void logRejectedCertificate(String server, CertificateException reason) {
-        if (server.isEmpty()) {
+        if (reason instanceof OcspNodeCheck.PendingException) {
+log.debug("a connection between nodes must be opened again: {}", reason.getMessage());
+} else if (server.isEmpty()) {
             REFUSALS.write(
                     "refused a connection of a node that does not belong to this cluster: {}", TlsErrors.of(reason));
         } else {
@@ -89,12 +110,30 @@ public final class PeerTls {
         return identity != null;
     }
 
-    /** Uses another identity for all connections that are opened from now on. Returns whether the certificate has changed. */
-    public boolean renew(TlsIdentity next) {
-        ReloadableTlsIdentity present = present();
-        X509Certificate before = present.certificate();
-        present.reload(next);
-        return !before.equals(next.certificate());
+    /**
+     * Staples, and checks the other nodes, whenever the settings ask for that. Call it once, before the first connection.
+     *
+     * @throws IOException if the node must not run with the status of its certificate
+     */
+    public void useOcsp(OcspService service) throws IOException {
+        if (identity != null) {
+            ocsp = service;
+            renew(identity.current(), service.settings().stapling());
+            service.watch(() -> present().current().staples());
+            service.watchNodes(() -> present().current().nodeCheck());
+        }
+    }
+
+    /**
+     * Uses another identity for all connections that are opened from now on. Returns whether the certificate has changed.
+     *
+     * @throws IOException if the node must not run with the status of that certificate; then nothing changes
+     */
+    public boolean renew(TlsIdentity next, OcspSettings.Stapling stapling) throws IOException {
+        TlsIdentity before = present().current();
+        OcspService service = ocsp;
+        present().reload(service == null ? next : next.withOcsp(service, service.settings().with(stapling), before));
+        return !before.certificate().equals(next.certificate());
     }
 
     /** Logs a warning if the certificate of this node or an issuer expires soon: then no other node would connect to it any more. */
@@ -102,7 +141,7 @@ public final class PeerTls {
         if (identity == null) {
             return;
         }
-        Instant end = identity.expiry();
+        Instant end = identity.current().expiry();
         if (end.isBefore(now.plus(EXPIRY_NOTICE))) {
             log.warn(
                     "the certificate of this node for the other nodes, or one of its issuers, expires at {};"
@@ -113,16 +152,12 @@ public final class PeerTls {
 
     /** When the certificate of this node or an issuer expires; null if there is none, or it never does. */
     public @Nullable Instant expiry() {
-        Instant end = identity == null ? NO_END : identity.expiry();
+        Instant end = identity == null ? NO_END : identity.current().expiry();
         return end.isBefore(NO_END) ? end : null;
     }
 
     public X509ExtendedKeyManager keyManager() {
         return present().keyManager();
-    }
-
-    public X509ExtendedTrustManager trustManager() {
-        return present().trustManager();
     }
 
     private ReloadableTlsIdentity present() {
@@ -134,7 +169,7 @@ public final class PeerTls {
 
     public void secure(NettyServerBuilder server) {
         if (identity != null) {
-            server.sslContext(newContext(false, HTTP_2));
+            server.sslContext(newServerContext(Port.PEER));
         }
     }
 
@@ -142,7 +177,7 @@ public final class PeerTls {
         if (identity == null) {
             channel.usePlaintext();
         } else {
-            channel.sslContext(newContext(true, HTTP_2));
+            channel.sslContext(newContext(Port.PEER, Role.CLIENT));
         }
     }
 
@@ -157,9 +192,14 @@ public final class PeerTls {
         return identity == null
                 ? Optional.empty()
                 : Optional.of(new Security(
-                        newContext(false, ApplicationProtocolConfig.DISABLED),
-                        newContext(true, ApplicationProtocolConfig.DISABLED),
+                        newServerContext(Port.RAFT),
+                        newContext(Port.RAFT, Role.CLIENT),
                         new TlsHandshakeQuota()));
+    }
+
+    private SslContext newServerContext(Port port) {
+        return new StaplingServerContext(
+                newContext(port, Role.SERVER), () -> !present().current().staples().isEmpty(), () -> newContext(port, Role.STAPLING_SERVER));
     }
 
     /**
@@ -167,10 +207,12 @@ public final class PeerTls {
      * Castle if available, which loads that library with all its curves. That cost half a second of CPU time and 60 MB of memory at each
      * start.
      */
-    private SslContext newContext(boolean isClient, ApplicationProtocolConfig protocols) {
+    private SslContext newContext(Port port, Role role) {
+boolean isClient = role == Role.CLIENT;
         try {
-            SSLContext context = SSLContext.getInstance(VERSION);
-            context.init(new KeyManager[] {keyManager()}, new TrustManager[] {trustManager()}, null);
+            SSLContext context = role == Role.STAPLING_SERVER ? JsseStapling.newContext() : SSLContext.getInstance(VERSION);
+TrustManager trust = present().trustManager(port == Port.PEER);
+            context.init(new KeyManager[] {keyManager()}, new TrustManager[] {trust}, null);
             SSLSessionContext sessions =
                     isClient ? context.getClientSessionContext() : context.getServerSessionContext();
             sessions.setSessionTimeout(SESSION_SECONDS);
@@ -179,7 +221,7 @@ public final class PeerTls {
                     isClient,
                     null, // the ciphers that Netty prefers
                     IdentityCipherSuiteFilter.INSTANCE,
-                    protocols,
+                    port == Port.PEER ? HTTP_2 : ApplicationProtocolConfig.DISABLED,
                     isClient ? ClientAuth.NONE : ClientAuth.REQUIRE,
                     new String[] {VERSION},
                     false);

@@ -55,7 +55,7 @@ class ClusterPeersTest {
             assertThatThrownBy(() -> links.renewCertificates(config))
                     .hasMessageContaining("does not contain a private key");
 
-            assertThat(links.tls().renew(first))
+            assertThat(links.tls().renew(first, config.gateway().ocsp().stapling()))
                     .as("another certificate is in force")
                     .isFalse();
         }

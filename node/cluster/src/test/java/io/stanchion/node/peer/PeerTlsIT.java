@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.gateway.security.ocsp.OcspSettings.Stapling;
 import io.stanchion.gateway.security.tls.SharedSecretTls;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.peer.PeerGrpc;
@@ -61,7 +62,7 @@ class PeerTlsIT {
                     channels);
             calls.append("leader", ByteString.EMPTY);
 
-            tls.renew(SharedSecretTls.identity("the next one of these nodes", MeshNode.CLUSTER));
+            tls.renew(SharedSecretTls.identity("the next one of these nodes", MeshNode.CLUSTER), Stapling.DEFAULTS);
 
             calls.append("leader", ByteString.EMPTY); // on the connection that is open
             assertRefused(UnauthenticatedPeer.with(secret("known to the nodes only"), address.port()));

@@ -198,6 +198,7 @@ public final class StanchionNode implements AutoCloseable {
         clients.transport().warmUp();
         closeStack.add("log", replica.log()).start();
         closeStack.add("peers", links);
+        links.tls().useOcsp(clients.gateway().state().ocsp());
         clients.start();
         closeStack.add("links", serverLinks); // once more, so that the links close before the gateway
         certificates.start(clients.gateway(), links, serverLinks, clients.resolver());

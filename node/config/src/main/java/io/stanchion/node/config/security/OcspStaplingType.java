@@ -25,7 +25,7 @@ public final class OcspStaplingType extends NestedType<Stapling> {
     @Override
     protected Stapling read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
         if (!(value instanceof ConfigValue.Block)) {
-            return ValueTypes.BOOL.read(value) ? Stapling.DEFAULTS : Stapling.OFF;
+            return ValueTypes.BOOL.read(value) ? Stapling.ON : Stapling.OFF;
         }
         BlockReader block = new BlockReader(value, faults);
         String name = block.takeTextOr("mode", "auto");
@@ -48,7 +48,7 @@ public final class OcspStaplingType extends NestedType<Stapling> {
                                     "url: must be like http://ocsp.example.net, without a login, and without _ in the host"));
         }
         block.finish();
-        return new Stapling(mode.orElse(Mode.AUTO), List.copyOf(responders));
+        return new Stapling(mode.orElse(Mode.AUTO), List.copyOf(responders), true);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.stanchion.node.config.settings;
 
-import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.gateway.security.tls.TlsIdentity;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
 import io.stanchion.node.config.PeerSecurity;
@@ -74,12 +73,6 @@ final class PeerSecuritySettings {
                 FILES.stream().filter(file -> !values.get(file).isEmpty()).toList();
         if (given.isEmpty()) {
             return;
-        }
-        if (values.isSet(SettingDefinitions.OCSP)
-                && values.get(SettingDefinitions.OCSP).mode() != OcspSettings.Mode.NEVER) {
-            errors.warn(
-                    values.locationOf(SettingDefinitions.OCSP),
-                    "ocsp: no effect between the nodes of this cluster; to exclude a node, replace the authority of the cluster");
         }
         for (Setting<String> file : FILES) {
             if (!given.contains(file)) {
