@@ -3,6 +3,7 @@ package io.stanchion.gateway.link;
 import io.netty.channel.Channel;
 import io.stanchion.gateway.connection.MeteredSslHandler;
 import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsErrors;
 import java.security.cert.CertificateException;

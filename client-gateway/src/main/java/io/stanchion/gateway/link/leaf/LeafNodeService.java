@@ -64,7 +64,9 @@ public final class LeafNodeService implements LinkService {
         return () -> apply(changed, remotes, ofPort);
     }
 
-    private synchronized void apply(LeafConfig changed, List<HubConnector.Settings> remotes, LeafPort.@Nullable Settings ofPort) throws IOException {
+    private synchronized void apply(
+            LeafConfig changed, List<HubConnector.Settings> remotes, LeafPort.@Nullable Settings ofPort)
+            throws IOException {
         if (port != null && ofPort != null) {
             port.reconfigure(ofPort);
         }

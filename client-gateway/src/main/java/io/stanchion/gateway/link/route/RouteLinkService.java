@@ -51,7 +51,8 @@ public final class RouteLinkService implements LinkService {
 
     /** Reads the certificates again. The change applies all settings but the address of the listener. */
     public Change prepare(RouteConfig changed, TlsLoader loader) throws IOException {
-        LoadedRouteConfig settings = LoadedRouteConfig.load(changed, context.limits().pingIntervalMillis(), loader);
+        LoadedRouteConfig settings =
+                LoadedRouteConfig.load(changed, context.limits().pingIntervalMillis(), loader);
         return () -> apply(settings);
     }
 

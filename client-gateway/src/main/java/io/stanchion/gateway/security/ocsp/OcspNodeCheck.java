@@ -35,7 +35,8 @@ public final class OcspNodeCheck {
     }
 
     /** @param previous the check before a reload, whose statuses stay in force */
-    public OcspNodeCheck(OcspService service, OcspSettings settings, CertificatePaths paths, @Nullable OcspNodeCheck previous) {
+    public OcspNodeCheck(
+            OcspService service, OcspSettings settings, CertificatePaths paths, @Nullable OcspNodeCheck previous) {
         this.service = service;
         this.settings = settings;
         this.paths = paths;
@@ -67,8 +68,8 @@ public final class OcspNodeCheck {
         node.firstLookup().join();
         OcspStatus status = node.status();
         if (status != null && !status.isGood()) {
-            throw new CertificateException("the OCSP status of its certificate " + chain.get(0).getSubjectX500Principal() + " is "
-                    + status.value() + "; replace that certificate");
+            throw new CertificateException("the OCSP status of its certificate "
+                    + chain.get(0).getSubjectX500Principal() + " is " + status.value() + "; replace that certificate");
         }
     }
 

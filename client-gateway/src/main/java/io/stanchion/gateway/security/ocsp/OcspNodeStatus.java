@@ -48,13 +48,17 @@ final class OcspNodeStatus {
         return firstLookup;
     }
 
-    @Nullable OcspStatus status() {
+    @Nullable
+    OcspStatus status() {
         SignedOcspStatus present = latest;
         return present == null ? null : present.status();
     }
 
     void onStaple(byte[] encoded) {
-        certificate.tryVerify(encoded, service.now()).filter(staple -> isCurrent(staple.status())).ifPresent(this::keep);
+        certificate
+                .tryVerify(encoded, service.now())
+                .filter(staple -> isCurrent(staple.status()))
+                .ifPresent(this::keep);
     }
 
     /** Returns at once. Called by one thread. */
@@ -67,7 +71,8 @@ final class OcspNodeStatus {
     }
 
     private void renew(OcspSettings.Stapling settings) {
-        var query = new OcspHttpClient.Query(certificate, settings.respondersFor(certificate), OcspStaple.TIMEOUT, this::isCurrent);
+        var query = new OcspHttpClient.Query(
+                certificate, settings.respondersFor(certificate), OcspStaple.TIMEOUT, this::isCurrent);
         var unused = service.http().fetch(query).whenComplete((fetched, failure) -> {
             if (failure == null) {
                 keep(fetched);
@@ -100,7 +105,9 @@ final class OcspNodeStatus {
         Instant time = next.status().thisUpdate();
         boolean isNewer = known == null
                 || time.isAfter(known.thisUpdate())
-                || (time.equals(known.thisUpdate()) && known.isGood() && !next.status().isGood());
+                || (time.equals(known.thisUpdate())
+                        && known.isGood()
+                        && !next.status().isGood());
         if (isNewer) {
             latest = next;
         }

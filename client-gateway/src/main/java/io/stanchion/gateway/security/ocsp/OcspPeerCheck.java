@@ -83,8 +83,7 @@ public final class OcspPeerCheck {
     }
 
     private List<String> respondersOf(OcspCertificate certificate) {
-        return kind == OcspPeerKind.SERVER
-                ? stapling.respondersFor(certificate) : certificate.responders();
+        return kind == OcspPeerKind.SERVER ? stapling.respondersFor(certificate) : certificate.responders();
     }
 
     private CompletableFuture<Optional<Objection>> lookUp(

@@ -50,8 +50,7 @@ final class OcspPeerRequests {
             CompletableFuture<OcspStatus> running = inFlight.get(key);
             if (running != null) {
                 return running;
-            } else if (countByIssuer.getOrDefault(issuer, 0) >= REQUESTS_PER_ISSUER_MAX
-                    || !hasRoomBelow(paths)) {
+            } else if (countByIssuer.getOrDefault(issuer, 0) >= REQUESTS_PER_ISSUER_MAX || !hasRoomBelow(paths)) {
                 return CompletableFuture.failedFuture(new OcspLookupException(
                         Reason.OVERLOADED, "too many certificates wait for their responder; connect again"));
             }

@@ -48,7 +48,8 @@ public record OcspSettings(
 
         /** The responders for the certificate of another server: those of the setting, then those of the certificate. */
         List<String> respondersFor(OcspCertificate other) {
-            return Stream.concat(responders.stream().map(URI::toString), other.responders().stream()).toList();
+            return Stream.concat(responders.stream().map(URI::toString), other.responders().stream())
+                    .toList();
         }
 
         /** Loads no ASN.1 classes for a certificate without the extension. */
@@ -74,7 +75,8 @@ public record OcspSettings(
     }
 
     /** The file for the latest response about a certificate; null without a directory. */
-    @Nullable Path fileOf(OcspCertificate certificate) {
+    @Nullable
+    Path fileOf(OcspCertificate certificate) {
         return directory == null ? null : directory.resolve(certificate.fingerprint() + ".der");
     }
 

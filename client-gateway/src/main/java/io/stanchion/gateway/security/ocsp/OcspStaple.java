@@ -132,8 +132,11 @@ public final class OcspStaple {
                 throw new InterruptedIOException("interrupted while waiting for the OCSP responder");
             }
         } else if (source.need() == Need.NO_OBJECTION) {
-            // So that a renewed certificate with a bad status is refused, and does not come into force and stop the node.
-            renew().copy().completeOnTimeout(false, OcspNodeCheck.WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS).join();
+            // So that a renewed certificate with a bad status is refused, and does not come into force and stop the
+            // node.
+            renew().copy()
+                    .completeOnTimeout(false, OcspNodeCheck.WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                    .join();
         }
     }
 
@@ -159,14 +162,15 @@ public final class OcspStaple {
     /** Completes with whether a response has arrived. */
     private CompletableFuture<Boolean> renew() {
         renewal = Instant.MAX;
-        return http.fetch(query).handleAsync(
+        return http.fetch(query)
+                .handleAsync(
                         (fetched, failure) -> {
                             if (failure == null) {
                                 onFetched(fetched);
                             } else {
                                 onRenewalFailed(OcspLookupException.of(failure));
-}
-return failure == null;
+                            }
+                            return failure == null;
                         },
                         service.executor());
     }

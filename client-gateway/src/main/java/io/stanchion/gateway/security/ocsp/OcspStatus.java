@@ -32,7 +32,9 @@ record OcspStatus(Value value, Instant thisUpdate, @Nullable Instant nextUpdate)
 
     /** When half of the remaining validity has passed, or the limit if that comes first. */
     Instant halfLife(Instant now, Duration limit) {
-        Duration half = nextUpdate == null || !now.isBefore(nextUpdate) ? limit : Duration.between(now, nextUpdate).dividedBy(2);
+        Duration half = nextUpdate == null || !now.isBefore(nextUpdate)
+                ? limit
+                : Duration.between(now, nextUpdate).dividedBy(2);
         return now.plus(half.compareTo(limit) < 0 ? half : limit);
     }
 

@@ -114,10 +114,10 @@ public final class ReloadableTlsIdentity {
         public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
             try {
                 TlsIdentity own = current;
-own.trust().checkClientTrusted(chain, authType);
+                own.trust().checkClientTrusted(chain, authType);
                 // Every node is a server as well. A certificate that is only for clients does not belong to a node.
                 own.trust().checkServerTrusted(chain, ANY_TYPE);
-own.checkStatus(chain, List.of(), mayWait);
+                own.checkStatus(chain, List.of(), mayWait);
             } catch (CertificateException e) {
                 refusals.accept("", e);
                 throw e;
@@ -150,15 +150,19 @@ own.checkStatus(chain, List.of(), mayWait);
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String authType, @Nullable SSLEngine engine)
                 throws CertificateException {
-            List<byte[]> staples = engine != null && engine.getHandshakeSession() instanceof ExtendedSSLSession session ? session.getStatusResponses() : List.of();
-checkServer(engine == null ? "" : engine.getPeerHost() + ":" + engine.getPeerPort(), chain, authType, staples);
+            List<byte[]> staples = engine != null && engine.getHandshakeSession() instanceof ExtendedSSLSession session
+                    ? session.getStatusResponses()
+                    : List.of();
+            checkServer(
+                    engine == null ? "" : engine.getPeerHost() + ":" + engine.getPeerPort(), chain, authType, staples);
         }
 
-        private void checkServer(String address, X509Certificate[] chain, String authType, List<byte[]> staples) throws CertificateException {
+        private void checkServer(String address, X509Certificate[] chain, String authType, List<byte[]> staples)
+                throws CertificateException {
             try {
                 TlsIdentity own = current;
-own.trust().checkServerTrusted(chain, authType);
-own.checkStatus(chain, staples, mayWait);
+                own.trust().checkServerTrusted(chain, authType);
+                own.checkStatus(chain, staples, mayWait);
             } catch (CertificateException e) {
                 refusals.accept(address, e);
                 throw e;

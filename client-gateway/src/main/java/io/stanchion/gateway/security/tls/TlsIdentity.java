@@ -58,7 +58,12 @@ public final class TlsIdentity {
         this(expiry, source, null, List.of(), null);
     }
 
-    private TlsIdentity(Instant expiry, Supplier<Credentials> source, @Nullable Origin origin, List<OcspStaple> staples, @Nullable OcspNodeCheck nodeCheck) {
+    private TlsIdentity(
+            Instant expiry,
+            Supplier<Credentials> source,
+            @Nullable Origin origin,
+            List<OcspStaple> staples,
+            @Nullable OcspNodeCheck nodeCheck) {
         this.expiry = expiry;
         this.source = source;
         this.origin = origin;
@@ -86,7 +91,8 @@ public final class TlsIdentity {
         return new TlsIdentity(expiry, () -> read, new Origin(files.certificate(), own), List.of(), null);
     }
 
-    private static Credentials withProof(CertifiedKey own, X509TrustManager trust, String secret, String clusterId) throws IOException {
+    private static Credentials withProof(CertifiedKey own, X509TrustManager trust, String secret, String clusterId)
+            throws IOException {
         SecretProofVerifier both =
                 new SecretProofVerifier(trust, SharedSecretTls.stretch(secret, clusterId, SharedSecretTls.ITERATIONS));
         return new Credentials(own.certificate(), new CertificateSelector(List.of(both.withProof(own))), both);
@@ -99,19 +105,30 @@ public final class TlsIdentity {
      * @throws IOException if the node must not run with the status of this certificate
      */
     public TlsIdentity withOcsp(OcspService service, OcspSettings settings, TlsIdentity inForce) throws IOException {
-        if (origin == null || !settings.stapling().isExplicit() || !settings.stapling().appliesTo(certificate())) {
+        if (origin == null
+                || !settings.stapling().isExplicit()
+                || !settings.stapling().appliesTo(certificate())) {
             return this;
         }
         CertificatePaths paths = new CertificatePaths(List.of(trust().getAcceptedIssuers()));
         Named file = origin.certificateFile();
         String block = file.setting().replace(".cert_file", "");
         Optional<OcspStaple> staple = OcspStaple.load(
-                service, settings, new OcspStaple.Source(block, file.file(), origin.key().chain(), OcspStaple.Need.NO_OBJECTION), paths);
+                service,
+                settings,
+                new OcspStaple.Source(block, file.file(), origin.key().chain(), OcspStaple.Need.NO_OBJECTION),
+                paths);
         // With a secret, the chain begins with the certificate of a random key, which has no status.
         Credentials presented = staple.isEmpty() || trust() instanceof SecretProofVerifier
                 ? credentials()
-                : new Credentials(new CertifiedKey(origin.key().key(), staple.get().chain()), trust());
-        return new TlsIdentity(expiry, () -> presented, origin, staple.stream().toList(), new OcspNodeCheck(service, settings, paths, inForce.nodeCheck));
+                : new Credentials(
+                        new CertifiedKey(origin.key().key(), staple.get().chain()), trust());
+        return new TlsIdentity(
+                expiry,
+                () -> presented,
+                origin,
+                staple.stream().toList(),
+                new OcspNodeCheck(service, settings, paths, inForce.nodeCheck));
     }
 
     /** The staple of the certificate, if it has one. */
@@ -126,7 +143,8 @@ public final class TlsIdentity {
     /** See {@link OcspNodeCheck#check}. Does nothing without OCSP. */
     void checkStatus(X509Certificate[] chain, List<byte[]> stapled, boolean mayWait) throws CertificateException {
         if (nodeCheck != null) {
-            X509Certificate[] certified = trust() instanceof SecretProofVerifier ? SecretProofVerifier.withoutProof(chain) : chain;
+            X509Certificate[] certified =
+                    trust() instanceof SecretProofVerifier ? SecretProofVerifier.withoutProof(chain) : chain;
             nodeCheck.check(List.of(certified), stapled, mayWait);
         }
     }

@@ -45,7 +45,10 @@ public final class TlsLoader {
             if (settings.stapling().appliesTo(key.certificate())) {
                 // nats-server does not staple for leaf nodes, so its files may have any certificate there.
                 var source = new OcspStaple.Source(
-                        block, tls.certificates().get(i).certificate(), key.chain(), peers == OcspPeerKind.SPOKE ? Need.NOTHING : Need.RESPONSE);
+                        block,
+                        tls.certificates().get(i).certificate(),
+                        key.chain(),
+                        peers == OcspPeerKind.SPOKE ? Need.NOTHING : Need.RESPONSE);
                 Optional<OcspStaple> staple = OcspStaple.load(service, settings, source, pathsTo(authorities));
                 if (staple.isPresent()) {
                     staples.add(staple.get());

@@ -106,8 +106,8 @@ class ReferenceAccessTest {
         TestLeafNode spoke = network.spoke(remote("edge:wrong@127.0.0.1:" + port));
         hub.awaitLog("authentication error");
 
-        spoke.reconfigure(config(
-                        Listener.OFF, remote("edge:p%40ss@127.0.0.1:" + port).build()));
+        spoke.reconfigure(
+                config(Listener.OFF, remote("edge:p%40ss@127.0.0.1:" + port).build()));
 
         assertLinked(spoke, Account.GLOBAL, hub);
     }

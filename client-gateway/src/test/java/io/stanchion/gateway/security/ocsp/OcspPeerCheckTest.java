@@ -141,7 +141,9 @@ class OcspPeerCheckTest extends OcspTestBase {
         for (String name : List.of("a", "b", "c", "d")) {
             var team = authority.chain(authority.issue(name, Answer.GOOD)).get(0);
             for (int made = 0; made < 3; made++) {
-                var issuer = authority.chain(authority.issue(name + made, Answer.GOOD)).get(0);
+                var issuer = authority
+                        .chain(authority.issue(name + made, Answer.GOOD))
+                        .get(0);
                 for (int i = 0; i < 128; i++) {
                     var unused = fetch(requests, issuer, i, team, root);
                 }

@@ -52,7 +52,9 @@ class OcspPortTest extends OcspTestBase {
 
     private OcspSettings settings(Mode mode) {
         return new OcspSettings(
-                new OcspSettings.Stapling(mode, List.of(), true), OcspSettings.Cache.DEFAULTS, directory.resolve("ocsp"));
+                new OcspSettings.Stapling(mode, List.of(), true),
+                OcspSettings.Cache.DEFAULTS,
+                directory.resolve("ocsp"));
     }
 
     private TlsSettings tls(String name) {

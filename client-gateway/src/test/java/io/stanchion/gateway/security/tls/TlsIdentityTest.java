@@ -129,7 +129,8 @@ class TlsIdentityTest {
     }
 
     private static TlsIdentity signedFor(KeyPurposeId... purposes) throws Exception {
-        var credentials = new TlsIdentity.Credentials(issue(new X500Principal("CN=somebody"), purposes), identity(a).trust());
+        var credentials = new TlsIdentity.Credentials(
+                issue(new X500Principal("CN=somebody"), purposes), identity(a).trust());
         return new TlsIdentity(SharedSecretTls.NO_EXPIRY, () -> credentials);
     }
 

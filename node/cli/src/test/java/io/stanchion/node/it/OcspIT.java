@@ -18,16 +18,16 @@ class OcspIT extends OcspTestBase {
 
     @Test
     void shouldStapleAndRefuseRevokedClients() throws Exception {
-            String files = authority.tlsEntries(authority.issue("good", Answer.GOOD));
-            SSLContext stolen = authority.context(authority.issue("stolen", Answer.REVOKED));
-            try (Stanchion a = start("a", port, files);
-                    Stanchion b = start("b", port + 1, files)) {
-                a.awaitReady();
-                b.awaitReady();
+        String files = authority.tlsEntries(authority.issue("good", Answer.GOOD));
+        SSLContext stolen = authority.context(authority.issue("stolen", Answer.REVOKED));
+        try (Stanchion a = start("a", port, files);
+                Stanchion b = start("b", port + 1, files)) {
+            a.awaitReady();
+            b.awaitReady();
 
-                assertThat(stapledStatus(port, "1_3")).isEqualTo("good");
-                assertThat(isServed(authority.context("good"), port + 1, "")).isTrue();
-                assertThat(isServed(stolen, port + 1, "")).isFalse();
+            assertThat(stapledStatus(port, "1_3")).isEqualTo("good");
+            assertThat(isServed(authority.context("good"), port + 1, "")).isTrue();
+            assertThat(isServed(stolen, port + 1, "")).isFalse();
         }
     }
 

@@ -80,7 +80,11 @@ class OcspPortsIT extends OcspTestBase {
 
     @Test
     void shouldFormAClusterWithoutTheResponderAndWithANodeThatDoesNotStaple() throws Exception {
-        PeerTls stolen = PeerTls.with(load(member("b", "", authority.issue("stolen", Answer.REVOKED))).cluster().security().identity().orElseThrow());
+        PeerTls stolen = PeerTls.with(load(member("b", "", authority.issue("stolen", Answer.REVOKED)))
+                .cluster()
+                .security()
+                .identity()
+                .orElseThrow());
         String stapling = member("a", "ocsp { mode: always }", authority.issue("a", Answer.SLOW));
         String plain = member("b", "", authority.issue("b", Answer.SLOW));
 
@@ -89,7 +93,8 @@ class OcspPortsIT extends OcspTestBase {
             a.awaitReady();
             b.awaitReady();
 
-            await().untilAsserted(() -> assertThatThrownBy(() -> new AdminCalls(stolen).firstStatus("127.0.0.1", port)).isInstanceOf(IOException.class));
+            await().untilAsserted(() -> assertThatThrownBy(() -> new AdminCalls(stolen).firstStatus("127.0.0.1", port))
+                    .isInstanceOf(IOException.class));
             UnauthenticatedRaftPeer.assertGetsNoAnswer(port + 1, stolen);
             new AdminCalls(stolen).firstStatus("127.0.0.1", port + 2);
         }
@@ -128,7 +133,8 @@ class OcspPortsIT extends OcspTestBase {
 
     private NodeConfig load(String text) throws Exception {
         Path file = Files.writeString(directory.resolve("reloaded.conf"), text);
-        return ((ConfigLoader.Run) new ConfigLoader(ProgramName.STANCHION, name -> null).load("-c", file.toString())).config();
+        return ((ConfigLoader.Run) new ConfigLoader(ProgramName.STANCHION, name -> null).load("-c", file.toString()))
+                .config();
     }
 
     private void reload(Stanchion node, String text) throws Exception {

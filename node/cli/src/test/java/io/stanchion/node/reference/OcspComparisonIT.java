@@ -145,9 +145,11 @@ class OcspComparisonIT extends OcspTestBase {
     void shouldExplainWhyAStaplingServerRefusesAGateway(String ownMode) throws Exception {
         int port = LoopbackPorts.free(2);
         String files = authority.tlsEntries(authority.issue("server", Answer.GOOD));
-        String gateway = "ocsp {mode: %s}\ngateway {name: %s, listen: '127.0.0.1:%d', tls {%s}, gateways: [{name: west, url: 'nats://127.0.0.1:%d'}]}";
+        String gateway =
+                "ocsp {mode: %s}\ngateway {name: %s, listen: '127.0.0.1:%d', tls {%s}, gateways: [{name: west, url: 'nats://127.0.0.1:%d'}]}";
         String theirs = gateway.formatted("always", "west", port, files, port);
-        String ours = "listen: '127.0.0.1:-1'\n" + storage() + gateway.formatted(ownMode, "east", port + 1, files, port);
+        String ours =
+                "listen: '127.0.0.1:-1'\n" + storage() + gateway.formatted(ownMode, "east", port + 1, files, port);
 
         try (AuditLines log = new AuditLines(GatewayContext.class);
                 ReferenceServer ignored = ReferenceServer.start(ReferenceServer.Version.LATEST, "other", theirs);

@@ -210,7 +210,9 @@ public final class ClusterPeers
      */
     public void renewCertificates(NodeConfig changed) throws IOException {
         Optional<TlsIdentity> next = changed.cluster().security().identity();
-        if (tls.isOn() && next.isPresent() && tls.renew(next.get(), changed.gateway().ocsp().stapling())) {
+        if (tls.isOn()
+                && next.isPresent()
+                && tls.renew(next.get(), changed.gateway().ocsp().stapling())) {
             log.info(
                     "new certificate for the other nodes, valid until {}",
                     next.get().expiry());

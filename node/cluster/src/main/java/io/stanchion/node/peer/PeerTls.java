@@ -96,8 +96,8 @@ public final class PeerTls {
 
     private static void logRejectedCertificate(String server, CertificateException reason) {
         if (reason instanceof OcspNodeCheck.PendingException) {
-log.debug("a connection between nodes must be opened again: {}", reason.getMessage());
-} else if (server.isEmpty()) {
+            log.debug("a connection between nodes must be opened again: {}", reason.getMessage());
+        } else if (server.isEmpty()) {
             REFUSALS.write(
                     "refused a connection of a node that does not belong to this cluster: {}", TlsErrors.of(reason));
         } else {
@@ -132,7 +132,11 @@ log.debug("a connection between nodes must be opened again: {}", reason.getMessa
     public boolean renew(TlsIdentity next, OcspSettings.Stapling stapling) throws IOException {
         TlsIdentity before = present().current();
         OcspService service = ocsp;
-        present().reload(service == null ? next : next.withOcsp(service, service.settings().with(stapling), before));
+        present()
+                .reload(
+                        service == null
+                                ? next
+                                : next.withOcsp(service, service.settings().with(stapling), before));
         return !before.certificate().equals(next.certificate());
     }
 
@@ -192,14 +196,14 @@ log.debug("a connection between nodes must be opened again: {}", reason.getMessa
         return identity == null
                 ? Optional.empty()
                 : Optional.of(new Security(
-                        newServerContext(Port.RAFT),
-                        newContext(Port.RAFT, Role.CLIENT),
-                        new TlsHandshakeQuota()));
+                        newServerContext(Port.RAFT), newContext(Port.RAFT, Role.CLIENT), new TlsHandshakeQuota()));
     }
 
     private SslContext newServerContext(Port port) {
         return new StaplingServerContext(
-                newContext(port, Role.SERVER), () -> !present().current().staples().isEmpty(), () -> newContext(port, Role.STAPLING_SERVER));
+                newContext(port, Role.SERVER),
+                () -> !present().current().staples().isEmpty(),
+                () -> newContext(port, Role.STAPLING_SERVER));
     }
 
     /**
@@ -208,10 +212,11 @@ log.debug("a connection between nodes must be opened again: {}", reason.getMessa
      * start.
      */
     private SslContext newContext(Port port, Role role) {
-boolean isClient = role == Role.CLIENT;
+        boolean isClient = role == Role.CLIENT;
         try {
-            SSLContext context = role == Role.STAPLING_SERVER ? JsseStapling.newContext() : SSLContext.getInstance(VERSION);
-TrustManager trust = present().trustManager(port == Port.PEER);
+            SSLContext context =
+                    role == Role.STAPLING_SERVER ? JsseStapling.newContext() : SSLContext.getInstance(VERSION);
+            TrustManager trust = present().trustManager(port == Port.PEER);
             context.init(new KeyManager[] {keyManager()}, new TrustManager[] {trust}, null);
             SSLSessionContext sessions =
                     isClient ? context.getClientSessionContext() : context.getServerSessionContext();

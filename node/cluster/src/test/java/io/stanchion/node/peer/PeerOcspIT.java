@@ -113,7 +113,8 @@ class PeerOcspIT extends OcspTestBase {
 
         await().until(() -> stapledStatus(a.server.port(), "1_3").equals("good"));
         await().until(() -> !b.reaches(a));
-        await().untilAsserted(() -> assertThatThrownBy(() -> a.tls.renew(identity("b"), ALWAYS)).hasMessageContainingAll("cluster.tls.cert_file", "is revoked"));
+        await().untilAsserted(() -> assertThatThrownBy(() -> a.tls.renew(identity("b"), ALWAYS))
+                .hasMessageContainingAll("cluster.tls.cert_file", "is revoked"));
     }
 
     private TlsIdentity identity(String name) throws IOException {
@@ -132,7 +133,13 @@ class PeerOcspIT extends OcspTestBase {
         ocsp.configure(new OcspSettings(stapling, OcspSettings.Cache.DEFAULTS, directory.resolve(name)));
         PeerTls tls = PeerTls.with(identity(name));
         tls.useOcsp(ocsp);
-        PeerServer server = PeerServer.start(MeshNode.CLUSTER, "127.0.0.1", 0, tls, new ScriptedPeerService(), Meshes.withoutPeers(MeshNode.CLUSTER));
+        PeerServer server = PeerServer.start(
+                MeshNode.CLUSTER,
+                "127.0.0.1",
+                0,
+                tls,
+                new ScriptedPeerService(),
+                Meshes.withoutPeers(MeshNode.CLUSTER));
         Node node = new Node(ocsp, tls, server);
         nodes.add(node);
         return node;
