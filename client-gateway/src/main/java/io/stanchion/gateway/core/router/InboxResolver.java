@@ -46,7 +46,9 @@ final class InboxResolver {
     static long countNodes(SubscriberSet interests, @Nullable AuthorizedRecipient recipient) {
         Set<Peer> peers = new HashSet<>();
         for (RemoteInterest remote : interests.remote()) {
-            if (remote.queueGroup() == null && remote.receivesFor(recipient)) {
+            if (remote.queueGroup() != null) {
+                break; // the plain ones come first
+            } else if (remote.receivesFor(recipient)) {
                 peers.add(remote.peer());
             }
         }
@@ -65,7 +67,9 @@ final class InboxResolver {
                 return local;
             }
             for (RemoteInterest remote : interests.remote()) {
-                if (first == null && remote.queueGroup() == null && remote.receivesFor(recipient)) {
+                if (first != null || remote.queueGroup() != null) {
+                    break; // the plain ones come first
+                } else if (remote.receivesFor(recipient)) {
                     first = remote;
                 }
             }
