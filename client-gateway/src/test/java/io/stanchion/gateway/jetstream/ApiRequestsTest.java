@@ -76,7 +76,7 @@ class ApiRequestsTest {
         js.ask("$JS.API.STREAM.CREATE.S", "{'name':'S','republish':{'src':'*','dest':'a.{{left(1,1)}}'}}");
 
         assertThat(js.answer()).contains("another function");
-        assertThat(js.commands).isEmpty();
+        assertThat(js.log.commands).isEmpty();
     }
 
     @Test
@@ -104,9 +104,9 @@ class ApiRequestsTest {
         js.isUpgraded = isUpgraded;
         js.ask("$JS.API.STREAM.CREATE.T", "{'name':'T','sources':[{'name':'S'}]}");
 
-        assertThat(js.commands.get(0).getStream().getCreate().getDuplicateWindowNanos())
+        assertThat(js.log.commands.get(0).getStream().getCreate().getDuplicateWindowNanos())
                 .isEqualTo(windowNanos);
-        assertThat(js.commands.get(0).getStream().hasUnauthorizedOrigins()).isEqualTo(isUpgraded);
+        assertThat(js.log.commands.get(0).getStream().hasUnauthorizedOrigins()).isEqualTo(isUpgraded);
     }
 
     @Test
@@ -116,7 +116,7 @@ class ApiRequestsTest {
         assertThat(js.answer()).contains("allow_msg_schedules is not available until all nodes");
 
         js.ask("$JS.API.STREAM.CREATE.S", "{'name':'S','allow_msg_ttl':true}");
-        assertThat(js.commands)
+        assertThat(js.log.commands)
                 .singleElement()
                 .matches(command -> !command.getStream().getCreate().getAllowMsgTtl());
     }
@@ -131,7 +131,7 @@ class ApiRequestsTest {
                 "{'stream_name':'S','config':{'pause_until':'0001-01-01T00:00:00Z','priority_policy':'none'}}");
 
         assertThat(js.answers).isEmpty();
-        assertThat(js.commands).hasSize(2);
+        assertThat(js.log.commands).hasSize(2);
     }
 
     @ParameterizedTest
@@ -164,7 +164,7 @@ class ApiRequestsTest {
         js.ask("$JS.API." + subject, body);
 
         assertThat(js.answer()).contains("'error'", error);
-        assertThat(js.commands).isEmpty();
+        assertThat(js.log.commands).isEmpty();
         assertThat(js.calls).isEmpty();
         assertThat(js.service.errors()).isOne();
         assertThat(js.resources.takenBytes()).isZero();
@@ -186,7 +186,7 @@ class ApiRequestsTest {
 
         js.ask("$JS.API.STREAM.CREATE.S", "{'name':'S','placement':" + placement + "}");
 
-        assertThat(js.commands).hasSize(reason == null ? 1 : 0);
+        assertThat(js.log.commands).hasSize(reason == null ? 1 : 0);
         if (reason != null) {
             assertThat(js.answer()).contains("'err_code':10005", "no suitable peers for placement, " + reason);
         }
@@ -200,7 +200,7 @@ class ApiRequestsTest {
                 .build();
         String config = "{'name':'S','placement':{'cluster':'old','tags':['ssd']}}";
         js.ask("$JS.API.STREAM.RESTORE.S", "{'config':" + config + ",'state':{}}");
-        js.service.onStream(js.commands.get(0).getStream().getLoad().getBegin().getConfig());
+        js.service.onStream(js.log.commands.get(0).getStream().getLoad().getBegin().getConfig());
 
         js.ask("$JS.API.STREAM.CREATE.S", config);
         js.ask("$JS.API.STREAM.UPDATE.S", config);
@@ -224,7 +224,7 @@ class ApiRequestsTest {
 
         js.send(ann, "$JS.API.STREAM.CREATE.S", INBOX, "", "{'name':'S','no_ack':true,'subjects':['" + subject + "']}");
 
-        assertThat(js.commands).hasSize(isAllowed ? 1 : 0);
+        assertThat(js.log.commands).hasSize(isAllowed ? 1 : 0);
     }
 
     @ParameterizedTest
@@ -240,7 +240,7 @@ class ApiRequestsTest {
                 "{'stream_name':'S','config':{'deliver_subject':'" + subject + "'}}");
 
         assertThat(AuthorizedRecipient.ofJetStream(
-                        js.commands.get(0).getPutConsumer().getRequester()))
+                        js.log.commands.get(0).getPutConsumer().getRequester()))
                 .isEqualTo(AuthorizedRecipient.ofJetStream(ann.login(), isExclusive));
     }
 
@@ -252,7 +252,7 @@ class ApiRequestsTest {
         js.send(ann, "$JS.hub.API.STREAM.DELETE.S", INBOX, "", "");
         js.send(ann, "$JS.hub.API.STREAM.DELETE.T", INBOX, "", "");
 
-        assertThat(js.commands)
+        assertThat(js.log.commands)
                 .extracting(command -> command.getStream().getName())
                 .containsExactly("T");
     }
@@ -266,7 +266,7 @@ class ApiRequestsTest {
         js.applied(StreamReply.newBuilder().setPurged(2));
         js.replied(LeaderReply.newBuilder());
 
-        assertThat(js.commands.get(1).getStream().getPurge().getResume()).isEqualTo(progress);
+        assertThat(js.log.commands.get(1).getStream().getPurge().getResume()).isEqualTo(progress);
         assertThat(js.answer()).endsWith("'success':true,'purged':9}");
     }
 
@@ -347,7 +347,7 @@ class ApiRequestsTest {
                         .setDeliverSubject("old")
                         .setDeliverGroup(group)));
 
-        assertThat(js.commands).hasSize(isChanged ? 2 : 1);
+        assertThat(js.log.commands).hasSize(isChanged ? 2 : 1);
         assertThat(js.answers).hasSize(isChanged ? 0 : 1);
     }
 
@@ -359,7 +359,7 @@ class ApiRequestsTest {
         js.send(JetStreamFixture.user("ann", ">", ">"), "$JS.API.STREAM.PURGE.T", INBOX, "", "");
         js.applied(StreamReply.newBuilder());
 
-        assertThat(js.commands.subList(ApiCommandLimiter.PER_USER_MAX, js.commands.size()))
+        assertThat(js.log.commands.subList(ApiCommandLimiter.PER_USER_MAX, js.log.commands.size()))
                 .extracting(command -> command.getStream().getName())
                 .containsExactly("T", "S" + ApiCommandLimiter.PER_USER_MAX);
     }
@@ -369,7 +369,7 @@ class ApiRequestsTest {
         js.ask("$JS.API.CONSUMER.CREATE.S", "{'stream_name':'S','action':'update','config':{'name':'C'}}");
 
         assertThat(js.answer()).contains("10149");
-        assertThat(js.commands).isEmpty();
+        assertThat(js.log.commands).isEmpty();
     }
 
     @Test
@@ -434,7 +434,7 @@ class ApiRequestsTest {
         js.ask("$JS.API." + subject, body);
 
         assertThat(js.answer()).contains("finish the upgrade");
-        assertThat(js.commands).isEmpty();
+        assertThat(js.log.commands).isEmpty();
         assertThat(js.calls).isEmpty();
         assertThat(js.resources.takenBytes()).isZero();
     }

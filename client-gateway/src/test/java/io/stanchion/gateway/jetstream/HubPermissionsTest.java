@@ -30,8 +30,8 @@ class HubPermissionsTest {
             js.send(hubWithout("$JS.API.STREAM.DELETE.secret"), "$JS.hub.API.STREAM.DELETE." + key, INBOX, "", "");
         }
 
-        assertThat(js.publications).hasSize(1);
-        assertThat(js.commands)
+        assertThat(js.log.streamPublications).hasSize(1);
+        assertThat(js.log.commands)
                 .extracting(command -> command.getStream().getName())
                 .containsExactly("open");
     }

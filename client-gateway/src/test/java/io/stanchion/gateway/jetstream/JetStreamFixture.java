@@ -12,17 +12,13 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.PrefetchedDeliveries;
-import io.stanchion.gateway.service.StreamLog;
-import io.stanchion.gateway.service.StreamPublication;
+import io.stanchion.gateway.service.RecordedLog;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.AuthorizedRecipient;
-import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.JetStreamSettings;
-import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.LeaderReply;
@@ -39,7 +35,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** A started service with the domain "hub" on a real router. The test answers for the log and the leader, and all runs on its thread. */
-final class JetStreamFixture implements StreamLog, LeaderRpcClient {
+final class JetStreamFixture implements LeaderRpcClient {
     static final String INBOX = "_INBOX.client";
     static final int PAYLOAD_BYTES_MAX = 1 << 20;
     static final int MEMORY_BYTES = 8 << 20;
@@ -52,8 +48,7 @@ final class JetStreamFixture implements StreamLog, LeaderRpcClient {
             MEMORY_BYTES,
             PublishBatchLimits.DEFAULTS);
     final JetStreamService service;
-    final List<CommandProto> commands = new ArrayList<>();
-    final List<StreamPublication> publications = new ArrayList<>();
+    final RecordedLog log = new RecordedLog();
     final Queue<Runnable> timers = new ArrayDeque<>();
     final List<LeaderRequest> calls = new ArrayList<>();
 
@@ -69,7 +64,6 @@ final class JetStreamFixture implements StreamLog, LeaderRpcClient {
     boolean isUpgraded = true;
     ClusterInfo cluster = ClusterInfo.newBuilder().setLeader("n1").build();
 
-    private final Queue<Consumer<ReplyProto>> awaitingLog = new ArrayDeque<>();
     private final Queue<Consumer<LeaderReply>> awaitingLeader = new ArrayDeque<>();
 
     JetStreamFixture() {
@@ -77,7 +71,7 @@ final class JetStreamFixture implements StreamLog, LeaderRpcClient {
         service = new JetStreamService(new JetStreamContext(
                 "A",
                 router,
-                this,
+                log,
                 this,
                 (bufferKey, acknowledged) -> prefetched.remove(bufferKey + " " + acknowledged)
                         ? new PrefetchedDeliveries.Release(7, acknowledged + 1, false)
@@ -140,7 +134,7 @@ final class JetStreamFixture implements StreamLog, LeaderRpcClient {
     }
 
     void applied(ReplyProto.Builder reply) {
-        awaitingLog.remove().accept(reply.build());
+        log.answer(reply.build());
     }
 
     void applied(StreamReply.Builder reply) {
@@ -160,41 +154,4 @@ final class JetStreamFixture implements StreamLog, LeaderRpcClient {
         calls.add(request);
         awaitingLeader.add(onReply);
     }
-
-    @Override
-    public void append(String channel, CommandProto command, Consumer<ReplyProto> onReply) {
-        commands.add(command);
-        awaitingLog.add(onReply);
-    }
-
-    @Override
-    public void appendWithNextBatch(String channel, CommandProto command, Consumer<ReplyProto> onReply) {
-        append(channel, command, onReply);
-    }
-
-    @Override
-    public void flush() {}
-
-    @Override
-    public void publish(StreamPublication publication) {
-        publications.add(publication);
-    }
-
-    @Override
-    public void publish(ChannelPublication publication) {
-        throw new AssertionError("a message of NATS Streaming");
-    }
-
-    @Override
-    public Refusal.Code publishRefusal() {
-        return Refusal.Code.NONE;
-    }
-
-    @Override
-    public boolean isSaturated() {
-        return false;
-    }
-
-    @Override
-    public void onSaturationEnded(Runnable listener) {}
 }

@@ -81,7 +81,7 @@ class PublishBatchesTest {
             js.ask("$JS.API.STREAM.CREATE.T", "{'name':'T','" + field + "}");
             assertThat(js.answer()).contains(field.substring(0, field.indexOf(':') - 1));
         }
-        assertThat(js.commands).isEmpty();
+        assertThat(js.log.commands).isEmpty();
     }
 
     @Test
@@ -89,13 +89,13 @@ class PublishBatchesTest {
         atomic(ROOT, "b", 1, "\r\nNats-Required-Api-Level: 99", 1);
         assertThat(js.answer()).contains("10185");
         js.send(ROOT, "s", INBOX + ".b.1.ok.1.2.$FI", "Nats-Required-Api-Level: x", "x");
-        assertThat(js.publications).isEmpty();
+        assertThat(js.log.streamPublications).isEmpty();
 
         atomic(ROOT, "b", 1, "\r\nNats-Required-Api-Level: 2" + COMMIT, 1);
-        assertThat(js.publications.get(0).atomicBatch().getRecords().toStringUtf8())
+        assertThat(js.log.streamPublications.get(0).atomicBatch().getRecords().toStringUtf8())
                 .endsWith("Nats-Batch-Sequence: 1" + COMMIT + "\r\n\r\n");
         js.send(ROOT, "s", INBOX + ".b.1.ok.1.2.$FI", "Nats-Required-Api-Level: 4", "x");
-        assertThat(js.publications.get(1).recordBytes()).isEqualTo(StreamRecordCursor.length(1, 0, 1));
+        assertThat(js.log.streamPublications.get(1).recordBytes()).isEqualTo(StreamRecordCursor.length(1, 0, 1));
     }
 
     @Test
@@ -103,12 +103,12 @@ class PublishBatchesTest {
         fast("9.ok.1.0");
         js.send(ROOT, "s", INBOX + ".b.9.ok.2.1.$FI", "Nats-Required-Api-Level: 99", "x");
         fast("9.ok.3.1");
-        js.publications.get(0).onStored(1);
+        js.log.streamPublications.get(0).onStored(1);
         assertThat(js.answer()).contains("10185", "'stream':'S'").doesNotContain("'type'");
 
         fast("9.ok.4.1");
         assertThat(js.answer()).contains("10208");
-        assertThat(js.publications).hasSize(1);
+        assertThat(js.log.streamPublications).hasSize(1);
         assertThat(js.resources.takenBytes()).isZero();
     }
 
@@ -130,7 +130,7 @@ class PublishBatchesTest {
 
         atomic(ROOT, "b0", 1, COMMIT, 1);
         atomic(ANN, "b0", 2, COMMIT, 1);
-        assertThat(js.publications)
+        assertThat(js.log.streamPublications)
                 .extracting(
                         commit -> StreamRecordCursor.count(commit.atomicBatch().getRecords()))
                 .containsExactly(1, 2);
@@ -141,22 +141,22 @@ class PublishBatchesTest {
         IntStream.range(0, 10).forEach(i -> atomic(ANN, "b" + i, 1, COMMIT, 1_000_000));
         assertThat(js.answer()).contains("no memory for this atomic batch");
         atomic(ROOT, "b", 1, COMMIT, 100_000);
-        assertThat(js.publications).hasSize(5);
+        assertThat(js.log.streamPublications).hasSize(5);
 
-        js.publications.forEach(commit -> commit.onRefused(Refusals.of(Refusal.Code.NO_LEADER)));
+        js.log.streamPublications.forEach(commit -> commit.onRefused(Refusals.of(Refusal.Code.NO_LEADER)));
         assertThat(js.resources.takenBytes()).isZero();
     }
 
     @Test
     void shouldCountOnlyTheMessagesBeforeARefusalThatOvertakesThem() {
         List.of("2.fail.1.0", "2.fail.2.1", "2.fail.3.1").forEach(this::fast);
-        js.publications.get(1).onRefused(Refusals.of(Refusal.Code.OVERLOADED));
+        js.log.streamPublications.get(1).onRefused(Refusals.of(Refusal.Code.OVERLOADED));
         fast("2.fail.4.1");
         passTimeout();
-        js.publications.get(0).onStored(7);
-        js.publications.get(2).onError(JetStreamError.FAST_BATCH_INTERRUPTED.toProto());
+        js.log.streamPublications.get(0).onStored(7);
+        js.log.streamPublications.get(2).onError(JetStreamError.FAST_BATCH_INTERRUPTED.toProto());
 
-        assertThat(js.publications)
+        assertThat(js.log.streamPublications)
                 .extracting(part -> part.conditions().getBatchPosition().getFollowsUnanswered())
                 .containsExactly(false, true, true);
         assertThat(js.answers)
@@ -170,11 +170,11 @@ class PublishBatchesTest {
     @Test
     void shouldAcknowledgeNothingThatStillWaitsForTheLog() {
         List.of("1.ok.1.0", "1.ok.2.1").forEach(this::fast);
-        js.publications.get(1).onRefused(Refusals.of(Refusal.Code.OVERLOADED));
+        js.log.streamPublications.get(1).onRefused(Refusals.of(Refusal.Code.OVERLOADED));
         fast("1.ok.5.4");
         assertThat(js.answer()).isEqualTo("{'type':'ack','seq':0,'msgs':1}");
 
-        js.publications.get(0).onStored(1);
+        js.log.streamPublications.get(0).onStored(1);
         assertThat(js.answer()).isEqualTo("{'type':'ack','seq':5,'msgs':1}");
     }
 

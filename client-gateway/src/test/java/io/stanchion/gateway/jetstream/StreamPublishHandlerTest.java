@@ -43,7 +43,7 @@ class StreamPublishHandlerTest {
     @Test
     void shouldStoreSubjectHeadersAndDataAndAnswerWithTheSequence() {
         js.send(ROOT, "s.a", INBOX, "Nats-Msg-Id:q\r\nNats-Expected-Last-Subject-Sequence: 0", "hello");
-        StreamPublication publication = js.publications.get(0);
+        StreamPublication publication = js.log.streamPublications.get(0);
 
         StreamRecordCursor.Fields record = recordOf(publication);
         publication.onStored(1090);
@@ -70,7 +70,7 @@ class StreamPublishHandlerTest {
     void shouldRefuseAHeaderThatNoStreamAllows(String header, int code) {
         js.send(ROOT, "s.a", INBOX, header, "");
 
-        assertThat(js.publications).isEmpty();
+        assertThat(js.log.streamPublications).isEmpty();
         assertThat(js.answer()).contains("'err_code':" + code).endsWith("'stream':'S','seq':0}");
     }
 
@@ -88,14 +88,14 @@ class StreamPublishHandlerTest {
 
         js.send(JetStreamFixture.user("user", "t.plan t.out", "_INBOX.> t.in"), "t.plan", INBOX, headers, "");
 
-        assertThat(js.publications).hasSize(stored);
+        assertThat(js.log.streamPublications).hasSize(stored);
     }
 
     @Test
     void shouldAnswerNoRespondersIfTheStreamWasDeletedMeanwhile() {
         js.ask("s.a", "");
 
-        js.publications.get(0).onError(JetStreamError.STREAM_NOT_FOUND.toProto());
+        js.log.streamPublications.get(0).onError(JetStreamError.STREAM_NOT_FOUND.toProto());
 
         assertThat(js.answer()).startsWith("NATS/1.0 503\r\n");
     }
@@ -106,7 +106,7 @@ class StreamPublishHandlerTest {
         js.router.publish(new Message(Subject.of("s.a"), Subject.of(INBOX), 0, content, null, ROOT));
         assertThat(content.release()).isFalse();
 
-        js.publications.get(0).onRefused(Refusals.of(Refusal.Code.DISK_FULL));
+        js.log.streamPublications.get(0).onRefused(Refusals.of(Refusal.Code.DISK_FULL));
 
         assertThat(content.refCnt()).isZero();
         assertThat(js.answer()).contains("'code':503", "the disk is nearly full");
@@ -121,7 +121,7 @@ class StreamPublishHandlerTest {
                 .forEach(subject -> js.send(ROOT, subject, null, "", ""));
         js.send(ROOT, "$JS.API.STREAM.CREATE.T", "forged", "", "garbage");
 
-        assertThat(js.publications)
+        assertThat(js.log.streamPublications)
                 .extracting(publication -> recordOf(publication).subject().toStringUtf8())
                 .containsExactly("plain", "$JS.API.STREAM.CREATE.T");
     }
@@ -132,7 +132,7 @@ class StreamPublishHandlerTest {
         js.ask("s.a", "");
         js.ask("s.a", "");
 
-        assertThat(js.publications).hasSize(2);
+        assertThat(js.log.streamPublications).hasSize(2);
     }
 
     @Test
@@ -142,7 +142,7 @@ class StreamPublishHandlerTest {
         assertThat(js.ask("$JS.hub.API.$KV.b.k", "v")).isTrue();
         assertThat(js.ask("$JS.hub.API.$KV.other.k", "v")).isFalse();
 
-        assertThat(recordOf(js.publications.get(0)).subject().toStringUtf8()).isEqualTo("$KV.b.k");
+        assertThat(recordOf(js.log.streamPublications.get(0)).subject().toStringUtf8()).isEqualTo("$KV.b.k");
     }
 
     @Test
@@ -157,7 +157,7 @@ class StreamPublishHandlerTest {
                 .setDeliveries(2)
                 .build());
 
-        StreamRecordCursor.Fields record = recordOf(js.publications.get(0));
+        StreamRecordCursor.Fields record = recordOf(js.log.streamPublications.get(0));
         assertThat(record.subject().toStringUtf8()).endsWith("MAX_DELIVERIES.S.C");
         assertThat(record.data().toStringUtf8().replace('"', '\''))
                 .startsWith("{'type':'io.nats.jetstream.advisory.v1.max_deliver','id':")
@@ -171,7 +171,7 @@ class StreamPublishHandlerTest {
         js.send(ROOT, "s.a", null, "", "after");
         assertThat(js.calls).isEmpty();
 
-        js.publications.get(0).onStored(1);
+        js.log.streamPublications.get(0).onStored(1);
 
         assertThat(js.calls).hasSize(1);
     }

@@ -47,7 +47,7 @@ class StreamRestoreTest {
     }
 
     private void assertDiscarded(String problem) {
-        assertThat(js.commands.get(1).getStream().getLoad().hasDiscard()).isTrue();
+        assertThat(js.log.commands.get(1).getStream().getLoad().hasDiscard()).isTrue();
         js.applied(StreamReply.newBuilder());
         assertThat(js.answer()).contains("message 7: ", problem);
     }

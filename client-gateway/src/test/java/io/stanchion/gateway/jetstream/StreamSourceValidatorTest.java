@@ -59,7 +59,7 @@ class StreamSourceValidatorTest {
         create(new StubSender("user", USER, 1), fields);
 
         assertThat(js.answer()).contains(error);
-        assertThat(js.commands).isEmpty();
+        assertThat(js.log.commands).isEmpty();
     }
 
     @Test
@@ -78,7 +78,7 @@ class StreamSourceValidatorTest {
                 "'sources':[{'name':'O','filter_subject':'o.>'}],'republish':{'dest':'out.a.>'}");
 
         assertThat(js.answers).isEmpty();
-        assertThat(js.commands).hasSize(1);
+        assertThat(js.log.commands).hasSize(1);
     }
 
     @ParameterizedTest
@@ -97,6 +97,6 @@ class StreamSourceValidatorTest {
 
         create(JetStreamFixture.user("user", "$JS.API.STREAM.>", "_INBOX.> S a.>"), fields);
 
-        assertThat(js.commands).hasSize(commands);
+        assertThat(js.log.commands).hasSize(commands);
     }
 }

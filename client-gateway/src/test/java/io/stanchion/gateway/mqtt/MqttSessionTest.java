@@ -30,7 +30,7 @@ class MqttSessionTest {
     void shouldCommitBeforeQos2ButNotBeforeQos1() {
         receiveMessage10();
         mqtt.deliver(2, 11, 1);
-        assertThat(mqtt.writes).isEmpty();
+        assertThat(mqtt.log.streamPublications).isEmpty();
 
         mqtt.deliver(3, 12, 2);
         mqtt.deliver(4, 13, 1);
@@ -71,7 +71,7 @@ class MqttSessionTest {
 
         assertThat(mqtt.received).containsExactly("10");
         assertThat(mqtt.closedAs).isEqualTo(SessionException.Kind.REPLACED);
-        assertThat(mqtt.commands).as("the successor keeps the consumer").isEmpty();
+        assertThat(mqtt.log.commands).as("the successor keeps the consumer").isEmpty();
     }
 
     @Test
@@ -108,7 +108,7 @@ class MqttSessionTest {
         mqtt.deliver(7, 10, 1);
         mqtt.passTime();
 
-        assertThat(mqtt.commands).hasSize(1);
+        assertThat(mqtt.log.commands).hasSize(1);
     }
 
     @Test
@@ -130,7 +130,7 @@ class MqttSessionTest {
         mqtt.claim.close();
         mqtt.conflict();
 
-        assertThat(mqtt.commands)
+        assertThat(mqtt.log.commands)
                 .extracting(CommandProto::getCommandCase)
                 .containsExactly(CommandProto.CommandCase.PUT_CONSUMER, CommandProto.CommandCase.DELETE_CONSUMER);
     }

@@ -16,15 +16,14 @@ import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.LeaderRpcClient;
+import io.stanchion.gateway.service.RecordedLog;
 import io.stanchion.gateway.service.StreamAccess;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.command.CommandProto;
-import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;
@@ -39,10 +38,9 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /** One connection to a stored session that subscribes to "a". The test answers for the log and the leader, and all runs on its thread. */
-final class SessionFixture implements MqttTransport, MqttService.Cluster, StreamAccess, StreamLog, LeaderRpcClient {
+final class SessionFixture implements MqttTransport, MqttService.Cluster, StreamAccess, LeaderRpcClient {
     final ClientMemoryQuota memory = ClientMemoryQuota.forQueuedItems(64 << 20);
-    final Queue<StreamPublication> writes = new ArrayDeque<>();
-    final Queue<CommandProto> commands = new ArrayDeque<>();
+    final RecordedLog log = new RecordedLog();
     final List<Long> acknowledged = new ArrayList<>();
 
     /** The payloads that the client has got. */
@@ -65,7 +63,6 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
     private final Router router = new Router();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final List<Runnable> timers = new ArrayList<>();
-    private final Queue<Consumer<ReplyProto>> awaitingLog = new ArrayDeque<>();
     private long lastSequence = 1;
 
     /** Afterwards, the record of this connection is stored. */
@@ -73,7 +70,7 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
         FastThreadLocal.removeAll(); // an embedded channel of another test makes this thread look like an event loop
         claim = new MqttService(this, this::schedule).newClaim("A", this, MqttOptions.DEFAULTS, request);
         claim.open();
-        while (writes.isEmpty()) {
+        while (log.streamPublications.isEmpty()) {
             apply(0);
         }
         commit();
@@ -82,17 +79,17 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
     /** Answers the next command. */
     void apply(long movedTo) {
         runTasks();
-        commands.remove();
+        log.commands.remove(0);
         ReplyProto.Builder reply = ReplyProto.newBuilder();
         reply.getStreamBuilder().setMovedTo(movedTo);
-        awaitingLog.remove().accept(reply.build());
+        log.answer(reply.build());
         runTasks();
     }
 
     /** Stores the next version of the record, and returns it. */
     SessionRecord commit() {
         runTasks();
-        StreamPublication write = writes.remove();
+        StreamPublication write = log.streamPublications.remove(0);
         write.onStored(++lastSequence);
         runTasks();
         StreamRecordCursor records =
@@ -104,7 +101,7 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
     /** Refuses the next version, because another connection has written one. */
     void conflict() {
         runTasks();
-        writes.remove().onError(JetStreamError.WRONG_LAST_SEQUENCE.with(++lastSequence));
+        log.streamPublications.remove(0).onError(JetStreamError.WRONG_LAST_SEQUENCE.with(++lastSequence));
         runTasks();
     }
 
@@ -255,7 +252,7 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
 
     @Override
     public StreamLog log() {
-        return this;
+        return log;
     }
 
     @Override
@@ -286,43 +283,6 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
 
     @Override
     public void append(CommandProto command, PublishingClient client, Consumer<ReplyProto> onReply) {
-        append("", command, onReply);
+        log.append("", command, onReply);
     }
-
-    @Override
-    public void append(String channel, CommandProto command, Consumer<ReplyProto> onReply) {
-        commands.add(command);
-        awaitingLog.add(onReply);
-    }
-
-    @Override
-    public void appendWithNextBatch(String channel, CommandProto command, Consumer<ReplyProto> onReply) {
-        append(channel, command, onReply);
-    }
-
-    @Override
-    public void flush() {}
-
-    @Override
-    public void publish(StreamPublication publication) {
-        writes.add(publication);
-    }
-
-    @Override
-    public void publish(ChannelPublication publication) {
-        throw new AssertionError("a message of NATS Streaming");
-    }
-
-    @Override
-    public Refusal.Code publishRefusal() {
-        return Refusal.Code.NONE;
-    }
-
-    @Override
-    public boolean isSaturated() {
-        return false;
-    }
-
-    @Override
-    public void onSaturationEnded(Runnable listener) {}
 }

@@ -158,7 +158,7 @@ class AccountsTest {
             each.ask(ofHome, ack);
             each.ask(ofBilling, ack);
         }
-        assertThat(home.log.acks).containsExactly(ofHome + " 5");
-        assertThat(billing.log.acks).containsExactly(ofBilling + " 5");
+        assertThat(home.leader.acks).containsExactly(ofHome + " 5");
+        assertThat(billing.leader.acks).containsExactly(ofBilling + " 5");
     }
 }

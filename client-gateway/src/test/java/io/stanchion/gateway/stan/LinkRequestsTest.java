@@ -252,7 +252,7 @@ class LinkRequestsTest {
         subscribeThroughHub();
         assertThat(stan.answers).hasSize(1);
         assertThat(stan.log.commands).hasSize(1);
-        assertThat(stan.log.answered).isEmpty();
+        assertThat(stan.leader.answered).isEmpty();
 
         hub.roundTrips.forEach(Runnable::run);
 
@@ -260,7 +260,7 @@ class LinkRequestsTest {
         assertThat(stan.log.last().getLinkEpoch())
                 .as("any node may finish an applied request")
                 .isZero();
-        assertThat(stan.log.answered).hasSize(1);
+        assertThat(stan.leader.answered).hasSize(1);
     }
 
     @Test

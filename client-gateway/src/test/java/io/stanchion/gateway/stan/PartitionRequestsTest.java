@@ -93,7 +93,7 @@ class PartitionRequestsTest {
 
         assertThat(fixture.answers).isEmpty();
         assertThat(fixture.log.commands).isEmpty();
-        assertThat(fixture.log.acks).containsExactly("_INBOX.stan-ack-test-cluster.a.x.known-1 1");
+        assertThat(fixture.leader.acks).containsExactly("_INBOX.stan-ack-test-cluster.a.x.known-1 1");
     }
 
     @Test

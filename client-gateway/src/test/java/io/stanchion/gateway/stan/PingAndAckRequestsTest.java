@@ -79,7 +79,7 @@ class PingAndAckRequestsTest {
         ack(Ack.newBuilder().setSubject("orders").setSequence(5).build().toByteArray());
         ack(Ack.newBuilder().setSequence(Long.MAX_VALUE - 1).build().toByteArray());
 
-        assertThat(stan.log.acks).containsExactly(ACK_INBOX + " 5", ACK_INBOX + " " + (Long.MAX_VALUE - 1));
+        assertThat(stan.leader.acks).containsExactly(ACK_INBOX + " 5", ACK_INBOX + " " + (Long.MAX_VALUE - 1));
         assertThat(stan.answers).isEmpty();
     }
 
@@ -90,7 +90,7 @@ class PingAndAckRequestsTest {
         ack(new byte[] {0x08, 1, 0x10, 5});
         ack(Ack.newBuilder().setSequence(-1).build().toByteArray());
 
-        assertThat(stan.log.acks).isEmpty();
+        assertThat(stan.leader.acks).isEmpty();
         assertThat(stan.answers).isEmpty();
     }
 
@@ -106,7 +106,7 @@ class PingAndAckRequestsTest {
         ack(inbox, 3, bob);
         ack(inbox, 4, ann);
 
-        assertThat(stan.log.acks).containsExactly(inbox + " 2", inbox + " 4");
+        assertThat(stan.leader.acks).containsExactly(inbox + " 2", inbox + " 4");
     }
 
     @Test
@@ -114,7 +114,7 @@ class PingAndAckRequestsTest {
         ack(ACK_INBOX, 1, restricted("ann"));
         ack(ACK_INBOX, 2, new StubSender("root", Permissions.ALL, 0));
 
-        assertThat(stan.log.acks).containsExactly(ACK_INBOX + " 2");
+        assertThat(stan.leader.acks).containsExactly(ACK_INBOX + " 2");
     }
 
     private void ack(String inbox, long sequence, PublishingClient client) {

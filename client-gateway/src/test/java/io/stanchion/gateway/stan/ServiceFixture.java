@@ -20,6 +20,7 @@ import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.JetStreamChannelView;
+import io.stanchion.gateway.service.RecordedLog;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
@@ -43,6 +44,7 @@ public final class ServiceFixture {
     final List<Runnable> timers = new ArrayList<>();
     final List<Long> delaysMillis = new ArrayList<>();
     final RecordedLog log = new RecordedLog();
+    final RecordedAcks leader = new RecordedAcks();
     final Map<ByteString, SessionView.Health> sessions = new HashMap<>();
     final Map<String, Long> sessionNumbers = new HashMap<>();
     final Map<String, String> heartbeatInboxes = new HashMap<>();
@@ -82,7 +84,7 @@ public final class ServiceFixture {
                         new RequestClient(router, byHand, requestsMax),
                         byHand,
                         log,
-                        log,
+                        leader,
                         new KnownSessions(),
                         ackInbox -> null,
                         channel -> List.of(),

@@ -43,7 +43,7 @@ class StanCloseHandlerTest {
 
     @Test
     void shouldPutTheLastAcksIntoTheLogBeforeTheSubscriptionEnds() {
-        stan.log.unrecorded = AckProto.newBuilder()
+        stan.leader.unrecorded = AckProto.newBuilder()
                 .setAckInbox("_INBOX.ack")
                 .addRanges(5)
                 .addRanges(0)
@@ -58,7 +58,7 @@ class StanCloseHandlerTest {
                         CommandProto.CommandCase.CLOSE_SUBSCRIPTION,
                         CommandProto.CommandCase.ACK,
                         CommandProto.CommandCase.CLOSE_SESSION);
-        assertThat(stan.log.commands.get(0).getAck()).isEqualTo(stan.log.unrecorded);
+        assertThat(stan.log.commands.get(0).getAck()).isEqualTo(stan.leader.unrecorded);
     }
 
     @Test

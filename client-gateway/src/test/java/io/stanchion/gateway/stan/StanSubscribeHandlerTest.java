@@ -96,12 +96,12 @@ class StanSubscribeHandlerTest {
                 SUB, REQUEST.toBuilder().setStartPosition(StartPosition.NewOnly).build());
         stan.log.answer(SUBSCRIBED);
         stan.log.answer(SUBSCRIBED);
-        assertThat(stan.log.answered).isEmpty();
+        assertThat(stan.leader.answered).isEmpty();
 
         stan.ask(SUB, REQUEST);
         String ackInbox = stan.log.last().getSubscribe().getAckInbox();
         stan.log.answer(SUBSCRIBED);
-        assertThat(stan.log.answered).containsExactly(ackInbox);
+        assertThat(stan.leader.answered).containsExactly(ackInbox);
     }
 
     @Test

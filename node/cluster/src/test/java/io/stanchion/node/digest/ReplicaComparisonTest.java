@@ -2,21 +2,16 @@ package io.stanchion.node.digest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.gateway.service.ChannelPublication;
-import io.stanchion.gateway.service.ReplicatedLog;
+import io.stanchion.gateway.service.RecordedLog;
 import io.stanchion.proto.command.CommandProto;
-import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.model.ReplicaEvent.DigestReported;
 import io.stanchion.raftsm.model.ReplicaEvent.DigestTaken;
 import io.stanchion.raftsm.model.ReplicaEvent.Opened;
 import io.stanchion.raftsm.model.row.Digest;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class ReplicaComparisonTest {
@@ -26,7 +21,7 @@ class ReplicaComparisonTest {
     private static final Digest WORSE = digest(5, 3);
     private static final long INTERVAL_SECONDS = 20;
 
-    private final Proposals proposals = new Proposals();
+    private final RecordedLog proposals = new RecordedLog();
     private final List<String> quarantined = new ArrayList<>();
     private final Present here = new Present();
     private long now;
@@ -35,48 +30,6 @@ class ReplicaComparisonTest {
 
     private static Digest digest(long since, long channels) {
         return new Digest(Digest.VERSION, since, List.of(7L, channels, 9L));
-    }
-
-    /** Takes what is proposed, and answers when it is told to. */
-    private static final class Proposals implements ReplicatedLog {
-        final List<CommandProto> taken = new ArrayList<>();
-        private final Deque<Consumer<ReplyProto>> unanswered = new ArrayDeque<>();
-
-        @Override
-        public void append(String channel, CommandProto command, Consumer<ReplyProto> onReply) {
-            taken.add(command);
-            unanswered.add(onReply);
-        }
-
-        void answer() {
-            unanswered.remove().accept(ReplyProto.getDefaultInstance());
-        }
-
-        @Override
-        public void appendWithNextBatch(String channel, CommandProto command, Consumer<ReplyProto> onReply) {
-            append(channel, command, onReply);
-        }
-
-        @Override
-        public void flush() {}
-
-        @Override
-        public void publish(ChannelPublication publication) {
-            throw new AssertionError();
-        }
-
-        @Override
-        public Refusal.Code publishRefusal() {
-            return Refusal.Code.NONE;
-        }
-
-        @Override
-        public boolean isSaturated() {
-            return false;
-        }
-
-        @Override
-        public void onSaturationEnded(Runnable listener) {}
     }
 
     private static final class Present implements ReplicaComparison.LocalNode {
@@ -124,14 +77,14 @@ class ReplicaComparisonTest {
     }
 
     private long compared() {
-        return proposals.taken.stream().filter(CommandProto::hasCompareDigests).count();
+        return proposals.commands.stream().filter(CommandProto::hasCompareDigests).count();
     }
 
     @Test
     void shouldReportWhatItHasTaken() {
         take(10, RIGHT);
 
-        assertThat(proposals.taken).singleElement().satisfies(command -> {
+        assertThat(proposals.commands).singleElement().satisfies(command -> {
             assertThat(command.getReportDigest().getRound()).isEqualTo(10);
             assertThat(command.getReportDigest().getNodeId()).isEqualTo("a");
             assertThat(Digest.from(command.getReportDigest().getDigest())).isEqualTo(RIGHT);
@@ -143,9 +96,9 @@ class ReplicaComparisonTest {
         take(10, RIGHT);
         take(20, RIGHT);
         take(30, RIGHT);
-        proposals.answer();
+        proposals.answer(ReplyProto.getDefaultInstance());
 
-        assertThat(proposals.taken.stream()
+        assertThat(proposals.commands.stream()
                         .map(command -> command.getReportDigest().getRound()))
                 .containsExactly(10L, 30L);
     }
@@ -302,7 +255,7 @@ class ReplicaComparisonTest {
         assertThat(compared()).isEqualTo(1);
         passSeconds(INTERVAL_SECONDS);
         assertThat(compared()).as("one at a time").isEqualTo(1);
-        proposals.answer();
+        proposals.answer(ReplyProto.getDefaultInstance());
         take(10, RIGHT);
         MEMBERS.forEach(member -> report(10, member, RIGHT));
         passSeconds(INTERVAL_SECONDS);
@@ -333,7 +286,7 @@ class ReplicaComparisonTest {
         MEMBERS.forEach(member -> report(10, member, digest(0, 1)));
         passSeconds(1);
 
-        CommandProto last = proposals.taken.get(proposals.taken.size() - 1);
+        CommandProto last = proposals.last();
         assertThat(last.getCompareDigests().getBegin()).isTrue();
         assertThat(last.getCompareDigests().getMembersList()).isEqualTo(MEMBERS);
     }
