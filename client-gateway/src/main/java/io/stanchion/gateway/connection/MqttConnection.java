@@ -197,7 +197,7 @@ final class MqttConnection implements MqttTransport {
         close(
                 String.valueOf(reason.getMessage()),
                 switch (reason.kind()) {
-                    case UNAVAILABLE -> CloseReason.SESSION_UNAVAILABLE;
+                    case UNAVAILABLE, STORAGE_FULL -> CloseReason.SESSION_UNAVAILABLE;
                     case REPLACED -> CloseReason.DUPLICATE_CLIENT_ID;
                     case OF_ANOTHER_USER -> CloseReason.AUTHENTICATION_FAILURE;
                 });

@@ -53,6 +53,11 @@ record AccountStreams(JetStreamContext context, ApiResponseSender responses, Pre
     }
 
     @Override
+    public boolean hasClusterStorageLimit() {
+        return context.settings().get().getMaxStorageBytes() > 0;
+    }
+
+    @Override
     public boolean hasStream(String name) {
         return isKnown.test(name);
     }

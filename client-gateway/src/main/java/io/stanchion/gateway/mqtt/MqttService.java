@@ -16,6 +16,7 @@ public final class MqttService {
 
     private final Cluster cluster;
     private final Timers timers;
+    private final StorageReserve reserve;
     private final Map<String, CompletableFuture<?>> prepared = new ConcurrentHashMap<>();
     private final Map<String, SessionReaper> reapers = new ConcurrentHashMap<>();
     private final AtomicInteger releasing = new AtomicInteger();
@@ -37,6 +38,7 @@ public final class MqttService {
     public MqttService(Cluster cluster, Timers timers) {
         this.cluster = cluster;
         this.timers = timers;
+        this.reserve = new StorageReserve(cluster::nodeCount);
     }
 
     /** Returns null if the account has no JetStream. */
@@ -47,7 +49,7 @@ public final class MqttService {
                 ? null
                 : new SessionClaim(
                         this,
-                        new SessionContext(client, new MqttStore(streams, cluster.name(), client.publisher()), options),
+                        new SessionContext(client, new MqttStore(streams, reserve, cluster.name(), client.publisher()), options),
                         request);
     }
 
@@ -88,7 +90,7 @@ public final class MqttService {
         StreamAccess streams = reapers.containsKey(account) ? null : watchable(account);
         if (streams != null) {
             SessionReaper reaper =
-                    new SessionReaper(new MqttStore(streams, cluster.name(), PublishingClient.remote("")), timers);
+                    new SessionReaper(new MqttStore(streams, reserve, cluster.name(), PublishingClient.remote("")), timers);
             if (reapers.putIfAbsent(account, reaper) == null) {
                 scan(account, reaper);
             }

@@ -75,11 +75,7 @@ public final class MqttSession {
     /** Fails after a failed write. The next connection or the {@link SessionReaper} then releases the last version that was stored. */
     CompletableFuture<?> release() {
         subscriptions.close();
-        CompletableFuture<Void> released = writer.latest()
-                .thenComposeAsync(
-                        sequence -> context.store.release(new StoredSession(clientId, sequence, toRecord())),
-                        context.client::execute);
-        return released.exceptionallyComposeAsync(this::cleanUpAfter, context.client::execute);
+        return writer.release().exceptionallyComposeAsync(this::cleanUpAfter, context.client::execute);
     }
 
     private CompletableFuture<Void> cleanUpAfter(Throwable failure) {

@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.gateway.service.StreamAccess;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.JetStreamError;
@@ -40,12 +41,17 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The two streams of an account, as one client uses them. Thread-safe; no call blocks. The futures complete on any thread, and fail with a
  * {@link SessionException}.
  */
 final class MqttStore {
+    private static final Logger log = LoggerFactory.getLogger(MqttStore.class);
+    private static final RateLimitedLogger warnings = new RateLimitedLogger(log::warn);
+
     /** Session records and QoS 1 and 2 messages. They share a stream, so that one atomic batch can store both. */
     static final String SESSIONS = "$MQTT_sessions";
 
@@ -58,6 +64,7 @@ final class MqttStore {
     private static final int PAGE_BYTES = 128 << 10;
 
     private final StreamAccess streams;
+    private final StorageReserve reserve;
     private final PublishingClient client;
     private final String publisher;
     private final StreamWrite.Target sessions;
@@ -69,8 +76,9 @@ final class MqttStore {
 
     private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
 
-    MqttStore(StreamAccess streams, String cluster, PublishingClient client) {
+    MqttStore(StreamAccess streams, StorageReserve reserve, String cluster, PublishingClient client) {
         this.streams = streams;
+        this.reserve = reserve;
         this.client = client;
         this.publisher = streams.publisherOf(client);
         this.sessions = new StreamWrite.Target(streams.account(), SESSIONS);
@@ -192,11 +200,26 @@ final class MqttStore {
     }
 
     /**
-     * Replaces the record at {@code expected} and stores the messages, or does neither. The result is the sequence of the new record.
+     * The version of a session record that a write replaces.
      *
-     * @param mayUseReserve whether the record may exceed the storage limits. All sessions share the reserve, so it is not for growth
+     * @param mayUseReserve whether its successor may exceed the storage limits
      */
+    record Replaced(long sequence, int bytes, boolean mayUseReserve) {}
+
+    /** Replaces the record and stores the messages, or does neither. The result is the sequence of the new record. */
     CompletableFuture<Long> writeSession(
+            String clientId, Replaced former, SessionRecord record, List<ApplicationMessage> messages) {
+        StorageReserve.Write write = mayUseReserve -> submit(clientId, former.sequence, record, messages, mayUseReserve);
+        if (!former.mayUseReserve || !messages.isEmpty()) {
+            return write.submit(false);
+        }
+        // Beyond its own limit, each account has a reserve of its own.
+        return streams.hasClusterStorageLimit()
+                ? reserve.write(account(), (long) record.getSerializedSize() - former.bytes, write)
+                : write.submit(true);
+    }
+
+    private CompletableFuture<Long> submit(
             String clientId,
             long expected,
             SessionRecord record,
@@ -218,21 +241,16 @@ final class MqttStore {
     }
 
     /** Marks a session as offline, or deletes a clean one. Only one caller can succeed, and that one publishes the will. */
-    CompletableFuture<Void> release(StoredSession session) {
-        SessionRecord record = session.record();
+    CompletableFuture<Void> release(String clientId, Replaced former, SessionRecord record) {
         CompletableFuture<Boolean> released = record.getClean()
-                ? deleteConsumers(record).thenCompose(done -> tryDelete(sessions, session.sequence()))
-                : writeSession(
-                                session.clientId(),
-                                session.sequence(),
-                                record.toBuilder().clearConnection().clearWill().build(),
-                                List.of(),
-                                true)
+                ? deleteConsumers(record).thenCompose(done -> tryDelete(sessions, former.sequence))
+                : writeSession(clientId, former, record.toBuilder().clearConnection().clearWill().build(), List.of())
                         .thenApply(sequence -> true);
-        return released.thenCompose(isFirst -> isFirst ? publishWill(record) : completedFuture(null));
+        return released.thenCompose(isFirst -> isFirst ? publishWill(clientId, record) : completedFuture(null));
     }
 
-    CompletableFuture<Void> publishWill(SessionRecord record) {
+    /** Only logs a failure. The will is no longer in the stored record, so refusing a client would not save it. */
+    CompletableFuture<Void> publishWill(String clientId, SessionRecord record) {
         if (!record.hasWill()) {
             return completedFuture(null);
         }
@@ -243,7 +261,15 @@ final class MqttStore {
                 message, "", PublishingClient.remote(will.getUser(), will.getRestricted()), router()::publishOrQueue);
         return CompletableFuture.allOf(
                 message.retain() ? retain(message) : OrderedActions.NOW,
-                message.qos() > 0 ? store(message) : OrderedActions.NOW);
+                message.qos() > 0 ? store(message) : OrderedActions.NOW)
+                .exceptionally(failure -> {
+                    warnings.write(
+                            "the will of an MQTT client was not stored, so QoS 1 and 2 subscribers or later ones miss it; check the storage limits: {} account={} client={}",
+                            String.valueOf(SessionException.of(failure).getMessage()),
+                            account(),
+                            clientId);
+                    return null;
+                });
     }
 
     /** Whether the connection that holds the session is on a node that this node can reach. */

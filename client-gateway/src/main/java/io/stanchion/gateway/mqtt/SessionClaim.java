@@ -12,8 +12,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Takes the session of a client ID for one connection, and releases it in the end. Owned by the connection's event loop.
@@ -22,8 +20,6 @@ import org.slf4j.LoggerFactory;
  * not, a new version of the record fences it off.
  */
 public final class SessionClaim {
-    private static final Logger log = LoggerFactory.getLogger(SessionClaim.class);
-
     /** The waits double, so the holder has about a second in total. */
     private static final long WAIT_MILLIS_MAX = 512;
 
@@ -126,16 +122,17 @@ public final class SessionClaim {
             return;
         }
         boolean mayUseReserve = found.sequence() != 0 && record.getWill().getSerializedSize() <= RESERVE_WILL_BYTES_MAX;
+        var former = new MqttStore.Replaced(found.sequence(), found.record().getSerializedSize(), mayUseReserve);
         opening = (isResumed ? OrderedActions.NOW : context.store.deleteConsumers(found.record()))
                 .thenCompose(done -> context.store.writeSession(
-                        request.clientId, found.sequence(), record, List.of(), mayUseReserve))
+                        request.clientId, former, record, List.of()))
                 .whenCompleteAsync(
                         (sequence, failure) -> {
                             if (failure == null) {
                                 MqttSession taken =
                                         new MqttSession(context, new StoredSession(request.clientId, sequence, record));
                                 session = taken;
-                                context.after(publishWillOf(found), done -> resume(taken, Packets.accepted(isResumed)));
+                                context.after(context.store.publishWill(request.clientId, found.record()), done -> resume(taken, Packets.accepted(isResumed)));
                             } else if (SessionException.of(failure).kind() == SessionException.Kind.REPLACED) {
                                 context.shrink(bytes);
                                 context.execute(this::read);
@@ -144,17 +141,6 @@ public final class SessionClaim {
                             }
                         },
                         context.client::execute);
-    }
-
-    /** The will is no longer in the record, so refusing the client would not save it. */
-    private CompletableFuture<Void> publishWillOf(StoredSession former) {
-        return context.store.publishWill(former.record()).exceptionally(failure -> {
-            log.warn(
-                    "the will of an MQTT client was published but not stored: {} client={}",
-                    SessionException.of(failure).getMessage(),
-                    former.clientId());
-            return null;
-        });
     }
 
     private SessionRecord.Builder newRecord() {

@@ -13,6 +13,8 @@ public final class SessionException extends RuntimeException {
     /** What the client and monitoring are told. */
     public enum Kind {
         UNAVAILABLE,
+        /** The storage limit of the account or of the cluster is reached. */
+        STORAGE_FULL,
         /** Another connection has changed the session, or asks for it. */
         REPLACED,
         OF_ANOTHER_USER
@@ -35,9 +37,14 @@ public final class SessionException extends RuntimeException {
     }
 
     static SessionException of(ApiError error) {
-        return JetStreamError.of(error) == JetStreamError.WRONG_LAST_SEQUENCE
-                ? replaced()
-                : new SessionException(Kind.UNAVAILABLE, "JetStream: " + JetStreamError.describe(error));
+        JetStreamError known = JetStreamError.of(error);
+        if (known == JetStreamError.WRONG_LAST_SEQUENCE) {
+            return replaced();
+        }
+        boolean isFull =
+                known == JetStreamError.INSUFFICIENT_RESOURCES || known == JetStreamError.ACCOUNT_RESOURCES_EXCEEDED;
+        return new SessionException(
+                isFull ? Kind.STORAGE_FULL : Kind.UNAVAILABLE, "JetStream: " + JetStreamError.describe(error));
     }
 
     /** The reason for which a future has failed. */

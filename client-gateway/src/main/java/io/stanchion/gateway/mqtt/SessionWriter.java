@@ -24,7 +24,9 @@ final class SessionWriter {
 
     /** Whether the snapshot for {@link #latest} is yet to be taken. */
     private boolean isCollecting;
-    /** Of the last snapshot. */
+
+    // Of the last snapshot
+    private int recordBytes;
     private long filterBytes;
 
     SessionWriter(SessionContext context, StoredSession opened, Supplier<SessionRecord> snapshot) {
@@ -32,12 +34,9 @@ final class SessionWriter {
         this.clientId = opened.clientId();
         this.isClean = opened.record().getClean();
         this.snapshot = snapshot;
+        this.recordBytes = opened.record().getSerializedSize();
         this.filterBytes = MqttSession.filterBytes(opened.record());
         this.latest = completedFuture(opened.sequence());
-    }
-
-    CompletableFuture<Long> latest() {
-        return latest;
     }
 
     /** Completes when the present state is committed. */
@@ -68,8 +67,25 @@ final class SessionWriter {
         messages = new ArrayList<>();
         isCollecting = false;
         SessionRecord record = snapshot.get();
-        long before = filterBytes;
-        filterBytes = MqttSession.filterBytes(record);
-        return context.store.writeSession(clientId, expected, record, batch, filterBytes <= before);
+        return context.store.writeSession(clientId, advanceTo(record, expected), record, batch);
+    }
+
+    /** Writes the last version. */
+    CompletableFuture<Void> release() {
+        return latest.thenComposeAsync(
+                expected -> {
+                    SessionRecord record = snapshot.get();
+                    return context.store.release(clientId, advanceTo(record, expected), record);
+                },
+                context.client::execute);
+    }
+
+    /** New filters must not use the reserve, because a client does not need them to receive its backlog. */
+    private MqttStore.Replaced advanceTo(SessionRecord record, long expected) {
+        long newFilterBytes = MqttSession.filterBytes(record);
+        var former = new MqttStore.Replaced(expected, recordBytes, newFilterBytes <= filterBytes);
+        recordBytes = record.getSerializedSize();
+        filterBytes = newFilterBytes;
+        return former;
     }
 }

@@ -20,6 +20,9 @@ public interface StreamAccess {
     /** Appends a command in the turn of the client's user, as for an API request. The caller limits how many wait. */
     void append(CommandProto command, PublishingClient client, Consumer<ReplyProto> onReply);
 
+    /** Whether all accounts together have a limit for file storage. */
+    boolean hasClusterStorageLimit();
+
     /** Whether the replica of this node knows the stream. */
     boolean hasStream(String name);
 

@@ -4,8 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.mqtt.InFlightRecord;
+import io.stanchion.proto.mqtt.SessionRecord;
+import io.stanchion.proto.mqtt.WillRecord;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The orders of commits, commands and deliveries that a running cluster rarely produces. */
@@ -133,6 +139,35 @@ class MqttSessionTest {
         assertThat(mqtt.log.commands)
                 .extracting(CommandProto::getCommandCase)
                 .containsExactly(CommandProto.CommandCase.PUT_CONSUMER, CommandProto.CommandCase.DELETE_CONSUMER);
+    }
+
+    @Test
+    void shouldAcceptAClientWhoseFormerWillCannotBeStored() {
+        WillRecord.Builder will = WillRecord.newBuilder().setSubject(ByteString.copyFromUtf8("gone")).setQos(1);
+        mqtt.stored = mqtt.stored.toBuilder().setConnection("crashed").setWill(will).build();
+        List<Subject> routed = new ArrayList<>();
+        mqtt.router().subscribe(Subject.of("gone"), null, SubscriptionScope.CLUSTER, message -> routed.add(message.subject()));
+        mqtt.claim(PERSISTENT);
+
+        mqtt.log.streamPublications.remove(0).onError(JetStreamError.INSUFFICIENT_RESOURCES.toProto());
+        mqtt.apply(0);
+
+        assertThat(mqtt.session).isNotNull();
+        assertThat(mqtt.closedAs).isNull();
+        assertThat(routed).hasSize(1);
+    }
+
+    @Test
+    void shouldNotUseTheReserveForAFilterWhoseConnectionEndsBeforeTheCommit() {
+        receiveMessage10();
+        mqtt.session.subscriptions().onSubscribe(1, List.of(new SessionSubscriptions.Request("b", 0)), 10);
+        mqtt.execute(mqtt.claim::close);
+        mqtt.runTasks();
+
+        assertThat(mqtt.log.streamPublications.get(0).atomicBatch().getConditions(0).getMayUseReserve()).isFalse();
+        SessionRecord released = mqtt.commit();
+        assertThat(released.getConnection()).isEmpty();
+        assertThat(released.getFiltersList()).hasSize(2);
     }
 
     @Test

@@ -126,7 +126,7 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
         runTasks();
     }
 
-    private void runTasks() {
+    void runTasks() {
         while (!tasks.isEmpty()) {
             tasks.remove().run();
         }
@@ -258,6 +258,11 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
     @Override
     public LeaderRpcClient leader() {
         return this;
+    }
+
+    @Override
+    public boolean hasClusterStorageLimit() {
+        return false;
     }
 
     @Override

@@ -153,6 +153,36 @@ class MqttOperationsIT extends MqttTestBase {
         }
     }
 
+    @Test
+    void shouldLeaveAPartOfTheStorageReserveToAnotherAccount() throws Exception {
+        String settings = SETTINGS.replace("jetstream {}", "jetstream { max_file_store: 1MB }") + """
+                accounts {
+                  A { jetstream: enabled, users: [{ user: a, password: p }] }
+                  B { jetstream: enabled, users: [{ user: b, password: p }] }
+                }
+                """;
+        int sessions = 1_200;
+        String will = "x".repeat(4_000);
+        try (TestCluster cluster = TestCluster.startWith(settings, 1)) {
+            int port = portOf(cluster.awaitLeader());
+            subscribed(connect(port, LOGIN, "reader", "b", "p"), "a", 2).disconnect();
+            for (int i = 0; i < sessions; i++) {
+                connect(port, LOGIN, "greedy" + i, "a", "p").disconnect();
+            }
+            String large = "x".repeat(850_000);
+            connect(port, LOGIN, "writer", "b", "p").publish("a", large, 2, 0, 1).expect("PUBREC 1");
+            String answer = SESSION_PRESENT;
+            for (int i = 0; i < sessions && answer.equals(SESSION_PRESENT); i++) {
+                answer = open(port).connect(LOGIN | WILL, "greedy" + i, "will", will, "a", "p").read().toString();
+            }
+            assertThat(answer).isEqualTo("CONNACK 3");
+
+            RawMqttClient reader = open(port);
+            reader.connect(LOGIN | WILL, "reader", "will", will, "b", "p").expect(SESSION_PRESENT);
+            reader.expect("a=" + large + " q2");
+        }
+    }
+
     /** Advisory 2026-27 of nats-server. */
     @Test
     void shouldRefuseTheWebSocketPathWhileMqttIsOff() throws Exception {
