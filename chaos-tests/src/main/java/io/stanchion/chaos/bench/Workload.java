@@ -14,6 +14,7 @@ enum Workload {
     OVERLOAD("new clients connect beside %d publishers that wait for each ack", 300, 1_000_000),
     CORE("plain NATS from %d publishers to as many subscribers on another node", 2, 128),
     REQ("%d clients send requests to another node, one at a time", 1, 128),
+    MQTT("%d MQTT publishers with QoS 1, each to a persistent session on another node", 1, 128),
     JOBS("%d workers of a work queue fetch one message and wait for the ack", 8, 512),
     SUB1("%d push consumers with max_ack_pending 1", 1, 128),
     PULL("%d workers share a pull consumer", 4, 512),
@@ -39,6 +40,9 @@ enum Workload {
 
     /** What the workload needs in the configuration of each node. */
     String nodeSettings() {
+        if (this == MQTT) {
+            return "jetstream {}\nmqtt { listen: \"127.0.0.1:-1\" }\n";
+        }
         return EnumSet.range(JOBS, CONSUMERS).contains(this) ? "jetstream {}\n" : "";
     }
 

@@ -39,6 +39,8 @@ import picocli.CommandLine.Spec;
             "Plain NATS, from one node to another:",
             "  core       COUNT publishers to COUNT subscribers (2, 128)",
             "  req        COUNT clients that wait for each reply (1, 128)",
+            "MQTT, from one node to another:",
+            "  mqtt       COUNT publishers with QoS 1 to as many sessions (1, 128)",
             "JetStream:",
             "  jobs       COUNT workers fetch one message and wait for the ack (8, 512)",
             "  sub1       COUNT push consumers with max_ack_pending 1 (1, 128)",

@@ -62,6 +62,7 @@ final class WorkloadRun {
             case OVERLOAD -> overload();
             case CORE -> plain.fanOut();
             case REQ -> plain.requests();
+            case MQTT -> new MqttLoad(cluster, settings, meter).publishToSessions();
             case JOBS -> jetStream.workQueue();
             case SUB1 -> jetStream.pushOneAtATime();
             case PULL -> jetStream.sharedPull();

@@ -21,11 +21,11 @@ class BenchIT {
     private static final EnumSet<Workload> STREAMING = EnumSet.range(Workload.FILL, Workload.OVERLOAD);
 
     @Test
-    void shouldRunEveryWorkloadOfPlainNatsAndJetStream() throws Exception {
+    void shouldRunEveryWorkloadOfPlainNatsMqttAndJetStream() throws Exception {
         WorkloadRun.Settings settings = new WorkloadRun.Settings(4, 128, Duration.ZERO, Duration.ofSeconds(1));
         Path directory = ProcessCluster.newDirectory("stanchion-bench-");
         // They share one cluster to save time. Only the last one kills a node.
-        try (LoadCluster cluster = LoadCluster.start(directory, directory, 0, Workload.JOBS.nodeSettings())) {
+        try (LoadCluster cluster = LoadCluster.start(directory, directory, 0, Workload.MQTT.nodeSettings())) {
             for (Workload workload : EnumSet.complementOf(STREAMING)) {
                 assertThat(cluster.errors()).as("before " + workload).isEmpty();
                 StringWriter output = new StringWriter();
