@@ -49,7 +49,8 @@ public final class MqttService {
                 ? null
                 : new SessionClaim(
                         this,
-                        new SessionContext(client, new MqttStore(streams, reserve, cluster.name(), client.publisher()), options),
+                        new SessionContext(
+                                client, new MqttStore(streams, reserve, cluster.name(), client.publisher()), options),
                         request);
     }
 
@@ -89,8 +90,8 @@ public final class MqttService {
     public void watch(String account) {
         StreamAccess streams = reapers.containsKey(account) ? null : watchable(account);
         if (streams != null) {
-            SessionReaper reaper =
-                    new SessionReaper(new MqttStore(streams, reserve, cluster.name(), PublishingClient.remote("")), timers);
+            SessionReaper reaper = new SessionReaper(
+                    new MqttStore(streams, reserve, cluster.name(), PublishingClient.remote("")), timers);
             if (reapers.putIfAbsent(account, reaper) == null) {
                 scan(account, reaper);
             }

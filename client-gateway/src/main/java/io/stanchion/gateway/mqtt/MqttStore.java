@@ -209,7 +209,8 @@ final class MqttStore {
     /** Replaces the record and stores the messages, or does neither. The result is the sequence of the new record. */
     CompletableFuture<Long> writeSession(
             String clientId, Replaced former, SessionRecord record, List<ApplicationMessage> messages) {
-        StorageReserve.Write write = mayUseReserve -> submit(clientId, former.sequence, record, messages, mayUseReserve);
+        StorageReserve.Write write =
+                mayUseReserve -> submit(clientId, former.sequence, record, messages, mayUseReserve);
         if (!former.mayUseReserve || !messages.isEmpty()) {
             return write.submit(false);
         }
@@ -244,7 +245,11 @@ final class MqttStore {
     CompletableFuture<Void> release(String clientId, Replaced former, SessionRecord record) {
         CompletableFuture<Boolean> released = record.getClean()
                 ? deleteConsumers(record).thenCompose(done -> tryDelete(sessions, former.sequence))
-                : writeSession(clientId, former, record.toBuilder().clearConnection().clearWill().build(), List.of())
+                : writeSession(
+                                clientId,
+                                former,
+                                record.toBuilder().clearConnection().clearWill().build(),
+                                List.of())
                         .thenApply(sequence -> true);
         return released.thenCompose(isFirst -> isFirst ? publishWill(clientId, record) : completedFuture(null));
     }
@@ -260,8 +265,8 @@ final class MqttStore {
         copies.route(
                 message, "", PublishingClient.remote(will.getUser(), will.getRestricted()), router()::publishOrQueue);
         return CompletableFuture.allOf(
-                message.retain() ? retain(message) : OrderedActions.NOW,
-                message.qos() > 0 ? store(message) : OrderedActions.NOW)
+                        message.retain() ? retain(message) : OrderedActions.NOW,
+                        message.qos() > 0 ? store(message) : OrderedActions.NOW)
                 .exceptionally(failure -> {
                     warnings.write(
                             "the will of an MQTT client was not stored, so QoS 1 and 2 subscribers or later ones miss it; check the storage limits: {} account={} client={}",

@@ -124,15 +124,16 @@ public final class SessionClaim {
         boolean mayUseReserve = found.sequence() != 0 && record.getWill().getSerializedSize() <= RESERVE_WILL_BYTES_MAX;
         var former = new MqttStore.Replaced(found.sequence(), found.record().getSerializedSize(), mayUseReserve);
         opening = (isResumed ? OrderedActions.NOW : context.store.deleteConsumers(found.record()))
-                .thenCompose(done -> context.store.writeSession(
-                        request.clientId, former, record, List.of()))
+                .thenCompose(done -> context.store.writeSession(request.clientId, former, record, List.of()))
                 .whenCompleteAsync(
                         (sequence, failure) -> {
                             if (failure == null) {
                                 MqttSession taken =
                                         new MqttSession(context, new StoredSession(request.clientId, sequence, record));
                                 session = taken;
-                                context.after(context.store.publishWill(request.clientId, found.record()), done -> resume(taken, Packets.accepted(isResumed)));
+                                context.after(
+                                        context.store.publishWill(request.clientId, found.record()),
+                                        done -> resume(taken, Packets.accepted(isResumed)));
                             } else if (SessionException.of(failure).kind() == SessionException.Kind.REPLACED) {
                                 context.shrink(bytes);
                                 context.execute(this::read);

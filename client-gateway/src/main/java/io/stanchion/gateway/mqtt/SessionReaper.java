@@ -67,7 +67,8 @@ final class SessionReaper {
     private CompletableFuture<?> check(StoredSession session) {
         if (session.isHeld() && !store.isHolderReachable(session)) {
             if (suspects.contains(session.sequence())) {
-                var former = new MqttStore.Replaced(session.sequence(), session.record().getSerializedSize(), true);
+                var former = new MqttStore.Replaced(
+                        session.sequence(), session.record().getSerializedSize(), true);
                 return store.release(session.clientId(), former, session.record());
             } else if (nextSuspects.size() < SUSPECTS_MAX) {
                 nextSuspects.add(session.sequence());

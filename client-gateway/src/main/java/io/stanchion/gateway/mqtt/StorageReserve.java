@@ -58,7 +58,7 @@ final class StorageReserve {
 
     private synchronized boolean tryBorrow(String account, long bytes, int nodes) {
         long held = storedBytes.getOrDefault(account, 0L) + inFlightBytes.getOrDefault(account, 0L);
-        long free = LENT_BYTES_MAX / Math.max(1, nodes) - lentBytes;
+        long free = LENT_BYTES_MAX / nodes - lentBytes;
         boolean isAllowed = ACCOUNT_SHARE.allows(held + bytes, free - bytes);
         if (isAllowed) {
             add(inFlightBytes, account, bytes);

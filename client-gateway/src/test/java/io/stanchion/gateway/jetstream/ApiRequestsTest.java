@@ -200,7 +200,8 @@ class ApiRequestsTest {
                 .build();
         String config = "{'name':'S','placement':{'cluster':'old','tags':['ssd']}}";
         js.ask("$JS.API.STREAM.RESTORE.S", "{'config':" + config + ",'state':{}}");
-        js.service.onStream(js.log.commands.get(0).getStream().getLoad().getBegin().getConfig());
+        js.service.onStream(
+                js.log.commands.get(0).getStream().getLoad().getBegin().getConfig());
 
         js.ask("$JS.API.STREAM.CREATE.S", config);
         js.ask("$JS.API.STREAM.UPDATE.S", config);

@@ -142,7 +142,8 @@ class StreamPublishHandlerTest {
         assertThat(js.ask("$JS.hub.API.$KV.b.k", "v")).isTrue();
         assertThat(js.ask("$JS.hub.API.$KV.other.k", "v")).isFalse();
 
-        assertThat(recordOf(js.log.streamPublications.get(0)).subject().toStringUtf8()).isEqualTo("$KV.b.k");
+        assertThat(recordOf(js.log.streamPublications.get(0)).subject().toStringUtf8())
+                .isEqualTo("$KV.b.k");
     }
 
     @Test

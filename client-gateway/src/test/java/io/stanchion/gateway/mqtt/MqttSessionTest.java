@@ -143,10 +143,15 @@ class MqttSessionTest {
 
     @Test
     void shouldAcceptAClientWhoseFormerWillCannotBeStored() {
-        WillRecord.Builder will = WillRecord.newBuilder().setSubject(ByteString.copyFromUtf8("gone")).setQos(1);
-        mqtt.stored = mqtt.stored.toBuilder().setConnection("crashed").setWill(will).build();
+        WillRecord.Builder will = WillRecord.newBuilder()
+                .setSubject(ByteString.copyFromUtf8("gone"))
+                .setQos(1);
+        mqtt.stored =
+                mqtt.stored.toBuilder().setConnection("crashed").setWill(will).build();
         List<Subject> routed = new ArrayList<>();
-        mqtt.router().subscribe(Subject.of("gone"), null, SubscriptionScope.CLUSTER, message -> routed.add(message.subject()));
+        mqtt.router()
+                .subscribe(
+                        Subject.of("gone"), null, SubscriptionScope.CLUSTER, message -> routed.add(message.subject()));
         mqtt.claim(PERSISTENT);
 
         mqtt.log.streamPublications.remove(0).onError(JetStreamError.INSUFFICIENT_RESOURCES.toProto());
@@ -164,7 +169,13 @@ class MqttSessionTest {
         mqtt.execute(mqtt.claim::close);
         mqtt.runTasks();
 
-        assertThat(mqtt.log.streamPublications.get(0).atomicBatch().getConditions(0).getMayUseReserve()).isFalse();
+        assertThat(mqtt.log
+                        .streamPublications
+                        .get(0)
+                        .atomicBatch()
+                        .getConditions(0)
+                        .getMayUseReserve())
+                .isFalse();
         SessionRecord released = mqtt.commit();
         assertThat(released.getConnection()).isEmpty();
         assertThat(released.getFiltersList()).hasSize(2);

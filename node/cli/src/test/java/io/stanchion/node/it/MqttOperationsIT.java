@@ -170,10 +170,15 @@ class MqttOperationsIT extends MqttTestBase {
                 connect(port, LOGIN, "greedy" + i, "a", "p").disconnect();
             }
             String large = "x".repeat(850_000);
-            connect(port, LOGIN, "writer", "b", "p").publish("a", large, 2, 0, 1).expect("PUBREC 1");
+            connect(port, LOGIN, "writer", "b", "p")
+                    .publish("a", large, 2, 0, 1)
+                    .expect("PUBREC 1");
             String answer = SESSION_PRESENT;
             for (int i = 0; i < sessions && answer.equals(SESSION_PRESENT); i++) {
-                answer = open(port).connect(LOGIN | WILL, "greedy" + i, "will", will, "a", "p").read().toString();
+                answer = open(port)
+                        .connect(LOGIN | WILL, "greedy" + i, "will", will, "a", "p")
+                        .read()
+                        .toString();
             }
             assertThat(answer).isEqualTo("CONNACK 3");
 

@@ -77,7 +77,9 @@ class ReplicaComparisonTest {
     }
 
     private long compared() {
-        return proposals.commands.stream().filter(CommandProto::hasCompareDigests).count();
+        return proposals.commands.stream()
+                .filter(CommandProto::hasCompareDigests)
+                .count();
     }
 
     @Test
