@@ -73,6 +73,7 @@ public final class LinkDirectory {
                 link.id(),
                 link.protocol(),
                 link.isDialled(),
+                link.isWebSocket(),
                 link.ip(),
                 link.port(),
                 link.identity(),

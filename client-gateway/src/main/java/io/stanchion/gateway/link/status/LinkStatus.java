@@ -16,6 +16,7 @@ public record LinkStatus(
         long id,
         LinkProtocol protocol,
         boolean isDialled,
+        boolean isWebSocket,
         String ip,
         int port,
         LinkIdentity identity,

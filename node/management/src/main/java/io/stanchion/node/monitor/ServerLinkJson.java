@@ -99,6 +99,7 @@ final class ServerLinkJson {
             @JsonUnwrapped Messages messages,
             @JsonUnwrapped Announced announced,
             String compression,
+            @JsonInclude(NON_DEFAULT) boolean websocket,
             @JsonInclude(NON_EMPTY) String streaming) {}
 
     record Routez(String serverId, String serverName, Instant now, int numRoutes, List<Route> routes) {}

@@ -74,6 +74,7 @@ public final class ServerLinkPages {
                 Messages.of(link),
                 announced(link, listsSubjects),
                 NO_COMPRESSION,
+                link.isWebSocket(),
                 link.streaming());
     }
 

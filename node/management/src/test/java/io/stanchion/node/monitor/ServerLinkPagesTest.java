@@ -84,6 +84,7 @@ class ServerLinkPagesTest {
                 id,
                 protocol,
                 isDialled,
+                protocol == LEAF,
                 "10.0.0.1",
                 4000,
                 new LinkIdentity("ID", "other", "far", protocol == LEAF ? "$G" : "", "", isDialled),
@@ -107,7 +108,7 @@ class ServerLinkPagesTest {
         assertThat(page("/leafz", Map.of("subs", "1")).get("leafs")).containsExactly(JSON.readTree("""
                 {"id": 2, "name": "other", "is_spoke": false, "account": "$G", "ip": "10.0.0.1", "port": 4000, "rtt": "1.5ms",
                  "in_msgs": 1, "out_msgs": 2, "in_bytes": 10, "out_bytes": 20, "oversized_msgs": 3,
-                 "subscriptions": 2, "subscriptions_list": ["a.*", "work"], "compression": "off", "streaming": "served"}"""));
+                 "subscriptions": 2, "subscriptions_list": ["a.*", "work"], "compression": "off", "websocket": true, "streaming": "served"}"""));
         assertThat(page("/leafz", Map.of()).at("/leafs/0").has("subscriptions_list"))
                 .isFalse();
         assertThat(page("/leafz", Map.of("acc", "B")).get("leafnodes").asInt()).isZero();
