@@ -92,7 +92,7 @@ final class ApiDispatcher {
     }
 
     /** As in nats-server, an unknown subject gets no answer: clients would take a 503 status for "JetStream is not enabled". */
-    private boolean onRequest(Message request, String path) {
+    boolean onRequest(Message request, String path) {
         if (request.sender() instanceof LinkAsSender link && link.mayBeReplaced()) {
             return false;
         }

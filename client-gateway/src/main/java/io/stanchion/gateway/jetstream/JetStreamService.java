@@ -128,6 +128,10 @@ public final class JetStreamService implements AutoCloseable {
         return new AccountStreams(context, responses, streams::containsKey);
     }
 
+    public AdminClient newAdminClient() {
+        return new AdminClient(context, api, streams);
+    }
+
     public synchronized Set<String> streamNames() {
         return Set.copyOf(streams.keySet());
     }

@@ -123,7 +123,11 @@ final class OriginApi {
         return prefixOf(source) + "CONSUMER." + verb + "." + source.getName();
     }
 
-    /** @param inboxes where the origin may send; the first is the reply subject */
+    /**
+     * The sender has no permission for a channel of NATS Streaming.
+     *
+     * @param inboxes where the origin may send; the first is the reply subject
+     */
     private boolean send(String subject, List<Subject> inboxes, ByteString headers, byte[] body) {
         SubjectRules publish = new SubjectRules(
                 inboxes.stream()
@@ -138,42 +142,6 @@ final class OriginApi {
                         Unpooled.wrappedBuffer(
                                 headers.concat(ByteString.copyFrom(body)).toByteArray()),
                         null,
-                        new Sender(account.name(), new Permissions(publish, SubjectRules.NONE, 0, 0))));
-    }
-
-    /** Imports and services take only the messages of clients. This client has no permission for a channel of NATS Streaming. */
-    private record Sender(String account, Permissions permissions) implements PublishingClient {
-        @Override
-        public String user() {
-            return "";
-        }
-
-        @Override
-        public Login login() {
-            return Login.ANONYMOUS;
-        }
-
-        @Override
-        public long source() {
-            return 0;
-        }
-
-        @Override
-        public boolean tryTakeResponsePermit(Subject subject) {
-            return false;
-        }
-
-        @Override
-        public void reserve(Subject inbox) {}
-
-        @Override
-        public String describe(boolean detailed) {
-            return "{\"acc\":" + Json.quote(account) + "}";
-        }
-
-        @Override
-        public PublishOrderBarrier publishOrder() {
-            return PublishOrderBarrier.UNKNOWN;
-        }
+                        new InternalClient(account.name(), new Permissions(publish, SubjectRules.NONE, 0, 0))));
     }
 }

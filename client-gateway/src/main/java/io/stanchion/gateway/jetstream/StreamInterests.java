@@ -39,6 +39,10 @@ final class StreamInterests {
                         acks::onFlowControl));
     }
 
+    StreamPublishHandler capture() {
+        return capture;
+    }
+
     JetStreamAckHandler acks() {
         return acks;
     }

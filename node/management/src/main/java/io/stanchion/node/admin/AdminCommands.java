@@ -43,6 +43,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntSupplier;
+import io.stanchion.proto.admin.SkipDurableRequest;
+import io.stanchion.proto.command.AckProto;
+import io.stanchion.raftsm.model.view.SubscriptionStatus;
 import java.util.function.Supplier;
 
 /**
@@ -65,6 +68,7 @@ public final class AdminCommands {
     private final FeatureLevelUpgrader level;
     private final ReplicaView replica;
     private final StreamCommands streams;
+    private final StreamRequests streamRequests;
     private final Supplier<Refusal.Code> publishRefusal;
     private final IntSupplier payloadBytesMax;
     private final Supplier<Set<String>> accounts;
@@ -90,6 +94,7 @@ public final class AdminCommands {
         this.replica = replica;
         this.streams = new StreamCommands(
                 streams, needed -> level.rejectionReason(needed).isEmpty(), this::appendForStream);
+        this.streamRequests = new StreamRequests(streams);
         this.publishRefusal = publishRefusal;
         this.payloadBytesMax = payloadBytesMax;
         this.accounts = accounts;
@@ -111,6 +116,7 @@ public final class AdminCommands {
                     DELETE_CONSUMER,
                     LIMIT_STREAM,
                     MOVE_CONSUMER,
+CREATE_STREAM, EDIT_STREAM, PUBLISH_STREAM, PAUSE_CONSUMER, SKIP_CONSUMER, SKIP_DURABLE,
                     DISCONNECT,
                     OPEN,
                     IMPORT -> true;
@@ -151,6 +157,12 @@ public final class AdminCommands {
             case DELETE_CONSUMER -> streams.deleteConsumer(request.getDeleteConsumer());
             case LIMIT_STREAM -> streams.limit(request.getLimitStream());
             case MOVE_CONSUMER -> streams.moveConsumer(request.getMoveConsumer());
+            case PAUSE_CONSUMER -> streams.pauseConsumer(request.getPauseConsumer());
+            case SKIP_CONSUMER -> streamRequests.skip(request.getSkipConsumer());
+            case SKIP_DURABLE -> skipDurable(request.getSkipDurable());
+            case CREATE_STREAM -> streamRequests.create(request.getCreateStream());
+            case EDIT_STREAM -> streamRequests.edit(request.getEditStream());
+            case PUBLISH_STREAM -> streamRequests.publish(request.getPublishStream());
             case OPEN -> open();
             case IMPORT -> beginImport(request.getImport());
             default ->
@@ -388,6 +400,26 @@ public final class AdminCommands {
         ReplyProto reply = append(channel, CommandProto.newBuilder().setMoveDurable(move));
         refuse(reply, channel, durable.toString());
         return PositionChange.describe(durable, channel, reply.getMove());
+    }
+
+    /** Acknowledges in the name of a subscriber. In a queue group, the ack of any member counts. */
+    private String skipDurable(SkipDurableRequest request) throws AdminException, InterruptedException {
+        String channel = request.getChannel();
+        long sequence = request.getSequence();
+        DurableName durable = find(channel, request.getName(), request.getClientId());
+        SubscriptionStatus member = replica.subscriptionsOn(channel).stream()
+                .filter(each -> !each.isOffline() && DurableName.of(each).equals(durable))
+                .filter(each -> sequence > 0 && sequence <= each.lastSent())
+                .findFirst()
+                .orElseThrow(() -> new AdminException(
+                        Refused.INVALID, durable + " is offline, or has not received message " + sequence + "; move it instead"));
+        ChannelStatus present = replica.channel(channel);
+        if (present == null || (request.getChannelId() != 0 && request.getChannelId() != present.id())) {
+            throw gone("channel " + channel + " was deleted");
+        }
+        AckProto.Builder ack = AckProto.newBuilder().setAckInbox(member.ackInbox()).addRanges(sequence).addRanges(0);
+        refuse(append(channel, CommandProto.newBuilder().setAck(ack)), channel, durable.toString());
+        return "skipped message " + sequence + " for " + durable + " of channel " + channel;
     }
 
     private String disconnect(DisconnectRequest request) throws AdminException, InterruptedException {

@@ -39,6 +39,7 @@ public final class AdminQueries {
     private final ReplicaView replica;
     private final ChannelInventory inventory;
     private final StreamQueries streams;
+    private final StreamRequests streamRequests;
     private final StoredMessageReader messages;
     private final BooleanSupplier isHeardByMajority;
 
@@ -55,6 +56,7 @@ public final class AdminQueries {
         this.inventory = inventory;
         this.streams = new StreamQueries(streams);
         this.messages = messages;
+        this.streamRequests = new StreamRequests(streams);
         this.isHeardByMajority = isHeardByMajority;
     }
 
@@ -82,8 +84,11 @@ public final class AdminQueries {
             case STREAM_CONSUMERS -> streams.listConsumers(request.getStreamConsumers(), reply);
             case IMPORT_LIMITS -> ImportLimits.list(request.getImportLimits(), replica, reply);
             case EXPORT_STREAM -> streams.export(request.getExportStream(), reply);
+            case STREAM_CONFIG -> reply.setConfig(streamRequests.config(request.getStreamConfig().getStream()));
             case EXPLAIN -> explain(request.getExplain(), reply);
             case PEEK -> peek(request, reply);
+            case SEARCH -> messages.search(request.getSearch(), reply);
+            case KEYS -> messages.listKeys(request.getKeys(), reply);
             default ->
                 throw new AdminException(Refused.INVALID, "this node has a version that does not know the command");
         }
@@ -97,6 +102,8 @@ public final class AdminQueries {
             case CHANNELS -> listChannels(request.getChannels().getChannel(), reply);
             case STREAMS -> streams.listStreams(request.getStreams().getStream(), reply);
             case PEEK -> peek(request, reply);
+            case SEARCH -> messages.search(request.getSearch(), reply);
+            case KEYS -> messages.listKeys(request.getKeys(), reply);
             default -> throw new AdminException(Refused.UNAVAILABLE, NO_LEADER);
         }
         return reply.addParagraphs("The cluster has no leader. This is what the node has that was asked.");

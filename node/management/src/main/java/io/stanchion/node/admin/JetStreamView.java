@@ -10,6 +10,12 @@ import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.SortedMap;
+import com.google.protobuf.ByteString;
+import io.stanchion.gateway.jetstream.AdminClient;
+import io.stanchion.raftsm.model.FilterMatches;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** What administration and monitoring can read of JetStream at a node. Thread-safe. The methods that read streams may wait for the disk. */
@@ -52,6 +58,21 @@ public interface JetStreamView {
      * @param from 0 for the newest messages
      */
     List<Long> sequences(long streamId, long from, int count);
+
+    /** The first stored messages in {@code from..to} that match, as far as one short step finds them. */
+    FilterMatches matches(long streamId, SubjectFilter filter, long from, long to, int messagesMax);
+
+    /** The first sequence with this timestamp or a later one; after the last sequence if there is none. */
+    long firstSince(long streamId, long timestampNanos);
+
+    /** The last message with exactly this subject; 0 if there is none. */
+    long lastOf(long streamId, ByteString subject);
+
+    /** Passes on each subject that matches with its number of messages, while apply continues. Returns false if the time was over before the end. */
+    boolean forEachSubject(long streamId, SubjectFilter filter, BooleanSupplier isTimeOver, ObjLongConsumer<ByteString> visitor);
+
+    /** Empty unless this node serves JetStream in the account. */
+    Optional<AdminClient> clientOf(String account);
 
     /** Only the leader knows the state of the other members. */
     ClusterInfo cluster();

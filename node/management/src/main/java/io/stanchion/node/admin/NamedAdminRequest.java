@@ -27,6 +27,9 @@ public enum NamedAdminRequest {
     CONSUMERS(Kind.QUERY, "consumers", "stream_consumers", List.of(), List.of("stream_consumers", "left_out")),
     EXPLAIN(Kind.QUERY, "explain", "explain", List.of("channel"), List.of()),
     PEEK(Kind.READ_MESSAGES, "peek", "peek", List.of("channel"), List.of("messages", "last_sequence", "channel_id")),
+    SEARCH(Kind.READ_MESSAGES, "search", "search", List.of(), List.of("messages", "next_sequence", "last_sequence", "channel_id")),
+    KEYS(Kind.READ_MESSAGES, "keys", "keys", List.of("stream"), List.of("keys", "next_key", "unfinished")),
+    STREAM_CONFIG(Kind.READ_MESSAGES, "stream-config", "stream_config", List.of("stream"), List.of("config")),
     PUBLISH(Kind.CHANGE, "publish", "publish", List.of("channel"), List.of()),
     CREATE_CHANNEL(Kind.CHANGE, "create-channel", "create_channel", List.of("channel"), List.of()),
     LIMIT_CHANNEL(Kind.CHANGE, "limit-channel", "limit_channel", List.of("channel"), List.of()),
@@ -40,6 +43,12 @@ public enum NamedAdminRequest {
     DELETE_CONSUMER(Kind.CHANGE, "delete-consumer", "delete_consumer", List.of("stream", "name"), List.of()),
     LIMIT_STREAM(Kind.CHANGE, "limit-stream", "limit_stream", List.of("stream"), List.of()),
     MOVE_CONSUMER(Kind.CHANGE, "move-consumer", "move_consumer", List.of("stream", "name"), List.of()),
+    PAUSE_CONSUMER(Kind.CHANGE, "pause-consumer", "pause_consumer", List.of("stream", "name", "for_millis"), List.of()),
+    SKIP_CONSUMER(Kind.CHANGE, "skip-consumer", "skip_consumer", List.of("stream", "name", "sequence"), List.of()),
+    SKIP_DURABLE(Kind.CHANGE, "skip-durable", "skip_durable", List.of("channel", "name", "sequence"), List.of()),
+    CREATE_STREAM(Kind.CHANGE, "create-stream", "create_stream", List.of("config"), List.of()),
+    EDIT_STREAM(Kind.CHANGE, "edit-stream", "edit_stream", List.of("stream"), List.of()),
+    PUBLISH_STREAM(Kind.CHANGE, "publish-stream", "publish_stream", List.of("stream", "subject"), List.of()),
     DISCONNECT(Kind.CHANGE, "disconnect", "disconnect", List.of("client_id"), List.of());
 
     private final Kind kind;
@@ -56,7 +65,7 @@ public enum NamedAdminRequest {
     public enum Kind {
         /** The request reads names and statistics. */
         QUERY,
-        /** The request reads message contents. */
+        /** The request reads message contents, or other data that only operators may see. */
         READ_MESSAGES,
         CHANGE
     }

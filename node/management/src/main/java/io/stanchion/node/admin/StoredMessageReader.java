@@ -16,6 +16,11 @@ import io.stanchion.raftsm.store.MessageReader;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import io.stanchion.proto.admin.SearchRequest;
+import io.stanchion.proto.admin.KeysRequest;
+import io.stanchion.gateway.jetstream.AdminClient;
+import java.util.function.BooleanSupplier;
+import io.stanchion.proto.SubjectFilter;
 import java.util.concurrent.TimeUnit;
 
 /** Reads stored messages for operators, from this node's replica. Changes no position of any consumer. */
@@ -23,8 +28,9 @@ public final class StoredMessageReader {
     private static final int COUNT = 10;
     private static final int COUNT_MAX = 1_000;
     private static final int RANGE_MESSAGES_MAX = 256;
-    private static final int BYTES_MAX = 4 << 20;
-    private static final int PART_BYTES_MAX = LargeMessageReference.INLINE_BYTES_MAX;
+    private static final int TEXT_CHARS_MAX = 256;
+    private static final long SEARCH_MILLIS_MAX = 250;
+    private static final long KEYS_MILLIS_MAX = 2_000;
     private static final long WAIT_MILLIS_MAX = 5_000;
     private static final long POLL_MILLIS = 50;
 
@@ -53,17 +59,14 @@ public final class StoredMessageReader {
     private boolean tryRead(PeekRequest request, AdminReply.Builder reply) throws AdminException {
         int count = request.hasCount() ? Math.min(request.getCount(), COUNT_MAX) : COUNT;
         ChannelStatus channel = replica.channel(request.getChannel());
-        if (channel != null && !channel.viewedStream().isEmpty()) {
-            throw new AdminException(
-                    Refused.INVALID,
-                    "channel " + channel.name() + " is a view of the JetStream stream " + channel.viewedStream()
-                            + "; peek into that stream instead");
-        } else if (channel != null) {
+        StoredMessageDecoder page = new StoredMessageDecoder(reader, request.getOffset(), request.getBytes(), reply::addMessages);
+        if (channel != null) {
+            refuseView(channel);
             reply.setLastSequence(channel.last()).setChannelId(channel.id());
             long from = request.getFrom() == 0
                     ? channel.deleted().firstOfLastAbsent(channel.last(), count)
                     : request.getFrom();
-            read(channel.id(), Math.max(from, channel.first()), channel.last(), count, new Page(request, reply));
+            read(channel.id(), Math.max(from, channel.first()), channel.last(), count, page);
             return channel.last() >= channel.deleted().nextAbsent(request.getFrom());
         } else if (!streams.exists(request.getChannel())) {
             return false;
@@ -71,7 +74,6 @@ public final class StoredMessageReader {
         StoredStream stream = streams.findOne(request.getChannel());
         reply.setLastSequence(stream.state().getLastSeq()).setChannelId(stream.id());
         List<Long> sequences = jetStream.sequences(stream.id(), request.getFrom(), count);
-        Page page = new Page(request, reply);
         // The store may still have deleted messages, so only consecutive sequences are read together.
         for (int start = 0, end = 1; end <= sequences.size(); end++) {
             if (end == sequences.size() || sequences.get(end) > sequences.get(end - 1) + 1) {
@@ -83,7 +85,7 @@ public final class StoredMessageReader {
     }
 
     /** A seek for each message would be slow. The ranges grow, so that little is read needlessly if the messages are large. */
-    private void read(long channelId, long first, long last, int count, Page page) {
+    private void read(long channelId, long first, long last, int count, StoredMessageDecoder page) {
         long next = first;
         for (int range = 1;
                 next <= last && page.messages() < count && !page.isFull();
@@ -94,91 +96,62 @@ public final class StoredMessageReader {
         }
     }
 
-    /** Adds messages to a reply until it is full. Of a large message it reads only the chunks that the request asks for. */
-    private final class Page implements MessageReader.ReferenceSink {
-        private final AdminReply.Builder reply;
-        private final long start;
-        private final long end;
-        private long bytes;
+    void search(SearchRequest request, AdminReply.Builder reply) throws AdminException {
+        checkText(request.getText());
+        new MessageSearch(request, sourceOf(request), reader).run(countOf(request.getCount()), timeLimit(SEARCH_MILLIS_MAX), reply);
+    }
 
-        Page(PeekRequest request, AdminReply.Builder reply) {
-            long wanted = Integer.toUnsignedLong(request.getBytes());
-            this.reply = reply;
-            this.start = Integer.toUnsignedLong(request.getOffset());
-            this.end = start + (wanted == 0 ? PART_BYTES_MAX : Math.min(wanted, PART_BYTES_MAX));
+    void listKeys(KeysRequest request, AdminReply.Builder reply) throws AdminException {
+        checkText(request.getText());
+        new BucketListing(request, streams.findOne(request.getStream()))
+                .run(jetStream, reader, countOf(request.getCount()), timeLimit(KEYS_MILLIS_MAX), reply);
+    }
+
+    private MessageSource sourceOf(SearchRequest request) throws AdminException {
+        if (request.getChannel().isEmpty()) {
+            return new MessageSource.OfStream(streams.findOne(request.getStream()), filterOf(request.getSubject()), jetStream);
+        } else if (!request.getStream().isEmpty() || !request.getSubject().isEmpty()) {
+            throw new AdminException(Refused.INVALID, "a search in a channel takes neither a stream nor a subject");
         }
-
-        int messages() {
-            return reply.getMessagesCount();
+        ChannelStatus channel = replica.channel(request.getChannel());
+        if (channel == null) {
+            throw NameSuggestions.unknownChannel(replica, request.getChannel());
         }
+        refuseView(channel);
+        return new MessageSource.OfChannel(channel, reader);
+    }
 
-        boolean isFull() {
-            return bytes >= BYTES_MAX;
-        }
-
-        @Override
-        public void onMessage(long sequence, long timestampNanos, ByteString record) {
-            if (!isFull()) {
-                StoredMessage.Builder message = messageOf(sequence, timestampNanos, record);
-                add(message.setSize(message.getData().size()).setData(part(message.getData(), 0)));
-            }
-        }
-
-        @Override
-        public void onLargeMessage(long sequence, long timestampNanos, LargeMessageReference record) {
-            if (isFull()) {
-                return;
-            }
-            List<ByteString> parts = new ArrayList<>();
-            reader.read(
-                    record.dataId(),
-                    start / LargeMessageUpload.CHUNK_BYTES + 1,
-                    (end - 1) / LargeMessageUpload.CHUNK_BYTES + 1,
-                    (number, nanos, chunk) -> parts.add(part(chunk, (number - 1) * LargeMessageUpload.CHUNK_BYTES)));
-            ByteString data = ByteString.copyFrom(parts);
-            boolean isDeleted = data.size() < Math.min(end, record.dataBytes()) - start;
-            if (!isDeleted) {
-                add(messageOf(sequence, timestampNanos, record.reply())
-                        .setSize(record.dataBytes())
-                        .setData(data));
-            }
-        }
-
-        /** The bytes that were asked for, of those that begin at {@code offset} in the data. */
-        private ByteString part(ByteString data, long offset) {
-            int to = (int) Math.min(end - offset, data.size());
-            return data.substring((int) Math.min(Math.max(0, start - offset), to), to);
-        }
-
-        private void add(StoredMessage.Builder message) {
-            bytes += message.getData().size()
-                    + message.getSubject().length()
-                    + message.getHeaders().size();
-            reply.addMessages(message);
+    private static void refuseView(ChannelStatus channel) throws AdminException {
+        if (!channel.viewedStream().isEmpty()) {
+            throw new AdminException(
+                    Refused.INVALID,
+                    "channel " + channel.name() + " is a view of the JetStream stream " + channel.viewedStream()
+                            + "; peek into that stream instead");
         }
     }
 
-    private static StoredMessage.Builder messageOf(long sequence, long timestampNanos, ByteString record) {
-        ByteString ofChannel = StreamRecordCursor.withoutStreamFields(record);
-        MsgProto stored = parse(ofChannel);
-        StoredMessage.Builder message = StoredMessage.newBuilder()
-                .setSequence(sequence)
-                .setTimeMillis(TimeUnit.NANOSECONDS.toMillis(timestampNanos))
-                .setTimeNanos(timestampNanos)
-                .setReply(stored.getReply())
-                .setData(stored.getData());
-        if (ofChannel.size() < record.size()) {
-            StreamRecordCursor.Fields fields = StreamRecordCursor.parse(record);
-            message.setSubject(fields.subject().toStringUtf8()).setHeaders(fields.headers());
+    private static void checkText(String text) throws AdminException {
+        if (text.length() > TEXT_CHARS_MAX) {
+            throw new AdminException(Refused.INVALID, "search for at most " + TEXT_CHARS_MAX + " characters");
         }
-        return message;
     }
 
-    private static MsgProto parse(ByteString record) {
-        try {
-            return MsgProto.parseFrom(record);
-        } catch (InvalidProtocolBufferException e) {
-            throw new UncheckedIOException(e);
+    /** @param pattern empty for all subjects */
+    static SubjectFilter filterOf(String pattern) throws AdminException {
+        if (!pattern.isEmpty() && !AdminClient.isPattern(pattern)) {
+            throw new AdminException(
+                    Refused.INVALID,
+                    "\"" + pattern + "\" is no subject: write words between dots, * for one word, and > for the rest");
         }
+        return SubjectFilter.of(pattern);
+    }
+
+    private static int countOf(int asked) {
+        return asked <= 0 ? COUNT : Math.min(asked, COUNT_MAX);
+    }
+
+    private static BooleanSupplier timeLimit(long millis) {
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        return () -> System.nanoTime() - end > 0;
     }
 }

@@ -25,6 +25,9 @@ import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.model.view.ChannelStatus;
+import io.stanchion.proto.admin.PauseConsumerRequest;
+import io.stanchion.proto.jetstream.PauseConsumerProto;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 
 /**
@@ -33,6 +36,7 @@ import java.util.function.IntPredicate;
  */
 final class StreamCommands {
     private static final long AGE_MILLIS_MIN = 100;
+    private static final long PAUSE_MILLIS_MAX = TimeUnit.DAYS.toMillis(3_650);
 
     private final StreamQueries queries;
     private final Log log;
@@ -52,7 +56,7 @@ final class StreamCommands {
     }
 
     String deleteStream(DeleteStreamRequest request) throws AdminException, InterruptedException {
-        StoredStream stream = find(request.getStream(), request.getStreamId());
+        StoredStream stream = queries.findOne(request.getStream(), request.getStreamId());
         append(stream, StreamCommand.newBuilder().setDelete(DeleteStreamProto.getDefaultInstance()));
         return "deleted stream " + stream.qualifiedName() + " with "
                 + count(stream.state().getMessages(), "message") + " and "
@@ -65,7 +69,7 @@ final class StreamCommands {
         if (!request.getAll() && request.getUpTo() <= 0) {
             throw new AdminException(Refused.INVALID, "specify which messages to delete: all, or up to a sequence");
         }
-        StoredStream stream = find(request.getStream(), request.getStreamId());
+        StoredStream stream = queries.findOne(request.getStream(), request.getStreamId());
         PurgeProto.Builder purge = PurgeProto.newBuilder()
                 .setSequence(request.getUpTo() <= 0 ? 0 : Math.min(request.getUpTo(), Long.MAX_VALUE - 1) + 1);
         long end = System.nanoTime() + nanosMax;
@@ -119,7 +123,7 @@ final class StreamCommands {
     }
 
     String deleteConsumer(DeleteConsumerRequest request) throws AdminException, InterruptedException {
-        StoredStream stream = find(request.getStream(), request.getStreamId());
+        StoredStream stream = queries.findOne(request.getStream(), request.getStreamId());
         DeleteConsumerProto.Builder delete = DeleteConsumerProto.newBuilder()
                 .setAccount(stream.account())
                 .setStream(stream.name())
@@ -138,7 +142,7 @@ final class StreamCommands {
         if (!request.hasMaxMsgs() && !request.hasMaxBytes() && !request.hasMaxAgeMillis()) {
             throw new AdminException(Refused.INVALID, "specify the limits to set");
         }
-        StoredStream stream = find(request.getStream(), request.getStreamId());
+        StoredStream stream = queries.findOne(request.getStream(), request.getStreamId());
         String title = "stream " + stream.qualifiedName();
         if (!stream.config().getChannel().isEmpty()) {
             throw new AdminException(
@@ -181,21 +185,24 @@ final class StreamCommands {
 
     String moveConsumer(MoveConsumerRequest request) throws AdminException, InterruptedException {
         StreamCommand.Builder move = StreamCommand.newBuilder().setMoveConsumer(PositionChange.of(request));
-        StoredStream stream = find(request.getStream(), request.getStreamId());
+        StoredStream stream = queries.findOne(request.getStream(), request.getStreamId());
         StreamReply reply = append(stream, move);
         return "moved consumer " + request.getName() + " of stream " + stream.qualifiedName() + " from message "
                 + reply.getMovedFrom() + " to message " + reply.getMovedTo();
     }
 
-    /** @param id 0 for the present stream of that name */
-    private StoredStream find(String name, long id) throws AdminException {
-        StoredStream stream = queries.findOne(name);
-        if (id != 0 && id != stream.id()) {
-            throw new AdminException(
-                    Refused.UNKNOWN,
-                    "stream " + name + " was deleted in the meantime, so nothing was changed; check the current state");
+    String pauseConsumer(PauseConsumerRequest request) throws AdminException, InterruptedException {
+        StoredStream stream = queries.findOne(request.getStream(), request.getStreamId());
+        long millis = request.getForMillis();
+        if (millis < 0 || millis > PAUSE_MILLIS_MAX) {
+            throw new AdminException(Refused.INVALID, "a pause lasts at most " + HumanFormat.duration(PAUSE_MILLIS_MAX));
         }
-        return stream;
+        PauseConsumerProto.Builder pause = PauseConsumerProto.newBuilder()
+                .setName(request.getName())
+                .setUntilNanos(millis == 0 ? 0 : TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis() + millis));
+        append(stream, StreamCommand.newBuilder().setPauseConsumer(pause));
+        String consumer = "consumer " + request.getName() + " of stream " + stream.qualifiedName();
+        return millis == 0 ? "resumed " + consumer : "paused " + consumer + " for " + HumanFormat.duration(millis);
     }
 
     /** The stream may be replaced before the command is applied. Older nodes would ignore the ID, so it is 0 until all nodes know the field. */

@@ -53,6 +53,11 @@ public final class StreamInventory {
 
     /** @param name with or without an account */
     public List<StoredStream> streams(String name) {
+        int slash = name.lastIndexOf('/');
+        if (slash >= 0) {
+            StoredStream only = view.stream(name.substring(0, slash), name.substring(slash + 1));
+            return only == null ? List.of() : List.of(only);
+        }
         return streams().stream().filter(stream -> stream.isCalled(name)).toList();
     }
 
@@ -117,6 +122,7 @@ public final class StreamInventory {
 
     private StreamConsumerSummary summary(StreamConsumerSnapshot consumer, BooleanSupplier mayRead) {
         ConsumerInfo info = consumer.info();
+        long oldest = consumer.lag() == 0 ? 0 : firstMatch(consumer, consumer.lagFrom(), mayRead).orElse(0);
         StreamConsumerSummary.Builder summary = StreamConsumerSummary.newBuilder()
                 .setAccount(consumer.stream().account())
                 .setStream(consumer.stream().name())
@@ -125,7 +131,13 @@ public final class StreamInventory {
                 .setPush(consumer.isPush())
                 .addAllFilters(consumer.filters())
                 .setLag(consumer.lag())
-                .setLagMillis(consumer.lag() == 0 ? 0 : lagMillis(consumer, mayRead))
+                .setLagMillis(lagMillis(consumer, oldest, mayRead))
+.setStreamId(consumer.stream().id()).setFirstUnacknowledged(oldest)
+.setWorstSequence(info.getActivity().getWorstSequence()).setWorstRedeliveries(info.getActivity().getWorstRedeliveries())
+.setLastExhausted(info.getActivity().getLastExhausted())
+.setPausedMillis(TimeUnit.NANOSECONDS.toMillis(info.getPauseRemainingNanos()))
+.setAckPolicy(consumer.config().getAckPolicy().name().replace("ACK_", "").toLowerCase(Locale.ROOT))
+.setAckWaitMillis(TimeUnit.NANOSECONDS.toMillis(consumer.config().getAckWaitNanos()))
                 .setUnacknowledged(info.getNumAckPending())
                 .setMaxAckPending(Math.max(0, consumer.config().getMaxAckPending()))
                 .setRedelivered(info.getNumRedelivered())
@@ -141,8 +153,7 @@ public final class StreamInventory {
     }
 
     /** 0 if it is unknown. */
-    private long lagMillis(StreamConsumerSnapshot consumer, BooleanSupplier mayRead) {
-        long oldest = firstMatch(consumer, consumer.lagFrom(), mayRead).orElse(0);
+    private long lagMillis(StreamConsumerSnapshot consumer, long oldest, BooleanSupplier mayRead) {
         long nanos = oldest == 0 ? 0 : storedTimes.nanosOf(consumer.stream().id(), oldest, mayRead);
         return nanos == 0 ? 0 : Math.max(1, millisSince(nanos));
     }

@@ -165,6 +165,25 @@ final class StreamQueries {
         return named.get(0);
     }
 
+    /** @param id 0 for the present stream of that name */
+    StoredStream findOne(String name, long id) throws AdminException {
+        StoredStream stream = findOne(name);
+        if (id != 0 && id != stream.id()) {
+            throw new AdminException(
+                    Refused.UNKNOWN,
+                    "stream " + name + " was deleted in the meantime, so nothing was changed; check the current state");
+        }
+        return stream;
+    }
+
+    StreamConsumerSnapshot consumerOf(StoredStream stream, String name) throws AdminException, InterruptedException {
+        return consumersOf(List.of(stream)).stream()
+                .filter(consumer -> consumer.name().equals(name))
+                .findAny()
+                .orElseThrow(() -> new AdminException(
+                        Refused.UNKNOWN, "stream " + stream.qualifiedName() + " has no consumer \"" + name + "\""));
+    }
+
     static String ambiguity(String name, List<String> accounts) {
         return "the accounts " + HumanFormat.list(accounts) + " have a stream " + name + "; write ACCOUNT/" + name;
     }

@@ -25,6 +25,12 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import io.stanchion.gateway.jetstream.AdminClient;
+import io.stanchion.raftsm.model.FilterMatches;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.ObjLongConsumer;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import org.jspecify.annotations.Nullable;
 
 /** Streams and consumers in memory, and a leader that answers at once with pages of two consumers. Every message is a minute old. */
@@ -135,6 +141,31 @@ public final class StoredStreams implements JetStreamView {
     @Override
     public List<Long> sequences(long streamId, long from, int count) {
         return List.of();
+    }
+
+    @Override
+    public FilterMatches matches(long streamId, SubjectFilter filter, long from, long to, int messagesMax) {
+        return new FilterMatches(SequenceRanges.EMPTY, to);
+    }
+
+    @Override
+    public long firstSince(long streamId, long timestampNanos) {
+        return 1;
+    }
+
+    @Override
+    public long lastOf(long streamId, ByteString subject) {
+        return 0;
+    }
+
+    @Override
+    public boolean forEachSubject(long streamId, SubjectFilter filter, BooleanSupplier isTimeOver, ObjLongConsumer<ByteString> visitor) {
+        return true;
+    }
+
+    @Override
+    public Optional<AdminClient> clientOf(String account) {
+        return Optional.empty();
     }
 
     @Override

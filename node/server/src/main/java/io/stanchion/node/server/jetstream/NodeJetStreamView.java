@@ -26,6 +26,15 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import com.google.protobuf.ByteString;
+import io.stanchion.gateway.jetstream.AdminClient;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.ObjLongConsumer;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import io.stanchion.gateway.jetstream.JetStreamService;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,6 +106,9 @@ public record NodeJetStreamView(
 
     @Override
     public @Nullable StoredStream stream(String account, String name) {
+        if (!isOpen()) {
+            return null;
+        }
         StreamDescriptor entry = machine.streams().find(account, name);
         StreamInfo info = machine.streams().info(account, name);
         return entry == null || info == null ? null : stored(entry.id(), account, info);
@@ -121,6 +133,39 @@ public record NodeJetStreamView(
     @Override
     public List<Long> sequences(long streamId, long from, int count) {
         return machine.streams().sequences(streamId, from, count);
+    }
+
+    @Override
+    public FilterMatches matches(long streamId, SubjectFilter filter, long from, long to, int messagesMax) {
+        return Objects.requireNonNullElse(machine.streams().read(streamId, content -> content.matches(filter, from, to, messagesMax, WorkBudget.step())), new FilterMatches(SequenceRanges.EMPTY, to));
+    }
+
+    @Override
+    public long firstSince(long streamId, long timestampNanos) {
+        return machine.streams().firstSince(streamId, timestampNanos);
+    }
+
+    @Override
+    public long lastOf(long streamId, ByteString subject) {
+        return Objects.requireNonNullElse(machine.streams().read(streamId, content -> content.lastOf(SubjectFilter.literal(subject), WorkBudget.step())), 0L);
+    }
+
+    @Override
+    public boolean forEachSubject(long streamId, SubjectFilter filter, BooleanSupplier isTimeOver, ObjLongConsumer<ByteString> visitor) {
+        try {
+var unused = machine.streams().readSnapshot(streamId, content -> {
+content.forEachSubject(filter, WorkBudget.until(isTimeOver), visitor);
+return true;
+});
+return true;
+} catch (CancellationException e) {
+return false;
+}
+    }
+
+    @Override
+    public Optional<AdminClient> clientOf(String account) {
+        return Optional.ofNullable(node == null ? null : node.services().get(account)).map(JetStreamService::newAdminClient);
     }
 
     @Override

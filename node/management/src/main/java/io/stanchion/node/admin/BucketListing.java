@@ -1,0 +1,120 @@
+package io.stanchion.node.admin;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.google.protobuf.ByteString;
+import io.stanchion.gateway.wire.Json;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.admin.AdminReply;
+import io.stanchion.proto.admin.KeyInfo;
+import io.stanchion.proto.admin.KeysRequest;
+import io.stanchion.proto.admin.Refused;
+import io.stanchion.proto.admin.StoredMessage;
+import io.stanchion.raftsm.store.MessageReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/**
+ * One page of the keys of a bucket, or of the objects of an object store, by name. The index of an encrypted store has no order, so each page
+ * scans the subjects and keeps the first names.
+ */
+final class BucketListing {
+    /** More than a page, because some keys turn out to be deleted. */
+    private static final int CANDIDATES_MAX = 1_001;
+
+    private static final Pattern DELETE_MARKER = Pattern.compile("\r\n(KV-Operation: *(DEL|PURGE)\r|Nats-Marker-Reason:)");
+
+    private final KeysRequest request;
+    private final StoredStream stream;
+    private final boolean hasObjects;
+    private final Predicate<String> hasText;
+    private final NavigableMap<String, Candidate> candidates = new TreeMap<>();
+
+    private record Candidate(ByteString subject, long revisions) {}
+
+    BucketListing(KeysRequest request, StoredStream stream) throws AdminException {
+        this.request = request;
+        this.stream = stream;
+        this.hasObjects = stream.name().startsWith("OBJ_");
+        this.hasText = MessageSearch.containing(request.getText());
+        if (!hasObjects && !stream.name().startsWith("KV_")) {
+            throw new AdminException(
+                    Refused.INVALID,
+                    "stream " + stream.qualifiedName() + " has no keys; name a stream that begins with KV_ or OBJ_");
+        }
+    }
+
+    void run(JetStreamView view, MessageReader reader, int count, BooleanSupplier isTimeOver, AdminReply.Builder reply)
+            throws AdminException {
+        reply.setUnfinished(!view.forEachSubject(stream.id(), filter(), isTimeOver, this::offer));
+        boolean hasMore = candidates.size() == CANDIDATES_MAX;
+        KeyInfo.Builder key = KeyInfo.newBuilder();
+        StoredMessageDecoder page =
+                new StoredMessageDecoder(reader, 0, hasObjects ? 0 : request.getBytes(), key::setMessage);
+        while (!candidates.isEmpty() && reply.getKeysCount() < count && !page.isFull()) {
+            Map.Entry<String, Candidate> next = candidates.pollFirstEntry();
+            key.clear().setKey(next.getKey()).setRevisions(next.getValue().revisions());
+            long sequence = view.lastOf(stream.id(), next.getValue().subject());
+            if (sequence != 0) {
+                reader.read(stream.id(), sequence, sequence, page);
+            }
+            key.setDeleted(isDeleted(key.getMessage()));
+            if (key.hasMessage() && (request.getDeleted() || !key.getDeleted())) {
+                reply.addKeys(key.build());
+            }
+        }
+        reply.setNextKey(hasMore || !candidates.isEmpty() ? key.getKey() : "");
+    }
+
+    /** A mirror may have the subjects of another bucket. */
+    private SubjectFilter filter() throws AdminException {
+        String bucket = stream.config().hasMirror()
+                ? "*"
+                : stream.name().substring(stream.name().indexOf('_') + 1);
+        String keys = request.getPattern().isEmpty() ? ">" : request.getPattern();
+        return StoredMessageReader.filterOf(hasObjects ? "$O." + bucket + ".M.>" : "$KV." + bucket + "." + keys);
+    }
+
+    private void offer(ByteString subject, long revisions) {
+        String name = nameOf(subject.toStringUtf8());
+        if (name.compareTo(request.getAfter()) > 0 && hasText.test(name)) {
+            candidates.put(name, new Candidate(subject, revisions));
+            if (candidates.size() > CANDIDATES_MAX) {
+                candidates.pollLastEntry();
+            }
+        }
+    }
+
+    /** The subjects are {@code $KV.bucket.key} and {@code $O.store.M.name}, with the name of an object in Base64. */
+    private String nameOf(String subject) {
+        if (!hasObjects) {
+            return subject.split("\\.", 3)[2];
+        }
+        String encoded = subject.split("\\.", 4)[3];
+        try {
+            byte[] name = Base64.getUrlDecoder().decode(encoded.replace('+', '-').replace('/', '_'));
+            return new String(name, StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            return encoded; // early clients did not encode names
+        }
+    }
+
+    private boolean isDeleted(StoredMessage last) {
+        if (!hasObjects) {
+            return DELETE_MARKER.matcher(last.getHeaders().toStringUtf8()).find();
+        }
+        try (JsonParser json = Json.FACTORY.createParser(last.getData().toStringUtf8())) {
+            return json.nextToken() == JsonToken.START_OBJECT
+                    && Json.readObject(json).path("deleted").asBoolean();
+        } catch (IOException e) {
+            return false; // any client can write here, and an operator should see the result
+        }
+    }
+}

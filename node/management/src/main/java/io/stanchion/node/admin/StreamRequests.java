@@ -1,0 +1,213 @@
+package io.stanchion.node.admin;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import io.stanchion.gateway.jetstream.AdminClient;
+import io.stanchion.gateway.wire.Json;
+import io.stanchion.proto.LargeMessageReference;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.admin.CreateStreamRequest;
+import io.stanchion.proto.admin.EditStreamRequest;
+import io.stanchion.proto.admin.PublishStreamRequest;
+import io.stanchion.proto.admin.Refused;
+import io.stanchion.proto.admin.SkipConsumerRequest;
+import io.stanchion.proto.jetstream.ConsumerAck;
+import io.stanchion.proto.jetstream.ConsumerRequest;
+import io.stanchion.proto.jetstream.LeaderReply;
+import io.stanchion.proto.jetstream.LeaderRequest;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
+
+/**
+ * The admin operations that take the path of a client's request, so that the same rules apply. Unlike {@link StreamCommands}, they need JetStream
+ * to be on. Thread-safe; the methods block.
+ */
+final class StreamRequests {
+    private static final long ANSWER_SECONDS = 10;
+    private static final Pattern HEADER = Pattern.compile("[!-9;-~]+:[^\r\n]*");
+    private static final String NO_ANSWER =
+            "the cluster did not answer, and may still do it; \"stanchion cluster status\" shows which nodes are missing";
+
+    private final StreamQueries queries;
+    private final JetStreamView view;
+
+    StreamRequests(StreamInventory inventory) {
+        this.queries = new StreamQueries(inventory);
+        this.view = inventory.view();
+    }
+
+    /** The configuration of a stream, in the JSON of the JetStream API. */
+    String config(String name) throws AdminException, InterruptedException {
+        return Json.encode(configOf(queries.findOne(name)));
+    }
+
+    private ObjectNode configOf(StoredStream stream) throws AdminException, InterruptedException {
+        return (ObjectNode) call(stream.account(), "INFO", stream.name(), "").required("config");
+    }
+
+    String create(CreateStreamRequest request) throws AdminException, InterruptedException {
+        ObjectNode config = parse(request.getConfig());
+        String name = config.path("name").asText();
+        if (!AdminClient.isStreamName(name)) {
+            throw new AdminException(
+                    Refused.INVALID, "a stream needs a name without blanks, and without the characters . * > / \\");
+        }
+        String account = request.getAccount().isEmpty() ? onlyAccount() : request.getAccount();
+        boolean existed = view.stream(account, name) != null;
+        call(account, "CREATE", name, Json.encode(config));
+        String title = "stream " + StoredStream.qualifiedName(account, name);
+        return existed ? title + " existed already, so nothing was changed" : "created " + title;
+    }
+
+    private String onlyAccount() throws AdminException {
+        Set<String> accounts = view.accounts().keySet();
+        if (accounts.size() != 1) {
+            throw new AdminException(
+                    Refused.INVALID, accounts.size() + " accounts have JetStream; name the account of the stream");
+        }
+        return accounts.iterator().next();
+    }
+
+    String edit(EditStreamRequest request) throws AdminException, InterruptedException {
+        ObjectNode changes = parse(request.getConfig());
+        List<String> fields = new ArrayList<>(request.getRemoveList());
+        changes.fieldNames().forEachRemaining(fields::add);
+        if (fields.isEmpty()) {
+            throw new AdminException(Refused.INVALID, "specify the settings to change");
+        }
+        StoredStream stream = queries.findOne(request.getStream(), request.getStreamId());
+        ObjectNode config = configOf(stream).remove(request.getRemoveList());
+        config.setAll(changes);
+        call(stream.account(), "UPDATE", stream.name(), Json.encode(config));
+        return "changed " + HumanFormat.list(fields) + " of stream " + stream.qualifiedName();
+    }
+
+    String publish(PublishStreamRequest request) throws AdminException, InterruptedException {
+        StoredStream stream = queries.findOne(request.getStream(), request.getStreamId());
+        String title = "stream " + stream.qualifiedName();
+        String subject = request.getSubject();
+        checkSubject(subject, stream);
+        if (request.getSerializedSize() > LargeMessageReference.INLINE_BYTES_MAX) {
+            throw new AdminException(Refused.INVALID, "the message has more than 1 MB; publish it with a client");
+        }
+        ByteString data = request.getPayload().concat(request.getTextBytes());
+        CompletableFuture<String> response =
+                clientOf(stream.account()).publish(stream.name(), subject, headerBlock(request.getHeadersList()), data);
+        if (stream.config().getNoAck() && response.cancel(false)) {
+            return "sent a message on " + subject + " to " + title + ", which has no_ack and confirms nothing";
+        }
+        String answer = await(response);
+        if (answer.isEmpty()) {
+            throw new AdminException(Refused.INVALID, title + " does not take messages on " + subject);
+        }
+        ObjectNode ack = successOf(title, answer);
+        String message = "message " + ack.path("seq").asLong();
+        return ack.path("duplicate").asBoolean()
+                ? message + " of " + title + " has the same Nats-Msg-Id, so nothing was stored"
+                : "published " + message + " on " + subject + " to " + title;
+    }
+
+    private static void checkSubject(String subject, StoredStream stream) throws AdminException {
+        List<String> own = stream.config().getSubjectsList();
+        ByteString bytes = ByteString.copyFromUtf8(subject);
+        if (!AdminClient.isPattern(subject) || !SubjectFilter.isLiteral(bytes)) {
+            throw new AdminException(
+                    Refused.INVALID,
+                    "\"" + subject + "\" is no subject; write words between dots, without blanks or wildcards");
+        } else if (own.isEmpty() || !SubjectFilter.of(own).matches(bytes)) {
+            throw new AdminException(
+                    Refused.INVALID,
+                    "stream " + stream.qualifiedName() + " does not listen on " + subject
+                            + (own.isEmpty() ? "; publish to its origin" : "; use a subject such as " + own.get(0)));
+        }
+    }
+
+    private static ByteString headerBlock(List<String> lines) throws AdminException {
+        if (!lines.stream().allMatch(HEADER.asMatchPredicate())) {
+            throw new AdminException(Refused.INVALID, "write each header on one line, as Name: value");
+        }
+        return ByteString.copyFromUtf8(lines.isEmpty() ? "" : "NATS/1.0\r\n" + String.join("\r\n", lines) + "\r\n\r\n");
+    }
+
+    /** Terminates the delivery of a message, as a client does with {@code +TERM}. */
+    String skip(SkipConsumerRequest request) throws AdminException, InterruptedException {
+        StoredStream stream = queries.findOne(request.getStream(), request.getStreamId());
+        String title = "consumer " + request.getName() + " of stream " + stream.qualifiedName();
+        long sequence = request.getSequence();
+        if (sequence <= 0 || sequence > queries.consumerOf(stream, request.getName()).info().getDelivered().getStreamSeq()) {
+            throw new AdminException(
+                    Refused.INVALID, title + " has not delivered message " + sequence + "; move the consumer instead");
+        }
+        ConsumerRequest.Builder term = ConsumerRequest.newBuilder()
+                .setStream(stream.name())
+                .setConsumer(request.getName())
+                .addAcks(ConsumerAck.newBuilder()
+                        .setKind(ConsumerAck.Kind.TERM)
+                        .setStreamSeq(sequence)
+                        .setReason("skipped by an operator"));
+        CompletableFuture<LeaderReply> committed = new CompletableFuture<>();
+        view.leader()
+                .call(LeaderRequest.newBuilder().setAccount(stream.account()).setConsumer(term).build(), committed::complete);
+        LeaderReply reply = await(committed);
+        if (reply.getFailure() != LeaderReply.Failure.NONE) {
+            throw new AdminException(Refused.UNAVAILABLE, NO_ANSWER);
+        } else if (reply.getConsumer().getNoResponders() || reply.getConsumer().getDeliveredUntil() < sequence) {
+            throw new AdminException(Refused.OTHER, title + " has not accepted the ack; move the consumer instead");
+        }
+        return "skipped message " + sequence + " for " + title;
+    }
+
+    private ObjectNode call(String account, String verb, String stream, String json)
+            throws AdminException, InterruptedException {
+        String response = await(clientOf(account).request("STREAM." + verb + "." + stream, json));
+        return successOf("stream " + StoredStream.qualifiedName(account, stream), response);
+    }
+
+    private AdminClient clientOf(String account) throws AdminException {
+        return view.clientOf(account)
+                .orElseThrow(() -> new AdminException(
+                        Refused.UNAVAILABLE,
+                        "this node does not serve JetStream in account " + account
+                                + "; check the name, and turn JetStream on for the account"));
+    }
+
+    private static ObjectNode successOf(String title, String json) throws AdminException {
+        ObjectNode response = parse(json);
+        if (response.has("error")) {
+            throw new AdminException(Refused.OTHER, title + ": " + response.at("/error/description").asText());
+        }
+        return response;
+    }
+
+    private static ObjectNode parse(String text) throws AdminException {
+        try (JsonParser json = Json.FACTORY.createParser(text.isEmpty() ? "{}" : text)) {
+            if (json.nextToken() != JsonToken.START_OBJECT) {
+                throw new AdminException(Refused.INVALID, "config must be a JSON object");
+            }
+            return Json.readObject(json);
+        } catch (IOException e) {
+            throw new AdminException(Refused.INVALID, "config must be a JSON object: " + e.getMessage());
+        }
+    }
+
+    private static <T> T await(CompletableFuture<T> answer) throws AdminException, InterruptedException {
+        try {
+            return answer.get(ANSWER_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
+        } catch (TimeoutException e) {
+            throw new AdminException(Refused.UNAVAILABLE, NO_ANSWER);
+        } finally {
+            answer.cancel(false);
+        }
+    }
+}
