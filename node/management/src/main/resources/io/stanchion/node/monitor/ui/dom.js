@@ -61,84 +61,43 @@ export function reconcile(parent, items, key, make, update) {
   }
 }
 
-/** A table whose rows can be sorted and filtered. All cells are text. */
-export class Table {
-  static ROWS_MAX = 300;
+export function svg(tag, attributes = {}, ...children) {
+  const element = document.createElementNS('http://www.w3.org/2000/svg', tag);
+  Object.entries(attributes).forEach(([name, value]) => element.setAttribute(name, value));
+  element.append(...children);
+  return element;
+}
 
-  /**
-   * @param columns each with a `title`, the `text` of an item, the `order` to sort by, and perhaps a `link`, a `mark` (a class), `press` for a button,
-   *     and `kind` (`number`, and `minor` if a small screen can do without it)
-   * @param key of an item
-   * @param empty what to say if there are no items
-   */
-  constructor(columns, key, empty) {
-    this.columns = columns;
-    this.key = key;
-    this.empty = empty;
-    this.sorted = {column: columns[0], down: false};
-    this.heads = columns.map(column => h('th', {scope: 'col', class: column.kind ?? ''},
-        column.press ? '' : h('button', {type: 'button', click: () => this.sortBy(column)}, column.title)));
-    this.body = h('tbody');
-    this.rest = h('p', {class: 'rest'});
-    this.table = h('table', {}, h('thead', {}, h('tr', {}, ...this.heads)), this.body);
-    this.element = h('div', {}, this.table, this.rest);
-    this.items = [];
-    this.order = [];
-  }
+export function button(text, click, attributes = {}) {
+  return h('button', {type: 'button', click, ...attributes}, text);
+}
 
-  sortBy(column) {
-    this.sorted = {column, down: this.sorted.column === column ? !this.sorted.down : (column.kind ?? '').includes('number')};
-    this.show(this.items, this.isFiltered, true);
-  }
+/**
+ * The first line of a page.
+ *
+ * @param parent the title and the link of the page above it
+ */
+export function heading(title, {parent, actions = []} = {}) {
+  return h('div', {class: 'heading'},
+      h('h1', {class: 'name'}, parent && h('a', {href: parent[1]}, parent[0]), h('bdi', {}, title)), h('span', {class: 'buttons'}, ...actions));
+}
 
-  /** While the user points at a row or uses the keyboard in it, the rows stay where they are. */
-  show(items, isFiltered, isMoved = false) {
-    this.items = items;
-    this.isFiltered = isFiltered;
-    const isInUse = this.body.matches(':hover, :focus-within');
-    const shown = this.sort(items, isInUse && !isMoved).slice(0, Table.ROWS_MAX);
-    this.order = shown.map(this.key);
-    this.heads.forEach((head, i) => {
-      const isSorted = this.columns[i] === this.sorted.column;
-      head.setAttribute('aria-sort', isSorted ? this.sorted.down ? 'descending' : 'ascending' : 'none');
-    });
-    reconcile(this.body, shown, this.key, () => this.newRow(), (row, item) => this.update(row, item));
-    this.table.hidden = items.length === 0;
-    const hidden = items.length - shown.length;
-    setText(this.rest, items.length === 0 ? isFiltered ? 'Nothing matches the filter.' : this.empty
-        : hidden > 0 ? `and ${hidden} more; filter the list to find them` : '');
-  }
+export function panel(title, ...children) {
+  return h('section', {class: 'panel'}, title !== '' && h('h2', {}, title), ...children);
+}
 
-  sort(items, isKept) {
-    const {column, down} = this.sorted;
-    const sorted = [...items].sort((one, other) => {
-      const [a, b] = [column.order(one), column.order(other)];
-      return (a < b ? -1 : a > b ? 1 : 0) * (down ? -1 : 1);
-    });
-    if (!isKept) {
-      return sorted;
-    }
-    const places = new Map(this.order.map((key, place) => [key, place]));
-    const place = item => places.get(this.key(item)) ?? Infinity;
-    return sorted.sort((one, other) => place(one) === place(other) ? 0 : place(one) - place(other));
-  }
+/** One line that opens to show more. */
+export function fold(summary, ...body) {
+  return h('details', {class: 'fold'}, h('summary', {}, ...summary), h('div', {}, ...body));
+}
 
-  newRow() {
-    return h('tr', {}, ...this.columns.map((column, i) => h(i === 0 ? 'th' : 'td',
-        {class: column.kind ?? '', scope: i === 0 && 'row'},
-        column.press ? h('button', {type: 'button', click: () => column.press(row.item)}) : h(column.link ? 'a' : 'span'))));
-  }
-
-  update(row, item) {
-    row.item = item;
-    this.columns.forEach((column, i) => {
-      const cell = row.children[i].firstElementChild;
-      setText(cell, column.text(item));
-      setClass(cell, column.mark?.(item) ?? '');
-      const link = column.link?.(item);
-      if (link && cell.getAttribute('href') !== link) {
-        cell.setAttribute('href', link);
-      }
-    });
-  }
+/** A row of figures. Its method `show` takes a text for each title, or a text and a remark. */
+export function stats(titles) {
+  const row = h('dl', {class: 'stats'}, ...titles.map(title => h('div', {}, h('dt', {}, title), h('dd', {}, h('b', {}, '\u2013'), ' ', h('small')))));
+  row.show = values => values.forEach((value, i) => {
+    const [text, remark = ''] = [value].flat();
+    setText(row.children[i].querySelector('b'), text || '\u2013');
+    setText(row.children[i].querySelector('small'), remark);
+  });
+  return row;
 }

@@ -1,24 +1,21 @@
 // The links of this node to other NATS servers.
 
 import {askPage} from './api.js';
-import {Table} from './dom.js';
-import {count, name} from './text.js';
+import {figure} from './table.js';
+import {name, size} from './text.js';
 
-export const linkTable = new Table([
-  {title: 'Server or cluster', text: link => name(link.name), order: link => link.name},
-  {title: 'Kind', text: link => link.kind, order: link => link.kind},
-  {title: 'State', text: state, order: state, mark: link => isInTrouble(link) ? 'bad' : ''},
-  {title: 'Account', kind: 'minor', text: link => name(link.account ?? 'all'), order: link => link.account ?? ''},
-  {title: 'Address', kind: 'minor unbroken', text: link => link.address, order: link => link.address},
-  {title: 'Round trip', kind: 'minor', text: link => link.rtt?.replace(/(\.\d)\d+/, '$1') ?? '', order: link => link.name},
-  figure('Messages in', 'in_msgs'),
-  figure('Messages out', 'out_msgs'),
-  figure('Subscriptions', 'subscriptions')
-], link => link.key, 'This node has no link to another NATS server.');
-
-function figure(title, field) {
-  return {title, kind: 'number minor', text: link => link.isDown ? '' : count(link[field]), order: link => link[field] ?? -1};
-}
+export const LINK_COLUMNS = [
+  {title: 'Server or cluster', sort: 'name', text: link => name(link.name)},
+  {title: 'Role', sort: 'kind', text: link => link.kind},
+  {title: 'State', text: state, mark: link => isInTrouble(link) ? 'badge stuck' : 'badge'},
+  {title: 'Account', sort: 'account', kind: 'minor', text: link => name(link.account ?? 'all')},
+  {title: 'Address', sort: 'address', kind: 'minor unbroken', text: link => link.address},
+  {title: 'Round trip', kind: 'number minor', text: link => link.rtt?.replace(/(\.\d)\d+/, '$1') ?? ''},
+  figure('Backlog', 'backlog', {format: size, isMinor: true}),
+  figure('Messages in', 'in_msgs', {isMinor: true}),
+  figure('Messages out', 'out_msgs', {isMinor: true}),
+  figure('Subscriptions', 'subscriptions', {isMinor: true})
+];
 
 function state(link) {
   if (link.isDown) {
@@ -32,7 +29,8 @@ export function isInTrouble(link) {
 }
 
 function established(kind, id, title, link, streaming = link.streaming) {
-  return {...link, key: id, kind, name: title, streaming, address: `${link.ip.includes(':') ? `[${link.ip}]` : link.ip}:${link.port}`};
+  return {...link, key: id, kind, name: title, streaming, backlog: link.pending_bytes ?? link.pending_size,
+    address: `${link.ip.includes(':') ? `[${link.ip}]` : link.ip}:${link.port}`};
 }
 
 function missing(kind, remotes = []) {
@@ -43,8 +41,7 @@ function missing(kind, remotes = []) {
 }
 
 /** The established links, and the configured ones that are missing. Null if the node has no port for links, and dials none. */
-export async function findLinks() {
-  const {leaf, gateway, cluster} = await askPage('varz');
+export async function findLinks({leaf, gateway, cluster}) {
   if (!leaf.port && !leaf.remotes && !gateway.port && !cluster.cluster_port) {
     return null;
   }

@@ -1,24 +1,25 @@
-// The MQTT clients of this node.
+// The MQTT sessions of the cluster, with and without a connection.
 
-import {askPage} from './api.js';
-import {Table} from './dom.js';
-import {count, name} from './text.js';
+import {ask} from './api.js';
+import {addList} from './lists.js';
+import {figure} from './table.js';
+import {duration, name} from './text.js';
 
-export const mqttTable = new Table([
-  {title: 'Client ID', text: client => name(client.mqtt_client), order: client => client.mqtt_client},
-  {title: 'Address', kind: 'minor unbroken', text: client => client.ip, order: client => client.ip},
-  {title: 'Connected for', text: client => client.uptime, order: client => client.start},
-  figure('Messages in', 'in_msgs'),
-  figure('Messages out', 'out_msgs'),
-  figure('Subscriptions', 'subscriptions')
-], client => client.cid, 'No MQTT client is connected to this node.');
-
-function figure(title, field) {
-  return {title, kind: 'number minor', text: client => count(client[field] ?? 0), order: client => client[field] ?? 0};
-}
-
-/** Those among the 1024 connections that were active last. Null if the node has no port for MQTT. */
-export async function findMqttClients() {
-  const {mqtt} = await askPage('varz');
-  return mqtt.port ? (await askPage('connz?sort=last&limit=1024')).connections.filter(client => client.mqtt_client) : null;
-}
+addList('mqtt', 'MQTT sessions', {
+  columns: [
+    {title: 'Client ID', sort: 'client_id', text: session => name(`${session.account === '$G' ? '' : `${session.account}/`}${session.client_id}`)},
+    {title: 'State', sort: 'online', text: session => session.online ? 'online' : 'offline', mark: session => session.online ? 'badge' : 'badge offline'},
+    {title: 'Session', sort: 'persistent', kind: 'minor', text: session => session.persistent ? 'persistent' : 'clean'},
+    {title: 'Topic filters', kind: 'minor', mark: () => 'mono clamped',
+      text: ({filters, subscriptions}) => name(filters.join(' ')) + (subscriptions > filters.length ? ` and ${subscriptions - filters.length} more` : '')},
+    figure('Offline for', 'offline_millis', {format: duration, isMinor: true}),
+    figure('Queued', 'queued')
+  ],
+  key: session => JSON.stringify([session.account, session.client_id]),
+  empty: 'There are no MQTT sessions.',
+  search: 'Search client IDs and topics',
+  load: async selection => {
+    const {mqtt_sessions: items, total, paragraphs} = await ask('mqtt-sessions', selection);
+    return {items, total, remark: paragraphs.join(' ')};
+  }
+});
