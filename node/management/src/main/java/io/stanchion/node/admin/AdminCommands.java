@@ -162,7 +162,10 @@ CREATE_STREAM, EDIT_STREAM, PUBLISH_STREAM, PAUSE_CONSUMER, SKIP_CONSUMER, SKIP_
             case SKIP_DURABLE -> skipDurable(request.getSkipDurable());
             case CREATE_STREAM -> streamRequests.create(request.getCreateStream());
             case EDIT_STREAM -> streamRequests.edit(request.getEditStream());
-            case PUBLISH_STREAM -> streamRequests.publish(request.getPublishStream());
+            case PUBLISH_STREAM -> {
+checkPublishing();
+yield streamRequests.publish(request.getPublishStream());
+}
             case OPEN -> open();
             case IMPORT -> beginImport(request.getImport());
             default ->
@@ -339,12 +342,7 @@ CREATE_STREAM, EDIT_STREAM, PUBLISH_STREAM, PAUSE_CONSUMER, SKIP_CONSUMER, SKIP_
     private String publish(PublishRequest request) throws AdminException, InterruptedException {
         String channel = request.getChannel();
         checkName(channel);
-        if (publishRefusal.get() != Refusal.Code.NONE) {
-            throw new AdminException(
-                    Refused.UNAVAILABLE,
-                    StanErrors.of(
-                            Refusal.newBuilder().setCode(publishRefusal.get()).build()));
-        }
+        checkPublishing();
         PublishCommands publish = PublishCommands.of(request, payloadBytesMax.getAsInt());
         for (CommandProto command : publish.commands()) {
             ReplyProto reply = append(channel, command.toBuilder());
@@ -358,6 +356,15 @@ CREATE_STREAM, EDIT_STREAM, PUBLISH_STREAM, PAUSE_CONSUMER, SKIP_CONSUMER, SKIP_
         return publish.messages() == 0
                 ? ""
                 : "published " + count(publish.messages(), "message") + " to channel " + channel;
+    }
+
+    private void checkPublishing() throws AdminException {
+        if (publishRefusal.get() != Refusal.Code.NONE) {
+            throw new AdminException(
+                    Refused.UNAVAILABLE,
+                    StanErrors.of(
+                            Refusal.newBuilder().setCode(publishRefusal.get()).build()));
+        }
     }
 
     // Durables and clients

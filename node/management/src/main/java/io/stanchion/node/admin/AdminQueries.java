@@ -40,6 +40,7 @@ public final class AdminQueries {
     private final ChannelInventory inventory;
     private final StreamQueries streams;
     private final StreamRequests streamRequests;
+    private final ConsumerRows consumerRows;
     private final StoredMessageReader messages;
     private final BooleanSupplier isHeardByMajority;
 
@@ -57,6 +58,7 @@ public final class AdminQueries {
         this.streams = new StreamQueries(streams);
         this.messages = messages;
         this.streamRequests = new StreamRequests(streams);
+        this.consumerRows = new ConsumerRows(inventory, streams);
         this.isHeardByMajority = isHeardByMajority;
     }
 
@@ -85,6 +87,7 @@ public final class AdminQueries {
             case IMPORT_LIMITS -> ImportLimits.list(request.getImportLimits(), replica, reply);
             case EXPORT_STREAM -> streams.export(request.getExportStream(), reply);
             case STREAM_CONFIG -> reply.setConfig(streamRequests.config(request.getStreamConfig().getStream()));
+            case ALL_CONSUMERS -> consumerRows.list(request.getAllConsumers(), reply);
             case EXPLAIN -> explain(request.getExplain(), reply);
             case PEEK -> peek(request, reply);
             case SEARCH -> messages.search(request.getSearch(), reply);

@@ -27,6 +27,7 @@ public enum NamedAdminRequest {
     CONSUMERS(Kind.QUERY, "consumers", "stream_consumers", List.of(), List.of("stream_consumers", "left_out")),
     EXPLAIN(Kind.QUERY, "explain", "explain", List.of("channel"), List.of()),
     PEEK(Kind.READ_MESSAGES, "peek", "peek", List.of("channel"), List.of("messages", "last_sequence", "channel_id")),
+    ALL_CONSUMERS(Kind.QUERY, "all-consumers", "all_consumers", List.of(), List.of("rows", "total", "unfinished")),
     SEARCH(Kind.READ_MESSAGES, "search", "search", List.of(), List.of("messages", "next_sequence", "last_sequence", "channel_id")),
     KEYS(Kind.READ_MESSAGES, "keys", "keys", List.of("stream"), List.of("keys", "next_key", "unfinished")),
     STREAM_CONFIG(Kind.READ_MESSAGES, "stream-config", "stream_config", List.of("stream"), List.of("config")),

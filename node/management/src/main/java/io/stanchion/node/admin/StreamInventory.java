@@ -134,6 +134,7 @@ public final class StreamInventory {
                 .setLagMillis(lagMillis(consumer, oldest, mayRead))
 .setStreamId(consumer.stream().id()).setFirstUnacknowledged(oldest)
 .setWorstSequence(info.getActivity().getWorstSequence()).setWorstRedeliveries(info.getActivity().getWorstRedeliveries())
+.setDeletesAcknowledged(consumer.stream().config().getRetention() != StreamConfig.Retention.LIMITS)
 .setLastExhausted(info.getActivity().getLastExhausted())
 .setPausedMillis(TimeUnit.NANOSECONDS.toMillis(info.getPauseRemainingNanos()))
 .setAckPolicy(consumer.config().getAckPolicy().name().replace("ACK_", "").toLowerCase(Locale.ROOT))

@@ -195,7 +195,7 @@ final class StreamQueries {
                 .toList();
     }
 
-    private List<StreamConsumerSnapshot> consumersOf(List<StoredStream> streams)
+    List<StreamConsumerSnapshot> consumersOf(List<StoredStream> streams)
             throws AdminException, InterruptedException {
         if (!streams.isEmpty() && !inventory.isServed()) {
             throw new AdminException(

@@ -1,13 +1,15 @@
 // What an operator can change. Each dialog names what will happen.
 
-import {ask, change, Refusal} from './api.js';
-import {confirm, notify} from './dialogs.js';
-import {h, setText} from './dom.js';
-import {consumerName, consumerTitle, count, counted, name, time} from './text.js';
+import {change} from './api.js';
+import {streamOf} from './compose.js';
+import {confirm, named, notify, perform} from './dialogs.js';
+import {h} from './dom.js';
+import {link} from './router.js';
+import {consumerName, consumerTitle, count, counted, name, qualified, time} from './text.js';
 
 const UNITS = {minutes: 60_000, hours: 3_600_000, days: 86_400_000};
-const TIMES = {seconds: 1_000, ...UNITS};
-const SIZES = {bytes: 1, KB: 2 ** 10, MB: 2 ** 20, GB: 2 ** 30};
+export const TIMES = {seconds: 1_000, ...UNITS};
+export const SIZES = {bytes: 1, KB: 2 ** 10, MB: 2 ** 20, GB: 2 ** 30};
 
 /** The limits of a channel, with the names of the parameters. */
 const LIMITS = [
@@ -18,19 +20,14 @@ const LIMITS = [
   {parameter: 'max_subs', title: 'Subscriptions'}
 ];
 
-async function perform(word, parameters) {
-  const answer = await change(word, parameters);
-  notify(name(answer.paragraphs.join(' ')));
-  dispatchEvent(new Event('changed'));
-  return answer;
+/** Deletes what the page shows, and goes to its list. */
+async function remove(word, parameters, list) {
+  notify(name((await change(word, parameters)).paragraphs.join(' ')));
+  location.hash = link(list);
 }
 
-function named(text) {
-  return h('bdi', {class: 'name'}, name(text));
-}
-
-function clientsOf(consumers) {
-  return [...new Set(consumers.flatMap(consumer => consumer.members).filter(member => member.online).map(member => member.client_id))];
+function clientsOf({members = []}) {
+  return [...new Set(members.filter(member => member.online).map(member => member.client_id))];
 }
 
 /** The parameters that name a channel. With its ID, a new one of the same name is left alone. */
@@ -38,22 +35,20 @@ function channelOf({name, channel_id}) {
   return {channel: name, channel_id};
 }
 
-export function deleteChannel(channel, consumers) {
-  const clients = clientsOf(consumers);
-  const stored = consumers.filter(consumer => consumer.durable_name).length;
+export function deleteChannel(channel) {
   const request = channelOf(channel);
   confirm({
     title: 'Delete a channel',
     content: [
       h('p', {}, 'This deletes the channel ', named(channel.name), ' with ', h('b', {}, counted(channel.messages, 'message')),
-          ' and the positions of ', h('b', {}, counted(stored, 'durable')), ', on all nodes. It cannot be undone.'),
+          ' and the positions of ', h('b', {}, counted(channel.subscriptions, 'subscription')), ', on all nodes. It cannot be undone.'),
       h('p', {}, 'If a client uses the name again, a new channel begins with sequence 1.'),
-      clients.length === 0 ? '' : h('p', {class: 'warning'}, `In use by ${name(clients.slice(0, 5).join(', '))}${clients.length > 5 ? ' and others' : ''}.`)
+      channel.online > 0 && h('p', {class: 'warning'}, `In use by ${counted(channel.online, 'subscription')}.`)
     ],
     action: 'Delete channel',
     isDanger: true,
-    run: () => perform('delete-channel', request),
-    force: () => perform('delete-channel', {...request, force: true})
+    run: () => remove('delete-channel', request, 'channels'),
+    force: () => remove('delete-channel', {...request, force: true}, 'channels')
   });
 }
 
@@ -113,22 +108,6 @@ export function purge(channel) {
   choose('older');
 }
 
-export function publish(channelName = '') {
-  const channel = h('input', {value: channelName, required: true, autocapitalize: 'none', spellcheck: 'false', readonly: channelName !== ''});
-  const text = h('textarea', {rows: 6, spellcheck: 'false'});
-  confirm({
-    title: 'Publish a message',
-    content: [
-      h('label', {}, 'Channel ', channel),
-      h('label', {}, 'Message ', text),
-      h('p', {class: 'hint'}, 'All consumers of the channel get it. A channel that does not exist is created.')
-    ],
-    action: 'Publish',
-    run: () => perform('publish', {channel: channel.value, texts: [text.value]})
-  });
-  (channelName ? text : channel).focus();
-}
-
 export function createChannel() {
   const channel = h('input', {required: true, autocapitalize: 'none', spellcheck: 'false'});
   confirm({
@@ -143,46 +122,34 @@ export function createChannel() {
   channel.focus();
 }
 
-/** A field for a number, perhaps with a unit. The largest unit is chosen in which the number is whole. */
-function limitField({parameter, title, units = {'': 1}}, limits) {
-  const former = limits[parameter];
+/** A field for a limit, perhaps with a unit. The largest unit is chosen in which the number is whole. */
+export function amountField(key, label, former, units = {'': 1}) {
   const names = Object.keys(units);
-  const unit = h('select', {'aria-label': `Unit of ${title}`}, ...names.map(each => h('option', {}, each)));
+  const unit = h('select', {'aria-label': `Unit of ${label[0]}`}, ...names.map(each => h('option', {}, each)));
   unit.value = names.findLast(each => former % units[each] === 0) ?? names[0];
-  const number = h('input', {type: 'number', min: 0, step: 'any', placeholder: 'unlimited', 'aria-label': title, value: former ? former / units[unit.value] : ''});
-  const source = limits.set_for[limits.set_by_operator.indexOf(parameter.replace('_millis', ''))]; // a pattern, or empty for this channel
+  const number = h('input', {type: 'number', name: key, min: 0, step: 'any', placeholder: 'unlimited', 'aria-label': label[0],
+    value: former ? former / units[unit.value] : ''});
   return {
-    parameter,
-    element: h('label', {class: 'limit'}, h('span', {}, title, source !== undefined && h('small', {}, ` \u00b7 set for ${name(source) || 'this channel'}`)), number, names.length > 1 && unit),
-    change: () => {
-      const wanted = Math.ceil(Number(number.value) * units[unit.value]); // never down to 0, which is unlimited
-      return wanted === former ? {} : {[parameter]: wanted};
-    },
-    disable: isDisabled => {
-      number.disabled = isDisabled;
-      unit.disabled = isDisabled;
-    }
+    element: h('label', {class: 'limit'}, h('span', {}, ...label), number, names.length > 1 && unit),
+    value: () => Math.ceil(Number(number.value) * units[unit.value]), // never down to 0, which is unlimited
+    disable: isDisabled => number.disabled = unit.disabled = isDisabled
   };
 }
 
-export async function limitChannel(channelName) {
-  let channel;
-  try {
-    channel = (await ask('channels', {channel: channelName})).channels[0];
-  } catch (refusal) {
-    if (!(refusal instanceof Refusal)) {
-      throw refusal;
-    }
-    notify(name(refusal.message));
-    return;
-  }
+function limitField({parameter, title, units}, limits) {
+  const source = limits.set_for[limits.set_by_operator.indexOf(parameter.replace('_millis', ''))]; // a pattern, or empty for this channel
+  const field = amountField(parameter, [title, source !== undefined && h('small', {}, ` \u00b7 set for ${name(source) || 'this channel'}`)], limits[parameter], units);
+  return {...field, change: () => field.value() === limits[parameter] ? {} : {[parameter]: field.value()}};
+}
+
+export function limitChannel(channel) {
   const {limits} = channel;
   const fields = LIMITS.map(limit => limitField(limit, limits));
   const reset = h('input', {type: 'checkbox', change: () => fields.forEach(field => field.disable(reset.checked))});
   confirm({
     title: 'Limit a channel',
     content: [
-      h('p', {}, 'The channel ', named(channelName), ' has these limits. Those that you change come before the configuration, on all nodes.'),
+      h('p', {}, 'The channel ', named(channel.name), ' has these limits. Those that you change come before the configuration, on all nodes.'),
       ...fields.map(field => field.element),
       limits.set_for.includes('') ? h('label', {}, h('span', {}, reset, ' Remove the limits set for this channel')) : '',
       h('p', {class: 'warning'}, 'Messages beyond the limits are deleted at once, the oldest first. It cannot be undone.')
@@ -204,8 +171,56 @@ function durable(consumer) {
   };
 }
 
-export function moveDurable(consumer) {
-  const clients = clientsOf([consumer]);
+function streamConsumer(consumer) {
+  return {...streamOf({...consumer, name: consumer.stream}), name: consumer.name};
+}
+
+/** The words that name a consumer of either protocol in a sentence. */
+function mention(consumer) {
+  return consumer.stream ? ['consumer ', named(consumer.name), ' of the stream ', named(qualified(consumer.account, consumer.stream))]
+    : [`${consumerTitle(consumer)} of the channel `, named(consumer.channel)];
+}
+
+export function skipMessage(consumer, sequence) {
+  const {channel, name: title, client_id} = consumer.stream ? {} : durable(consumer);
+  confirm({
+    title: 'Skip a message',
+    content: [
+      h('p', {}, 'Message ', h('b', {}, count(sequence)), ' counts as acknowledged by the ', ...mention(consumer), ', and is not delivered to it again.'),
+      consumer.ack_policy === 'all' && h('p', {class: 'warning'}, 'Its ack policy is all, so all earlier messages count as acknowledged too.'),
+      consumer.deletes_acknowledged ? h('p', {class: 'warning'}, 'The stream deletes the message unless another consumer needs it. Download it first to keep it.')
+        : h('p', {}, 'The message stays stored, and other consumers are not affected.')
+    ],
+    action: 'Skip message',
+    isDanger: true,
+    run: () => consumer.stream ? perform('skip-consumer', {...streamConsumer(consumer), sequence})
+      : perform('skip-durable', {channel, name: title, client_id, sequence})
+  });
+}
+
+export function pauseConsumer(consumer) {
+  const length = amountField('length', ['Length of the pause'], UNITS.hours, UNITS);
+  Object.assign(length.element.querySelector('input'), {required: true, min: 0.01, placeholder: ''});
+  confirm({
+    title: 'Pause a consumer',
+    content: [h('p', {}, 'The ', ...mention(consumer), ' delivers nothing until the pause ends, or until you resume it. The limits of the stream still apply.'),
+      length.element],
+    action: 'Pause consumer',
+    run: () => perform('pause-consumer', {...streamConsumer(consumer), for_millis: length.value()})
+  });
+}
+
+export function resumeConsumer(consumer) {
+  confirm({
+    title: 'Resume a consumer',
+    content: [h('p', {}, 'The ', ...mention(consumer), ' continues where it was paused.')],
+    action: 'Resume consumer',
+    run: () => perform('pause-consumer', {...streamConsumer(consumer), for_millis: 0})
+  });
+}
+
+export function moveConsumer(consumer) {
+  const clients = clientsOf(consumer);
   const hourAgo = time(Date.now() - UNITS.hours).replace(' ', 'T');
   const number = h('input', {type: 'number', min: 1, value: consumer.last_sent + 1, 'aria-label': 'Number', input: () => choose('number')});
   const since = h('input', {type: 'datetime-local', step: 1, value: hourAgo, 'aria-label': 'Time', input: () => choose('time')});
@@ -222,25 +237,27 @@ export function moveDurable(consumer) {
   }
 
   confirm({
-    title: 'Move a durable',
+    title: 'Move a consumer',
     content: [
-      h('p', {}, `The ${consumerTitle(consumer)} of the channel `, named(consumer.channel), ' continues with'),
+      h('p', {}, 'The ', ...mention(consumer), ' continues with'),
       h('label', {class: 'way'}, ways[0], ' message number ', number),
       h('label', {class: 'way'}, ways[1], ' the first message since ', since),
       h('label', {class: 'way'}, ways[2], ' the oldest message that is stored'),
       h('label', {class: 'way'}, ways[3], ' messages that are published from now on'),
       h('p', {}, 'Messages from there on are delivered, again if need be. All earlier ones count as acknowledged.'),
+      consumer.deletes_acknowledged && h('p', {class: 'warning'}, 'The stream deletes the earlier messages unless another consumer needs them.'),
       clients.length === 0 ? '' : h('p', {class: 'warning'}, `In use by ${name(clients.join(', '))}. Acknowledgements of earlier deliveries `
           + 'that are still to come count for repeated messages, too.')
     ],
-    action: 'Move durable',
+    action: 'Move consumer',
     isDanger: true,
-    run: () => perform('move-durable', {...durable(consumer), ...places[ways.find(way => way.checked).value]()})
+    run: () => perform(consumer.stream ? 'move-consumer' : 'move-durable',
+        {...consumer.stream ? streamConsumer(consumer) : durable(consumer), ...places[ways.find(way => way.checked).value]()})
   });
 }
 
 export function deleteDurable(consumer) {
-  const clients = clientsOf([consumer]);
+  const clients = clientsOf(consumer);
   const request = durable(consumer);
   confirm({
     title: 'Delete a durable',
@@ -252,23 +269,41 @@ export function deleteDurable(consumer) {
     ],
     action: 'Delete durable',
     isDanger: true,
-    run: () => perform('delete-durable', request),
-    force: () => perform('delete-durable', {...request, force: true})
+    run: () => remove('delete-durable', request, 'consumers'),
+    force: () => remove('delete-durable', {...request, force: true}, 'consumers')
   });
 }
 
-function streamOf(stream) {
-  return {stream: `${stream.account}/${stream.name}`, stream_id: stream.stream_id};
+export function purgeStream(stream) {
+  const upTo = h('input', {type: 'number', min: 1, required: true, value: stream.last_sequence});
+  confirm({
+    title: 'Delete messages',
+    content: [h('label', {}, 'Up to and including sequence', upTo),
+      h('p', {}, 'This deletes these messages of the stream ', named(stream.path), ', also for consumers that have not got them yet. It cannot be undone.')],
+    action: 'Delete messages',
+    isDanger: true,
+    run: async say => {
+      const request = {...streamOf(stream), up_to: upTo.value};
+      let answer;
+      do {
+        answer = await change('purge-stream', request);
+        say(name(answer.paragraphs.join(' ')));
+      } while (answer.unfinished);
+      notify(name(answer.paragraphs.join(' ')));
+      dispatchEvent(new Event('changed'));
+    }
+  });
 }
 
-export function deleteStream(stream) {
+/** @param list the page to go to afterwards */
+export function deleteStream(stream, list) {
   confirm({
     title: 'Delete a stream',
     content: [h('p', {}, 'This deletes the stream ', named(stream.path), ' with ', h('b', {}, counted(stream.messages, 'message')), ' and ',
         h('b', {}, counted(stream.consumers, 'consumer')), ', on all nodes. It cannot be undone.')],
     action: 'Delete stream',
     isDanger: true,
-    run: () => perform('delete-stream', streamOf(stream))
+    run: () => remove('delete-stream', streamOf(stream), list)
   });
 }
 
@@ -276,13 +311,13 @@ export function deleteStreamConsumer(consumer) {
   confirm({
     title: 'Delete a consumer',
     content: [
-      h('p', {}, 'This deletes the consumer ', named(consumer.name), ' of the stream ', named(consumer.path), ' with its position. It cannot be undone.'),
+      h('p', {}, 'This deletes the ', ...mention(consumer), ' with its position. It cannot be undone.'),
       h('p', {}, consumer.lag > 0 ? `It has not acknowledged ${counted(consumer.lag, 'message')} yet.` : 'It has acknowledged everything.'),
       h('p', {}, 'A stream with interest retention also deletes the messages that no other consumer needs.')
     ],
     action: 'Delete consumer',
     isDanger: true,
-    run: () => perform('delete-consumer', {stream: `${consumer.account}/${consumer.stream}`, name: consumer.name})
+    run: () => remove('delete-consumer', streamConsumer(consumer), 'consumers')
   });
 }
 

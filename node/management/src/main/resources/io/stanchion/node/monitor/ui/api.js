@@ -9,6 +9,11 @@ export class Refusal extends Error {
     this.status = status;
     this.kind = answer.kind ?? '';
   }
+
+  /** A refusal by the console itself. */
+  static of(error, status = 400) {
+    return new Refusal(status, {error});
+  }
 }
 
 function send(word, options) {
@@ -49,7 +54,7 @@ export function askPage(path) {
 
 /** Asks for what only operators may see. */
 export function look(word, parameters = {}) {
-  return send(`${word}?${new URLSearchParams(parameters)}`, {headers: identity()});
+  return send(`${word}?${new URLSearchParams(parameters)}`, {headers: identity(), signal: AbortSignal.timeout(60_000)});
 }
 
 export function change(word, parameters) {

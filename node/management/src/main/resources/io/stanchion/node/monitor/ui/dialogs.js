@@ -1,6 +1,6 @@
 // Questions to the operator, and what has become of the answers.
 
-import {logIn, logOut, look, Refusal} from './api.js';
+import {change, logIn, logOut, look, Refusal} from './api.js';
 import {h, setText} from './dom.js';
 import {name} from './text.js';
 
@@ -41,6 +41,27 @@ export function notify(text) {
   setTimeout(() => notice.remove(), 12_000);
 }
 
+/** Makes a change, and says what was done. */
+export async function perform(word, parameters) {
+  const answer = await change(word, parameters);
+  notify(name(answer.paragraphs.join(' ')));
+  dispatchEvent(new Event('changed'));
+}
+
+export function named(text) {
+  return h('bdi', {class: 'name'}, name(text));
+}
+
+/** Makes a listener that runs a task, and shows its refusal as a notice. */
+export function reporting(task) {
+  return () => task().catch(refusal => {
+    if (!(refusal instanceof Refusal)) {
+      throw refusal;
+    }
+    notify(name(refusal.message));
+  });
+}
+
 /**
  * Opens a dialog.
  *
@@ -57,7 +78,7 @@ function open({title, content, action, isDanger, run, force}) {
     event.preventDefault();
     attempt(run);
   }}, h('h2', {}, title), ...content, problem, h('p', {class: 'buttons'}, cancel, forceIt, doIt));
-  const dialog = h('dialog', {close: () => dialog.remove()}, form);
+  const dialog = h('dialog', {'aria-label': title, close: () => dialog.remove()}, form);
 
   async function attempt(work) {
     problem.hidden = true;
@@ -117,13 +138,18 @@ function isSecretSafe() {
   return isSecureContext;
 }
 
-/** Asks before something is changed. Users who are not logged in are asked to do that first. */
-export function confirm(question) {
+/** Users who are not logged in are asked to do that first. */
+export function asOperator(then) {
   if (operator.may) {
-    open(question);
+    then();
   } else if (operator.canLogIn) {
-    askLogin(() => open(question));
+    askLogin(then);
   } else {
     notify(operator.reason);
   }
+}
+
+/** Asks before something is changed. */
+export function confirm(question) {
+  asOperator(() => open(question));
 }

@@ -1,13 +1,13 @@
 // The lists of streams, buckets, object stores and channels.
 
-import {createChannel, createStream, publish} from './actions.js';
+import {createChannel} from './actions.js';
 import {ask} from './api.js';
+import {publish} from './compose.js';
 import {button, h, heading, panel} from './dom.js';
 import {addPage, link} from './router.js';
+import {createStream} from './streamform.js';
 import {figure, Table} from './table.js';
-import {count, duration, name, rate, size} from './text.js';
-
-const qualified = (account, title) => account === '$G' ? title : `${account}/${title}`;
+import {count, duration, name, qualified, rate, size} from './text.js';
 
 /** @param prefix of the names of such streams, which the list leaves out */
 function streamName(title, page, prefix = '') {

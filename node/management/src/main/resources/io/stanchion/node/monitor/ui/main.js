@@ -9,11 +9,14 @@ import {openPage} from './router.js';
 import {name} from './text.js';
 
 // These register their pages.
+import './channel.js';
 import './clients.js';
+import './consumers.js';
 import './lists.js';
 import './mqtt.js';
 import './nodes.js';
 import './overview.js';
+import './streams.js';
 
 const PAUSE_MILLIS = 2_000;
 const NOT_FOUND = 404;

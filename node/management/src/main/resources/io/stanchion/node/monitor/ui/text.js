@@ -72,7 +72,7 @@ export function name(text) {
 /** The name by which an operator finds a consumer, as on the command line. */
 export function consumerName(consumer) {
   const {durable_name: durable, queue_group: group} = consumer;
-  return durable && group ? `${durable}:${group}` : durable || group || consumer.members[0]?.client_id || '';
+  return durable && group ? `${durable}:${group}` : consumer.name || durable || group || consumer.members[0]?.client_id || '';
 }
 
 /** "durable archive of worker-3", "queue group jobs" or "subscription of worker-3". */
@@ -84,26 +84,12 @@ export function consumerTitle(consumer) {
   return consumer.durable_name ? `durable ${name(consumer.durable_name)} of ${client}` : `subscription of ${client}`;
 }
 
-/** What a message contains: its text, or its bytes if it is none. */
-export function payload(base64) {
-  const bytes = Uint8Array.from(atob(base64), character => character.charCodeAt(0));
-  for (let cut = 0; cut < 4 && cut <= bytes.length; cut++) { // only the beginning may be here, and end within a character
-    try {
-      return new TextDecoder('utf-8', {fatal: true}).decode(bytes.subarray(0, bytes.length - cut))
-          .replace(/\r\n/g, '\n').replace(/[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu, hidden => '\n\t'.includes(hidden) ? hidden : '\u00b7');
-    } catch {
-      continue;
-    }
-  }
-  return dump(bytes);
+/** The name by which an operator finds a stream, as on the command line. */
+export function qualified(account, stream) {
+  return account === '$G' ? stream : `${account}/${stream}`;
 }
 
-function dump(bytes) {
-  const lines = [];
-  for (let start = 0; start < bytes.length; start += 16) {
-    const line = [...bytes.subarray(start, start + 16)];
-    const hex = line.map(byte => byte.toString(16).padStart(2, '0')).join(' ').padEnd(47);
-    lines.push(`${hex}  ${line.map(byte => byte > 31 && byte < 127 ? String.fromCharCode(byte) : '\u00b7').join('')}`);
-  }
-  return lines.join('\n');
+/** In a request, a name without an account would stand for the streams of all accounts. */
+export function withAccount(path) {
+  return path.includes('/') ? path : `$G/${path}`;
 }
