@@ -81,6 +81,15 @@ class AdminApiTest {
                 "Authorization", "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8)));
     }
 
+    @ParameterizedTest
+    @CsvSource({"search", "keys", "stream-config"})
+    void shouldShowTheContentOfStreamsOnlyToOperators(String word) throws Exception {
+        String path = word + "?stream=S";
+
+        assertThat(ask(USERS, HERE, HttpMethod.GET, path, Map.of()).status()).isEqualTo(401);
+        assertThat(ask(USERS, HERE, HttpMethod.GET, path, as("admin:secret")).status()).isEqualTo(200);
+    }
+
     @Test
     void shouldPassAChangeOnWithTheNameOfTheOperator() throws Exception {
         MonitorResponse page = purge(USERS, ELSEWHERE, as("admin:secret"));

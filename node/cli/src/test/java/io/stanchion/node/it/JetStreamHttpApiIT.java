@@ -1,0 +1,125 @@
+package io.stanchion.node.it;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** The requests of the HTTP API that read and change the content of streams, through a follower. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@InSuite(Suite.JETSTREAM)
+class JetStreamHttpApiIT {
+    private TestCluster cluster;
+    private TestNode follower;
+    private JetStreamClient js;
+
+    @BeforeAll
+    void startCluster() throws IOException {
+        cluster = TestCluster.startWith("jetstream {}\n", 3);
+    }
+
+    @AfterAll
+    void stopCluster() throws IOException {
+        cluster.close();
+    }
+
+    @BeforeEach
+    void createStream() throws IOException {
+        follower = cluster.awaitFollower();
+        js = new JetStreamClient(new JetStreamServer.Nodes(cluster));
+        js.createStreamOfFive();
+    }
+
+    @AfterEach
+    void deleteStreams() throws IOException {
+        js.deleteStreams();
+        js.close();
+    }
+
+    /** @param fields with ' for a quote, and ` for a quote within a string */
+    private String post(String word, String fields) {
+        return follower.post("/api/" + word, "{" + fields.replace('\'', '"').replace("`", "\\\"") + "}").body();
+    }
+
+    private List<String> search(String query) {
+        return follower.page("/api/search?stream=S&" + query).findValuesAsText("sequence");
+    }
+
+    @Test
+    void shouldSearchBySubjectAndTime() {
+        long last = follower.page("/api/search?stream=S").at("/messages/0/time_millis").asLong();
+
+        assertThat(search("subject=s.b")).containsExactly("4", "2");
+        assertThat(search("oldest_first=true&from=2&count=2")).containsExactly("2", "3");
+        assertThat(search("since_time_millis=" + last)).startsWith("5");
+        assertThat(search("before_time_millis=" + last)).doesNotContain("5");
+        assertThat(search("since_time_millis=" + (last + 1))).isEmpty();
+    }
+
+    @Test
+    void shouldPublishByTheRulesOfTheStream() {
+        String withId = "'stream':'S','subject':'s.a','headers':['Nats-Msg-Id: 1'],'text':'x'";
+
+        assertThat(post("publish-stream", withId)).contains("published message 6");
+        assertThat(post("publish-stream", withId)).contains("nothing was stored");
+        assertThat(post("publish-stream", "'stream':'S','subject':'$JS.API.STREAM.DELETE.S'")).contains("does not listen");
+        assertThat(post("publish-stream", "'stream':'S','subject':'s.a 0\\r\\nPING'")).contains("is no subject");
+        assertThat(post("publish-stream", "'stream':'S','subject':'s.a','headers':['A: 1\\r\\n\\r\\n']")).contains("on one line");
+        assertThat(post("edit-stream", "'stream':'S','config':'{`no_ack`:true}'")).contains("changed no_ack");
+        assertThat(post("publish-stream", "'stream':'S','subject':'s.a'")).contains("confirms nothing");
+        await().until(() -> search("count=1").contains("7"));
+        assertThat(post("edit-stream", "'stream':'S','config':'{`sealed`:true}','remove':['no_ack']")).contains("changed");
+        assertThat(post("publish-stream", "'stream':'S','subject':'s.a'")).contains("sealed");
+    }
+
+    @Test
+    void shouldRefuseWhatTheApiRefusesToAClient() {
+        assertThat(post("create-stream", "'config':'{`name`:`T`,`subjects`:[`s.a`]}'")).contains("overlap");
+        assertThat(post("create-stream", "'config':'{`name`:`T`}','account':'NONE'")).contains("does not serve JetStream");
+        assertThat(post("edit-stream", "'stream':'S','config':'{`name`:`T`}'")).contains("does not match");
+        assertThat(post("edit-stream", "'stream':'S','config':'{`name`:['")).contains("must be a JSON object");
+    }
+
+    @Test
+    void shouldSkipOnlyTheNamedMessage() throws IOException {
+        js.createConsumer("'max_ack_pending':2,'ack_wait':3600000000000");
+        JetStreamInbox inbox = js.pull(5);
+        inbox.receives(1, 2);
+
+        assertThat(post("skip-consumer", "'stream':'S','name':'C','sequence':3")).contains("has not delivered");
+        assertThat(post("skip-consumer", "'stream':'S','name':'C','sequence':2")).contains("skipped message 2");
+
+        inbox.receives(3);
+        assertThat(follower.page("/api/all-consumers").at("/rows/0/of_stream/first_unacknowledged").asLong()).isOne();
+    }
+
+    @Test
+    void shouldListKeysInPagesWithoutTheDeletedOnes() {
+        assertThat(post("create-stream", "'config':'{`name`:`KV_b`,`subjects`:[`$KV.b.>`]}'")).contains("created");
+        List.of("d", "b", "a.x", "c").forEach(key -> post("publish-stream", "'stream':'KV_b','subject':'$KV.b." + key + "'"));
+        post("publish-stream", "'stream':'KV_b','subject':'$KV.b.b','headers':['KV-Operation: DEL']");
+
+        JsonNode first = follower.page("/api/keys?stream=KV_b&count=2");
+
+        assertThat(first.findValuesAsText("key")).containsExactly("a.x", "c");
+        assertThat(keys("after=" + first.path("next_key").asText())).containsExactly("d");
+        assertThat(keys("deleted=true&text=B")).containsExactly("b");
+        assertThat(keys("pattern=" + URLEncoder.encode("a.>", UTF_8))).containsExactly("a.x");
+    }
+
+    private List<String> keys(String query) {
+        return follower.page("/api/keys?stream=KV_b&" + query).findValuesAsText("key");
+    }
+}
