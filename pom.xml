@@ -73,6 +73,7 @@
     <picocli.version>4.7.7</picocli.version>
     <jctools.version>4.0.7</jctools.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <selenium.version>4.53.0</selenium.version>
     <jspecify.version>1.0.0</jspecify.version>
     <jnats.version>2.26.4</jnats.version>
     <paho.version>1.2.5</paho.version>
@@ -343,6 +344,18 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit-junit5</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.seleniumhq.selenium</groupId>
+        <artifactId>selenium-chrome-driver</artifactId>
+        <version>${selenium.version}</version>
+        <exclusions>
+          <!-- As for jimfs. -->
+          <exclusion>
+            <groupId>com.google.guava</groupId>
+            <artifactId>guava</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.google.jimfs</groupId>

@@ -15,6 +15,7 @@ public enum ExternalProgram {
     ACTIONLINT("actionlint"),
     /** Chrome comes first: on Ubuntu, {@code chromium} is a snap, which cannot read the temporary directory. */
     CHROMIUM("google-chrome", "chromium"),
+    CHROMEDRIVER("chromedriver"),
     DOCKER_COMPOSE("docker-compose"),
     HELM("helm"),
     MARIADB("mariadbd"),

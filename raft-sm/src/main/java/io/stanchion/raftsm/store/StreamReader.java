@@ -54,6 +54,9 @@ public final class StreamReader {
     private static final int STAGED_NAMES_MAX = 1_024;
     private static final int RANGE_MESSAGES = 1 << 20;
 
+    /** Apply waits while this many streams of a list are described. */
+    private static final int LIST_STEP = 256;
+
     private final MachineState state;
     private final ReentrantLock changing;
 
@@ -163,12 +166,15 @@ public final class StreamReader {
         List<StreamDescriptor> found = subject.isEmpty()
                 ? candidates
                 : candidates.stream().filter(overlapping(subject)).toList();
-        List<StreamInfo> page = locked(() -> found.stream()
-                .skip(Math.max(0, offset))
-                .limit(Math.max(0, limit))
+        List<StreamDescriptor> wanted = found.stream().skip(Math.max(0, offset)).limit(Math.max(0, limit)).toList();
+        List<StreamInfo> page = new ArrayList<>();
+        for (int from = 0; from < wanted.size(); from += LIST_STEP) {
+            List<StreamDescriptor> step = wanted.subList(from, Math.min(wanted.size(), from + LIST_STEP));
+            page.addAll(locked(() -> step.stream()
                 .flatMap(stream -> Optional.ofNullable(state.streams().byId(stream.id())).stream())
                 .map(Stream::info)
-                .toList());
+                .toList()));
+        }
         return new ListPage<>(page, found.size());
     }
 

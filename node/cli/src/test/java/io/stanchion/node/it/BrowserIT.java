@@ -1,74 +1,196 @@
 package io.stanchion.node.it;
 
+import java.util.List;
+import java.util.ArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.TestInstance;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.nats.client.JetStreamManagement;
+import io.nats.client.api.StreamConfiguration;
 import io.nats.streaming.StreamingConnection;
-import io.stanchion.testkit.ChildProcess;
-import io.stanchion.testkit.ExternalProgram;
 import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.RawMqttClient;
 import io.stanchion.testkit.Suite;
-import java.io.IOException;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
 
-/** The page for operators in a real browser, if this machine has Chromium. */
+/** The frame, the overview and the lists of the console, in Chromium. */
 @InSuite(Suite.PACKAGING)
-class BrowserIT extends ClusterTestBase {
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class BrowserIT extends MqttTestBase {
     private static final String EVIL = "<img src=x onerror=document.title='taken'>";
 
-    @TempDir
-    private Path directory;
+    private Browser browser;
+    private TestCluster cluster;
+    private StanClients sessions;
 
-    /** What the page looks like after some seconds, as HTML. */
-    private String dump(String url) throws IOException, InterruptedException {
-        ProcessBuilder browser = ExternalProgram.CHROMIUM.command(
-                "--headless",
-                "--disable-gpu",
-                "--disable-quic",
-                "--no-first-run",
-                "--disable-background-networking",
-                "--disable-component-update",
-                "--disable-sync",
-                "--user-data-dir=" + directory.resolve("profile"),
-                "--virtual-time-budget=4000",
-                "--dump-dom",
-                url);
-        if (System.getProperty("user.name").equals("root")) {
-            browser.command().add(1, "--no-sandbox"); // Chromium refuses to start as root with it
+    @BeforeAll
+    void start() throws IOException {
+        browser = Browser.start();
+        cluster = TestCluster.startWith(SETTINGS, 3);
+    }
+
+    @AfterAll
+    void stop() throws IOException {
+        if (browser != null) {
+            try {
+                browser.close();
+            } finally {
+                cluster.close();
+            }
         }
-        return ChildProcess.run(browser);
+    }
+
+    @BeforeEach
+    void newSessions() {
+        sessions = new StanClients(cluster);
+    }
+
+    @AfterEach
+    void checkBrowser() throws InterruptedException {
+        browser.driver().get("about:blank");
+        sessions.close();
+        assertThat(browser.errors()).isEmpty();
+    }
+
+    private void show(String page) {
+        browser.open(cluster.awaitFollower().url("/ui#/" + page));
+    }
+
+    private void awaitRows(String... first) {
+        await().untilAsserted(() -> assertThat(browser.texts("tbody th")).startsWith(first));
+    }
+
+    @Test
+    void shouldNoticeFailedScriptsAndOutsideRequests() {
+        show("nodes");
+        browser.driver().executeScript("setTimeout(() => missing()); fetch('http://outside.invalid/').catch(() => {})");
+
+        List<String> errors = new ArrayList<>();
+        await().untilAsserted(() -> {
+            errors.addAll(browser.errors());
+            assertThat(String.join("\n", errors)).contains("missing is not defined", "outside.invalid");
+        });
     }
 
     @Test
     void shouldShowNamesOfClientsAsText() throws Exception {
-        publish(open("browsed", ConnectedTo.LEADER), "plain", "1");
-        subscribe(open("reader", ConnectedTo.LEADER), "plain", options().durableName(EVIL));
+        ClusterTestBase.subscribe(sessions.open("reader", cluster.awaitLeader()), "plain", ClusterTestBase.options().durableName(EVIL));
+        show("consumers");
 
-        assertThat(dump(cluster().awaitFollower().url("/ui#/consumers")))
-                .contains("all is well", "&lt;img src=x onerror")
-                .doesNotContain("<img", "taken</title>");
+        browser.awaitText("all is well", EVIL);
+        assertThat(browser.texts("main img")).isEmpty();
     }
 
     @Test
-    void shouldNotSayThatAllIsWellWhileMessagesWaitForAnOfflineDurable() throws Exception {
-        TestNode leader = cluster().awaitLeader();
-        StreamingConnection session = open("absent", ConnectedTo.LEADER);
-        session.subscribe(
-                        "waiting",
-                        message -> {},
-                        options().durableName("archive").build())
-                .close();
+    void shouldNameAnOfflineDurableAndFoldItsExplanation() throws Exception {
+        TestNode leader = cluster.awaitLeader();
+        StreamingConnection session = sessions.open("absent", leader);
+        session.subscribe("waiting", message -> {}, ClusterTestBase.options().durableName("archive").build()).close();
         try {
-            publish(session, "waiting", "1", "2", "3");
-            await().until(() -> Shell.run(leader, "explain", "waiting").out().contains("3 messages"));
+            ClusterTestBase.publish(session, "waiting", "1", "2", "3");
+            show("overview");
+            browser.awaitText("1 offline durable 3 messages behind");
+            browser.awaitNoText("all is well", "3 messages wait for it");
 
-            assertThat(dump(leader.url("/ui")))
-                    .contains("1 offline durable 3 messages behind", "3 messages wait for it")
-                    .doesNotContain("all is well");
+            browser.press("j", Keys.ENTER);
+            browser.awaitText("3 messages wait for it");
         } finally {
             Shell.run(leader, "delete-channel", "waiting", "--yes");
+        }
+    }
+
+    @Test
+    void shouldPageSearchAndSortStreamsByKeyboard() throws Exception {
+        JetStreamManagement streams = sessions.nats("creator", cluster.awaitLeader()).jetStreamManagement();
+        for (int i = 100; i < 400; i++) {
+            streams.addStream(StreamConfiguration.builder().name("S" + i).subjects("paged." + i).build());
+        }
+        streams.jetStream().publish("paged.377", new byte[1]);
+        show("nodes");
+        browser.awaitText("Streams");
+
+        browser.press("gs");
+        browser.awaitText("S100");
+        browser.press("/PAGED.", Keys.ESCAPE);
+        await().until(() -> browser.driver().getCurrentUrl().contains("search=PAGED."));
+        browser.awaitText("50 of 300");
+        browser.press("]");
+        awaitRows("S150");
+        browser.click("Messages");
+        awaitRows("S377", "S100");
+        browser.screenshot("streams");
+
+        browser.press("j", Keys.ENTER);
+        await().until(() -> browser.driver().getCurrentUrl().contains("#/stream/S377"));
+        browser.driver().navigate().back();
+        awaitRows("S377", "S100");
+    }
+
+    @Test
+    void shouldLetAClientBeDisconnected() throws Exception {
+        sessions.open("unwanted", cluster.awaitLeader());
+        show("clients?search=unwanted");
+
+        browser.click("Disconnect");
+        browser.click("Disconnect");
+        browser.awaitText("Nothing matches the search");
+    }
+
+    @Test
+    void shouldListMqttSessionsOfAllNodesWithTheOfflineOnes() throws Exception {
+        int port = portOf(cluster.awaitLeader());
+        subscribed(connect(port, RawMqttClient.PERSISTENT, "meter"), "plant/+/v1.0/#", 1).close();
+        show("mqtt");
+        browser.awaitText("meter", "offline");
+        publish(connect(port, RawMqttClient.CLEAN, "panel"), "plant/7/v1.0/reset", "now", 0);
+
+        await().untilAsserted(() -> assertThat(browser.texts("tbody tr")).satisfiesExactly(
+                row -> assertThat(row).contains("meter", "offline", "persistent", "plant/+/v1.0/#").endsWith("1"),
+                row -> assertThat(row).contains("panel", "online", "clean")));
+        browser.awaitText("all is well");
+        browser.screenshot("mqtt");
+    }
+
+    @Test
+    void shouldKeepTheChartsWhenTheLeaderStops() throws Exception {
+        TestNode follower = cluster.awaitFollower();
+        await().until(() -> !follower.page("/api/history").path("samples").isEmpty());
+        try (StreamingConnection session = sessions.open("publisher", cluster.awaitLeader())) {
+            ClusterTestBase.publish(session, "charted", "1", "2");
+        }
+        await().until(() -> follower.page("/api/history").findValue("latency_p99_micros") != null);
+
+        TestNode stopped = cluster.stopLeader();
+        try {
+            browser.open(follower.url("/ui"));
+            browser.awaitText("1 node in trouble", "unreachable", "leader");
+            browser.click("Day");
+            await().untilAsserted(() -> assertThat(browser.texts(".chart:has(.line) h2")).hasSize(6));
+            browser.screenshot("failover");
+        } finally {
+            cluster.restart(stopped);
+        }
+    }
+
+    @Test
+    void shouldFitEverySectionOnAPhone() throws Exception {
+        ClusterTestBase.publish(sessions.open("mobile", cluster.awaitLeader()), "long".repeat(30), "1");
+        try (Browser phone = Browser.start()) {
+            phone.phone();
+            for (String section : List.of("overview", "streams", "buckets", "objects", "channels", "consumers", "clients", "mqtt", "nodes")) {
+                phone.open(cluster.awaitLeader().url("/ui#/" + section));
+                await().until(() -> !phone.texts("[aria-current][href$=" + section + "]").isEmpty());
+                phone.awaitNoText("Loading");
+                assertThat(phone.driver().executeScript("return document.documentElement.scrollWidth - innerWidth")).as(section).isEqualTo(0L);
+                phone.screenshot("phone-" + section);
+            }
         }
     }
 }

@@ -43,6 +43,7 @@ public final class DiskSpaceMonitor implements AutoCloseable {
     private final LongSupplier usable;
     private final ScheduledExecutorService thread = Threads.newScheduler("disk-space");
     private volatile long freeBytes = Long.MAX_VALUE;
+    private volatile long totalBytes = UNKNOWN;
     private volatile boolean isShort;
     private volatile boolean isTight;
 
@@ -97,6 +98,8 @@ public final class DiskSpaceMonitor implements AutoCloseable {
      */
     public void start(Runnable free) {
         var unused = thread.scheduleWithFixedDelay(() -> poll(free), 0, 1, TimeUnit.SECONDS);
+        // A volume can be enlarged while it is in use.
+        var unusedToo = thread.scheduleWithFixedDelay(() -> totalBytes = total(use.directory()), 0, 1, TimeUnit.MINUTES);
     }
 
     void poll(Runnable free) {
@@ -143,6 +146,12 @@ public final class DiskSpaceMonitor implements AutoCloseable {
     /** Whether the node should leave as much of the disk free as it can. */
     public boolean isTight() {
         return isTight;
+    }
+
+    /** The size of the disk; 0 if it or the free space is unknown. */
+    public long totalBytes() {
+        long bytes = Math.max(totalBytes, freeBytes);
+        return bytes == UNKNOWN ? 0 : bytes;
     }
 
     /** Free bytes at the last measurement; very large before the first. */

@@ -1,5 +1,6 @@
 package io.stanchion.node.admin;
 
+import io.stanchion.proto.admin.ListRequest;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.stanchion.node.admin.ChannelInventory.BusyLeaderException;
@@ -41,6 +42,8 @@ public final class AdminQueries {
     private final StreamQueries streams;
     private final StoredMessageReader messages;
     private final BooleanSupplier isHeardByMajority;
+    private final StreamInventory streamInventory;
+    private final SurveyCache surveys;
 
     /** @param isHeardByMajority whether this node, as the leader, hears from a majority */
     public AdminQueries(
@@ -53,6 +56,8 @@ public final class AdminQueries {
         this.clusterId = clusterId;
         this.replica = replica;
         this.inventory = inventory;
+        this.streamInventory = streams;
+        this.surveys = new SurveyCache(replica, inventory, streams);
         this.streams = new StreamQueries(streams);
         this.messages = messages;
         this.isHeardByMajority = isHeardByMajority;
@@ -63,22 +68,21 @@ public final class AdminQueries {
             throws AdminException, NotLeaderException, BusyLeaderException, InterruptedException {
         AdminReply.Builder reply = AdminReply.newBuilder();
         switch (request.getRequestCase()) {
-            case CHANNELS -> listChannels(request.getChannels().getChannel(), reply);
+            case CHANNELS -> listChannels(request.getChannels(), reply);
             case CONSUMERS -> {
                 String name = request.getConsumers().getChannel();
                 if (!name.isEmpty()) {
                     channel(name);
                 }
                 ListPage<ConsumerInfo> consumers = inventory.consumers(name);
-                List<ConsumerInfo> listed = fitting(consumers.items());
+                List<ConsumerInfo> listed = ListSelection.of(request.getConsumers()).page(consumers.items(), reply);
                 reply.addAllConsumers(request.getConsumers().getExplained() ? explained(listed) : listed)
-                        .setLeftOut(consumers.total() - listed.size());
+                        .setLeftOut(reply.getLeftOut() + consumers.total() - consumers.items().size());
             }
-            case CLIENTS -> {
-                reply.addAllClients(fitting(inventory.clients()));
-                reply.setLeftOut((int) Math.max(0, replica.totals().sessions() - reply.getClientsCount()));
-            }
-            case STREAMS -> streams.listStreams(request.getStreams().getStream(), reply);
+            case CLIENTS -> reply.addAllClients(ListSelection.of(request.getClients()).page(inventory.clients(), reply));
+            case OVERVIEW -> reply.mergeFrom(surveys.overview());
+            case MQTT_SESSIONS -> new MqttSessionLister(streamInventory).list(request.getMqttSessions(), reply);
+            case STREAMS -> streams.listStreams(request.getStreams(), surveys.latest(), reply);
             case STREAM_CONSUMERS -> streams.listConsumers(request.getStreamConsumers(), reply);
             case IMPORT_LIMITS -> ImportLimits.list(request.getImportLimits(), replica, reply);
             case EXPORT_STREAM -> streams.export(request.getExportStream(), reply);
@@ -94,8 +98,8 @@ public final class AdminQueries {
     AdminReply.Builder answerWithoutLeader(AdminRequest request) throws AdminException, InterruptedException {
         AdminReply.Builder reply = AdminReply.newBuilder();
         switch (request.getRequestCase()) {
-            case CHANNELS -> listChannels(request.getChannels().getChannel(), reply);
-            case STREAMS -> streams.listStreams(request.getStreams().getStream(), reply);
+            case CHANNELS -> listChannels(request.getChannels(), reply);
+            case STREAMS -> streams.listStreams(request.getStreams(), surveys.latest(), reply);
             case PEEK -> peek(request, reply);
             default -> throw new AdminException(Refused.UNAVAILABLE, NO_LEADER);
         }
@@ -141,21 +145,22 @@ public final class AdminQueries {
         return found.get(0);
     }
 
-    private void listChannels(String name, AdminReply.Builder reply) throws AdminException {
+    private void listChannels(ListRequest request, AdminReply.Builder reply) throws AdminException {
+        String name = request.getChannel();
+        List<ChannelInfo> found;
         if (name.isEmpty()) {
-            reply.addAllChannels(fitting(inventory.channels("")));
-            reply.setLeftOut((int) Math.max(0, replica.totals().channels() - reply.getChannelsCount()));
+            found = inventory.channels("");
         } else if (QualifiedPattern.of(name).isWildcard()) {
-            listPattern(QualifiedPattern.of(name), reply);
+            found = inventory.channels(QualifiedPattern.of(name));
+            listPatterns(QualifiedPattern.of(name), reply);
         } else {
-            reply.addChannels(channel(name));
+            found = List.of(channel(name));
         }
+        Survey survey = surveys.latest();
+        reply.addAllChannels(ListSelection.of(request).page(found.stream().map(survey::withActivity).toList(), reply));
     }
 
-    private void listPattern(QualifiedPattern asked, AdminReply.Builder reply) {
-        ListPage<ChannelInfo> found = inventory.channels(asked);
-        reply.addAllChannels(fitting(found.items()));
-        reply.setLeftOut(found.total() - reply.getChannelsCount());
+    private void listPatterns(QualifiedPattern asked, AdminReply.Builder reply) {
         replica.patternLimits().byPattern().forEach((pattern, limits) -> {
             if (asked.overlaps(pattern)) {
                 reply.addPatterns(PatternInfo.newBuilder()

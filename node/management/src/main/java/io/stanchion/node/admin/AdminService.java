@@ -26,6 +26,7 @@ public final class AdminService {
     private final AdminCommands adminCommands;
     private final NodeStatusCollector nodeStatusCollector;
     private final OtherNodes others;
+    private final ClusterHistory history = new ClusterHistory();
 
     /** Asks another node. */
     @FunctionalInterface
@@ -57,6 +58,8 @@ public final class AdminService {
                         .setNodeId(nodeId)
                         .setLeader(raft.isStarted() ? raft.leader() : "")
                         .build();
+            } else if (request.hasHistory()) {
+ return history.find(request.getHistory()).setNodeId(nodeId).build();
             } else if (!AdminCommands.isCommand(request)) {
                 return find(request);
             }
@@ -73,6 +76,10 @@ public final class AdminService {
             Thread.currentThread().interrupt();
             return refusal(Refused.UNAVAILABLE, "node " + nodeId + " is stopping; ask another one");
         }
+    }
+
+    ClusterHistory history() {
+        return history;
     }
 
     private static AdminReply refusal(Refused kind, String sentence) {

@@ -89,24 +89,14 @@ public final class ChannelInventory {
         }
     }
 
-    /** The channels of a pattern; {@link #LIST_MAX} at most. */
-    ListPage<ChannelInfo> channels(QualifiedPattern pattern) {
-        List<ChannelStatus> found = status("", Integer.MAX_VALUE).stream()
-                .filter(channel -> pattern.covers(QualifiedPattern.of(channel.name())))
-                .toList();
-        Map<String, Integer> online = online("");
-        List<ChannelInfo> listed = found.stream()
-                .limit(LIST_MAX)
-                .map(channel ->
-                        channel(channel, online.getOrDefault(channel.name(), 0)).build())
-                .toList();
-        return new ListPage<>(listed, found.size());
+    List<ChannelInfo> channels(QualifiedPattern pattern) {
+        return channels("").stream().filter(channel -> pattern.covers(QualifiedPattern.of(channel.getName()))).toList();
     }
 
     /** The channel of that name, or all if the name is empty. */
     List<ChannelInfo> channels(String name) {
         Map<String, Integer> online = online(name);
-        return status(name, LIST_MAX).stream()
+        return status(name).stream()
                 .map(channel -> {
                     ChannelInfo.Builder info = channel(channel, online.getOrDefault(channel.name(), 0));
                     return name.isEmpty() ? info.build() : withLimits(info, channel);
@@ -127,9 +117,9 @@ public final class ChannelInventory {
         return info.setLimits(EffectiveLimits.of(channel, replica)).build();
     }
 
-    private List<ChannelStatus> status(String name, int max) {
+    private List<ChannelStatus> status(String name) {
         if (name.isEmpty()) {
-            return replica.channels(0, max).items();
+            return replica.channels(0, Integer.MAX_VALUE).items();
         }
         ChannelStatus found = replica.channel(name);
         return found == null ? List.of() : List.of(found);
@@ -158,7 +148,7 @@ public final class ChannelInventory {
     /** The consumers of that channel, or of all if the name is empty; by channel and name, {@link #LIST_MAX} at most. */
     ListPage<ConsumerInfo> consumers(String channelName)
             throws NotLeaderException, BusyLeaderException, InterruptedException {
-        return consumers(status(channelName, Integer.MAX_VALUE), subscriptions(channelName), LIST_MAX, READ_NANOS_MAX);
+        return consumers(status(channelName), subscriptions(channelName), LIST_MAX, READ_NANOS_MAX);
     }
 
     /**
@@ -286,7 +276,7 @@ public final class ChannelInventory {
         delivered(0, Integer.MAX_VALUE).items().stream()
                 .flatMap(consumer -> consumer.members().stream())
                 .forEach(member -> pending.put(member.subscription(), member.pending()));
-        return replica.sessions(0, LIST_MAX).items().stream()
+        return replica.sessions(0, Integer.MAX_VALUE).items().stream()
                 .map(session -> ClientInfo.newBuilder()
                         .setClientId(session.clientId())
                         .setNode(clientLocator.nodeOf(session.clientId(), session.heartbeatInbox()))

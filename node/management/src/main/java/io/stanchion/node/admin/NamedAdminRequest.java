@@ -20,10 +20,13 @@ import java.util.stream.Stream;
  */
 public enum NamedAdminRequest {
     CLUSTER(Kind.QUERY, "cluster", "nodes", List.of(), List.of("cluster_id", "leader", "nodes")),
-    CHANNELS(Kind.QUERY, "channels", "channels", List.of(), List.of("channels", "patterns", "left_out")),
-    DURABLES(Kind.QUERY, "durables", "consumers", List.of(), List.of("consumers", "left_out")),
-    CLIENTS(Kind.QUERY, "clients", "clients", List.of(), List.of("clients", "left_out")),
-    STREAMS(Kind.QUERY, "streams", "streams", List.of(), List.of("streams", "left_out", "jetstream")),
+    OVERVIEW(Kind.QUERY, "overview", "overview", List.of(), List.of("totals", "consumers", "stream_consumers", "jetstream")),
+    HISTORY(Kind.QUERY, "history", "history", List.of(), List.of("step_millis", "samples")),
+    MQTT_SESSIONS(Kind.QUERY, "mqtt-sessions", "mqtt_sessions", List.of(), List.of("mqtt_sessions", "total", "left_out")),
+    CHANNELS(Kind.QUERY, "channels", "channels", List.of(), List.of("channels", "patterns", "total", "left_out")),
+    DURABLES(Kind.QUERY, "durables", "consumers", List.of(), List.of("consumers", "total", "left_out")),
+    CLIENTS(Kind.QUERY, "clients", "clients", List.of(), List.of("clients", "total", "left_out")),
+    STREAMS(Kind.QUERY, "streams", "streams", List.of(), List.of("streams", "total", "left_out", "jetstream")),
     CONSUMERS(Kind.QUERY, "consumers", "stream_consumers", List.of(), List.of("stream_consumers", "left_out")),
     EXPLAIN(Kind.QUERY, "explain", "explain", List.of("channel"), List.of()),
     PEEK(Kind.READ_MESSAGES, "peek", "peek", List.of("channel"), List.of("messages", "last_sequence", "channel_id")),

@@ -153,7 +153,7 @@ public final class StreamInventory {
                 : OptionalLong.empty();
     }
 
-    private long millisSince(long nanos) {
+    long millisSince(long nanos) {
         return Math.max(0, TimeUnit.NANOSECONDS.toMillis(logNanos.getAsLong() - nanos));
     }
 }

@@ -1,5 +1,7 @@
 package io.stanchion.node.admin;
 
+import io.stanchion.proto.admin.StreamSummary;
+import io.stanchion.proto.admin.StreamsRequest;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.ExportStreamRequest;
 import io.stanchion.proto.admin.Refused;
@@ -74,13 +76,12 @@ final class StreamQueries {
         return !inventory.streams(name).isEmpty();
     }
 
-    void listStreams(String name, AdminReply.Builder reply) throws AdminException {
-        List<StoredStream> streams = find(name);
-        reply.addAllStreams(AdminQueries.fitting(streams.stream()
-                .limit(ChannelInventory.LIST_MAX)
-                .map(inventory::summary)
-                .toList()));
-        reply.setLeftOut(streams.size() - reply.getStreamsCount()).setJetstream(inventory.isServed());
+    void listStreams(StreamsRequest request, Survey survey, AdminReply.Builder reply) throws AdminException {
+        List<StreamSummary> streams = find(request.getStream()).stream()
+                .filter(StreamKind.filter(request.getKind()))
+                .map(stream -> survey.withActivity(inventory.summary(stream)))
+                .toList();
+        reply.addAllStreams(ListSelection.of(request).page(streams, reply)).setJetstream(inventory.isServed());
     }
 
     void listConsumers(StreamConsumersRequest request, AdminReply.Builder reply)

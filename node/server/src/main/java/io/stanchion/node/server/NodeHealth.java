@@ -34,7 +34,8 @@ record NodeHealth(
                 .setDeliveredMessages(counted.messagesOut() + streams.messagesOut())
                 .setDeliveredBytes(counted.bytesOut() + streams.bytesOut())
                 .setRedeliveredMessages(counted.redeliveriesOut())
-                .setDiskFreeBytes(member.disk().freeBytes());
+                .setDiskTotalBytes(member.disk().totalBytes())
+.setDiskFreeBytes(member.disk().freeBytes());
         if (local.raft().isStarted()) {
             info.setRole(local.raft().role())
                     .setAppliedIndex(Math.max(0, local.raft().appliedIndex()))

@@ -5,6 +5,7 @@ import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.node.admin.AdminService;
+import io.stanchion.node.admin.HistorySampler;
 import io.stanchion.node.admin.NatsMembershipRequests;
 import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.cluster.HealthCheck;
@@ -226,6 +227,9 @@ public final class StanchionNode implements AutoCloseable {
                 clients.leadership()::capMemory);
         member.join(); // waits until this node is a member
 
+        if (config.monitor().isOn()) {
+            closeStack.add("history", new HistorySampler(admin)).start();
+        }
         if (!isReadySoon) {
             opening.begin(false);
         }

@@ -71,7 +71,7 @@ public record NodeJetStreamView(
         return !machine.view().settings().equals(ReplicatedSettings.NONE);
     }
 
-    /** Waits for apply once for each account, not for each stream. */
+    /** Waits for apply once for some hundred streams, not for each stream. */
     @Override
     public List<StoredStream> streams() {
         if (!isOpen()) {
