@@ -36,7 +36,7 @@ class MessageSearchTest {
 
     private MessageSource channel(long last, SequenceRanges deleted) {
         return new MessageSource.OfChannel(
-                new ChannelStatus(1, "orders", 0, 0, 1, last, 0, 0, ChannelLimits.UNLIMITED, OwnLimitsProto.getDefaultInstance(), deleted, ""),
+                new ChannelStatus(1, "orders", 0, 0, 1, last, 0, 0, ChannelLimits.NONE, OwnLimitsProto.getDefaultInstance(), deleted, ""),
                 reader);
     }
 
