@@ -166,14 +166,17 @@ public final class StreamReader {
         List<StreamDescriptor> found = subject.isEmpty()
                 ? candidates
                 : candidates.stream().filter(overlapping(subject)).toList();
-        List<StreamDescriptor> wanted = found.stream().skip(Math.max(0, offset)).limit(Math.max(0, limit)).toList();
+        List<StreamDescriptor> wanted = found.stream()
+                .skip(Math.max(0, offset))
+                .limit(Math.max(0, limit))
+                .toList();
         List<StreamInfo> page = new ArrayList<>();
         for (int from = 0; from < wanted.size(); from += LIST_STEP) {
             List<StreamDescriptor> step = wanted.subList(from, Math.min(wanted.size(), from + LIST_STEP));
             page.addAll(locked(() -> step.stream()
-                .flatMap(stream -> Optional.ofNullable(state.streams().byId(stream.id())).stream())
-                .map(Stream::info)
-                .toList()));
+                    .flatMap(stream -> Optional.ofNullable(state.streams().byId(stream.id())).stream())
+                    .map(Stream::info)
+                    .toList()));
         }
         return new ListPage<>(page, found.size());
     }

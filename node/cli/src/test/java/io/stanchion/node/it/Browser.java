@@ -1,20 +1,20 @@
 package io.stanchion.node.it;
 
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.HashSet;
-import java.time.Duration;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.stanchion.testkit.ExternalProgram;
 import io.stanchion.testkit.Timeouts;
 import java.io.File;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.logging.Level;
 import org.awaitility.core.ThrowingRunnable;
 import org.openqa.selenium.By;
@@ -53,7 +53,13 @@ final class Browser implements AutoCloseable {
     static Browser start() {
         ChromeOptions options = new ChromeOptions()
                 .setBinary(fileOf(ExternalProgram.CHROMIUM))
-                .addArguments("--headless", "--disable-gpu", "--disable-dev-shm-usage", "--disable-component-update", "--hide-scrollbars", "--no-proxy-server",
+                .addArguments(
+                        "--headless",
+                        "--disable-gpu",
+                        "--disable-dev-shm-usage",
+                        "--disable-component-update",
+                        "--hide-scrollbars",
+                        "--no-proxy-server",
                         "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost");
         if (System.getProperty("user.name").equals("root")) {
             options.addArguments("--no-sandbox"); // Chromium refuses to start as root with it
@@ -81,7 +87,9 @@ final class Browser implements AutoCloseable {
     }
 
     private void resize(int width, int height) {
-        driver.executeCdpCommand("Emulation.setDeviceMetricsOverride", Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+        driver.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
     }
 
     void open(String url) {
@@ -91,13 +99,15 @@ final class Browser implements AutoCloseable {
 
     /** Clicks the button, link, label or folded line with this text, or else the first that contains it. */
     void click(String text) {
-        eventually(() -> assertThat(driver.executeScript(FIND_CONTROL, text)).as("a control with the text %s", text)
+        eventually(() -> assertThat(driver.executeScript(FIND_CONTROL, text))
+                .as("a control with the text %s", text)
                 .isInstanceOfSatisfying(WebElement.class, WebElement::click));
     }
 
     /** Replaces the text of a field. */
     void type(String selector, String text) {
-        eventually(() -> driver.findElement(By.cssSelector(selector)).sendKeys(Keys.chord(Keys.CONTROL, "a"), Keys.DELETE, text));
+        eventually(() -> driver.findElement(By.cssSelector(selector))
+                .sendKeys(Keys.chord(Keys.CONTROL, "a"), Keys.DELETE, text));
     }
 
     void press(CharSequence... keys) {
@@ -107,8 +117,11 @@ final class Browser implements AutoCloseable {
     /** The visible text of each element that matches. Numbers have ordinary blanks. */
     List<String> texts(String selector) {
         List<?> found = (List<?>) driver.executeScript(
-                "return [...document.querySelectorAll(arguments[0])].filter(each => each.checkVisibility()).map(each => each.innerText ?? each.textContent)", selector);
-        return found.stream().map(text -> text.toString().replace('\u202f', ' ').strip()).toList();
+                "return [...document.querySelectorAll(arguments[0])].filter(each => each.checkVisibility()).map(each => each.innerText ?? each.textContent)",
+                selector);
+        return found.stream()
+                .map(text -> text.toString().replace('\u202f', ' ').strip())
+                .toList();
     }
 
     void awaitText(String... texts) {
@@ -120,7 +133,9 @@ final class Browser implements AutoCloseable {
     }
 
     private void eventually(ThrowingRunnable step) {
-        await().pollInterval(Duration.ofMillis(100)).ignoreExceptionsInstanceOf(WebDriverException.class).untilAsserted(step);
+        await().pollInterval(Duration.ofMillis(100))
+                .ignoreExceptionsInstanceOf(WebDriverException.class)
+                .untilAsserted(step);
     }
 
     /** Leaves a picture in {@code target/screenshots}, for people to look at. */
@@ -140,8 +155,10 @@ final class Browser implements AutoCloseable {
 
     /** The console expects that a node refuses a request, or is down. A missing file of the console is an error. */
     private boolean isRefusal(String message) {
-        return message.contains("Failed to load resource") && !message.contains("status of 500")
-                && servers.stream().anyMatch(server -> message.startsWith(server) && !message.startsWith(server + "ui"));
+        return message.contains("Failed to load resource")
+                && !message.contains("status of 500")
+                && servers.stream()
+                        .anyMatch(server -> message.startsWith(server) && !message.startsWith(server + "ui"));
     }
 
     @Override

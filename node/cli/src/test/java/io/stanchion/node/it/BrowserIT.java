@@ -1,14 +1,5 @@
 package io.stanchion.node.it;
 
-import java.util.List;
-import java.util.ArrayList;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.TestInstance;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,6 +9,15 @@ import io.nats.streaming.StreamingConnection;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.RawMqttClient;
 import io.stanchion.testkit.Suite;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.openqa.selenium.Keys;
 
 /** The frame, the overview and the lists of the console, in Chromium. */
@@ -81,7 +81,10 @@ class BrowserIT extends MqttTestBase {
 
     @Test
     void shouldShowNamesOfClientsAsText() throws Exception {
-        ClusterTestBase.subscribe(sessions.open("reader", cluster.awaitLeader()), "plain", ClusterTestBase.options().durableName(EVIL));
+        ClusterTestBase.subscribe(
+                sessions.open("reader", cluster.awaitLeader()),
+                "plain",
+                ClusterTestBase.options().durableName(EVIL));
         show("consumers");
 
         browser.awaitText("all is well", EVIL);
@@ -92,7 +95,11 @@ class BrowserIT extends MqttTestBase {
     void shouldNameAnOfflineDurableAndFoldItsExplanation() throws Exception {
         TestNode leader = cluster.awaitLeader();
         StreamingConnection session = sessions.open("absent", leader);
-        session.subscribe("waiting", message -> {}, ClusterTestBase.options().durableName("archive").build()).close();
+        session.subscribe(
+                        "waiting",
+                        message -> {},
+                        ClusterTestBase.options().durableName("archive").build())
+                .close();
         try {
             ClusterTestBase.publish(session, "waiting", "1", "2", "3");
             show("overview");
@@ -108,9 +115,13 @@ class BrowserIT extends MqttTestBase {
 
     @Test
     void shouldPageSearchAndSortStreamsByKeyboard() throws Exception {
-        JetStreamManagement streams = sessions.nats("creator", cluster.awaitLeader()).jetStreamManagement();
+        JetStreamManagement streams =
+                sessions.nats("creator", cluster.awaitLeader()).jetStreamManagement();
         for (int i = 100; i < 400; i++) {
-            streams.addStream(StreamConfiguration.builder().name("S" + i).subjects("paged." + i).build());
+            streams.addStream(StreamConfiguration.builder()
+                    .name("S" + i)
+                    .subjects("paged." + i)
+                    .build());
         }
         streams.jetStream().publish("paged.377", new byte[1]);
         show("nodes");
@@ -146,14 +157,18 @@ class BrowserIT extends MqttTestBase {
     @Test
     void shouldListMqttSessionsOfAllNodesWithTheOfflineOnes() throws Exception {
         int port = portOf(cluster.awaitLeader());
-        subscribed(connect(port, RawMqttClient.PERSISTENT, "meter"), "plant/+/v1.0/#", 1).close();
+        subscribed(connect(port, RawMqttClient.PERSISTENT, "meter"), "plant/+/v1.0/#", 1)
+                .close();
         show("mqtt");
         browser.awaitText("meter", "offline");
         publish(connect(port, RawMqttClient.CLEAN, "panel"), "plant/7/v1.0/reset", "now", 0);
 
-        await().untilAsserted(() -> assertThat(browser.texts("tbody tr")).satisfiesExactly(
-                row -> assertThat(row).contains("meter", "offline", "persistent", "plant/+/v1.0/#").endsWith("1"),
-                row -> assertThat(row).contains("panel", "online", "clean")));
+        await().untilAsserted(() -> assertThat(browser.texts("tbody tr"))
+                .satisfiesExactly(
+                        row -> assertThat(row)
+                                .contains("meter", "offline", "persistent", "plant/+/v1.0/#")
+                                .endsWith("1"),
+                        row -> assertThat(row).contains("panel", "online", "clean")));
         browser.awaitText("all is well");
         browser.screenshot("mqtt");
     }
@@ -172,7 +187,8 @@ class BrowserIT extends MqttTestBase {
             browser.open(follower.url("/ui"));
             browser.awaitText("1 node in trouble", "unreachable", "leader");
             browser.click("Day");
-            await().untilAsserted(() -> assertThat(browser.texts(".chart:has(.line) h2")).hasSize(6));
+            await().untilAsserted(() ->
+                    assertThat(browser.texts(".chart:has(.line) h2")).hasSize(6));
             browser.screenshot("failover");
         } finally {
             cluster.restart(stopped);
@@ -184,11 +200,15 @@ class BrowserIT extends MqttTestBase {
         ClusterTestBase.publish(sessions.open("mobile", cluster.awaitLeader()), "long".repeat(30), "1");
         try (Browser phone = Browser.start()) {
             phone.phone();
-            for (String section : List.of("overview", "streams", "buckets", "objects", "channels", "consumers", "clients", "mqtt", "nodes")) {
+            for (String section : List.of(
+                    "overview", "streams", "buckets", "objects", "channels", "consumers", "clients", "mqtt", "nodes")) {
                 phone.open(cluster.awaitLeader().url("/ui#/" + section));
-                await().until(() -> !phone.texts("[aria-current][href$=" + section + "]").isEmpty());
+                await().until(() ->
+                        !phone.texts("[aria-current][href$=" + section + "]").isEmpty());
                 phone.awaitNoText("Loading");
-                assertThat(phone.driver().executeScript("return document.documentElement.scrollWidth - innerWidth")).as(section).isEqualTo(0L);
+                assertThat(phone.driver().executeScript("return document.documentElement.scrollWidth - innerWidth"))
+                        .as(section)
+                        .isEqualTo(0L);
                 phone.screenshot("phone-" + section);
             }
         }

@@ -53,7 +53,8 @@ class ConsoleDataIT {
 
     @BeforeAll
     void startCluster() throws Exception {
-        cluster = TestCluster.startWith("jetstream {}\nmax_payload: 4MB\nhttp_admins: [{ user: ann, password: pw }]\n", 3);
+        cluster = TestCluster.startWith(
+                "jetstream {}\nmax_payload: 4MB\nhttp_admins: [{ user: ann, password: pw }]\n", 3);
         nats = Nats.connect(Options.builder()
                 .server(cluster.urlsFrom(cluster.awaitLeader()).get(0))
                 .connectionTimeout(TIMEOUT)
@@ -76,10 +77,16 @@ class ConsoleDataIT {
     }
 
     private void createOrders(String name, int messages) throws Exception {
-        streams.addStream(StreamConfiguration.builder().name(name).subjects(name + ".>").build());
+        streams.addStream(
+                StreamConfiguration.builder().name(name).subjects(name + ".>").build());
         for (int i = 1; i <= messages; i++) {
-            String order = "{\"order\":%d,\"id\":9007199254740993,\"total\":%s,\"items\":[\"tea\"]}".formatted(i, i == 3 ? "null" : "19.90");
-            nats.jetStream().publish(name + (i % 2 == 0 ? ".eu.paid" : ".us.new"), new Headers().add("Trace", "t-" + i), order.getBytes(UTF_8));
+            String order = "{\"order\":%d,\"id\":9007199254740993,\"total\":%s,\"items\":[\"tea\"]}"
+                    .formatted(i, i == 3 ? "null" : "19.90");
+            nats.jetStream()
+                    .publish(
+                            name + (i % 2 == 0 ? ".eu.paid" : ".us.new"),
+                            new Headers().add("Trace", "t-" + i),
+                            order.getBytes(UTF_8));
         }
     }
 
@@ -96,7 +103,10 @@ class ConsoleDataIT {
         createOrders("orders", 6);
         List<Long> done = new CopyOnWriteArrayList<>();
         ConsumerContext billing = nats.getStreamContext("orders")
-                .createOrUpdateConsumer(ConsumerConfiguration.builder().durable("billing").maxAckPending(1).build());
+                .createOrUpdateConsumer(ConsumerConfiguration.builder()
+                        .durable("billing")
+                        .maxAckPending(1)
+                        .build());
         billing.consume(message -> {
             if (message.metaData().streamSequence() == 3) {
                 message.nakWithDelay(200);
@@ -135,11 +145,18 @@ class ConsoleDataIT {
     void shouldSkipTheMessageOfADurableOnAPhone() throws Exception {
         List<Long> received = new CopyOnWriteArrayList<>();
         StreamingConnection session = NatsStreaming.connect(
-                cluster.clusterId(), "worker", new io.nats.streaming.Options.Builder().natsConn(nats).build());
+                cluster.clusterId(),
+                "worker",
+                new io.nats.streaming.Options.Builder().natsConn(nats).build());
         session.subscribe(
                 "jobs",
                 message -> received.add(message.getSequence()),
-                new SubscriptionOptions.Builder().durableName(EVIL).manualAcks().maxInFlight(1).ackWait(Duration.ofSeconds(1)).build());
+                new SubscriptionOptions.Builder()
+                        .durableName(EVIL)
+                        .manualAcks()
+                        .maxInFlight(1)
+                        .ackWait(Duration.ofSeconds(1))
+                        .build());
         session.publish("jobs", "poison".getBytes(UTF_8));
         try (Browser browser = Browser.start()) {
             browser.phone();
@@ -194,7 +211,8 @@ class ConsoleDataIT {
             openFirstRow(browser);
             browser.awaitText("t-5" + EVIL, EVIL + "\": \"ü\"");
             assertThat(browser.texts("main img")).isEmpty();
-            assertThat(streams.getMessage("shop", 61).getHeaders().getFirst("Trace")).isEqualTo("t-5" + EVIL);
+            assertThat(streams.getMessage("shop", 61).getHeaders().getFirst("Trace"))
+                    .isEqualTo("t-5" + EVIL);
             browser.phone();
             browser.screenshot("messages-phone");
 
@@ -206,7 +224,11 @@ class ConsoleDataIT {
 
     @Test
     void shouldEditKeysWithoutOverwritingAConcurrentChange() throws Exception {
-        nats.keyValueManagement().create(KeyValueConfiguration.builder().name("flags").maxHistoryPerKey(5).build());
+        nats.keyValueManagement()
+                .create(KeyValueConfiguration.builder()
+                        .name("flags")
+                        .maxHistoryPerKey(5)
+                        .build());
         KeyValue flags = nats.keyValue("flags");
         flags.put("checkout.limit", "{\"max\":10}");
         flags.put("logo", new byte[] {0, 1, (byte) 255});
@@ -239,17 +261,26 @@ class ConsoleDataIT {
 
     @Test
     void shouldDownloadALargeObjectButNotADamagedOne(@TempDir Path downloads) throws Exception {
-        nats.objectStoreManagement().create(ObjectStoreConfiguration.builder("files").build());
+        nats.objectStoreManagement()
+                .create(ObjectStoreConfiguration.builder("files").build());
         ObjectStore files = nats.objectStore("files");
         byte[] data = new byte[20_000_000];
         new Random(1).nextBytes(data);
-        files.put(ObjectMeta.builder("../../report.html").description(EVIL).chunkSize(1_500_000).build(), new ByteArrayInputStream(data));
+        files.put(
+                ObjectMeta.builder("../../report.html")
+                        .description(EVIL)
+                        .chunkSize(1_500_000)
+                        .build(),
+                new ByteArrayInputStream(data));
         files.addLink("latest", files.getInfo("../../report.html"));
         files.put("removed", new byte[1]);
         files.delete("removed");
         nats.jetStream().publish("$O.files.M.odd!", "{\"nuid\":[],\"size\":{}}".getBytes(UTF_8));
         try (Browser browser = Browser.start()) {
-            browser.driver().executeCdpCommand("Page.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", downloads.toString()));
+            browser.driver()
+                    .executeCdpCommand(
+                            "Page.setDownloadBehavior",
+                            Map.of("behavior", "allow", "downloadPath", downloads.toString()));
             logIn(browser, "store/OBJ_files");
             browser.awaitText("3 objects", EVIL, "damaged");
             browser.screenshot("objects");
@@ -283,7 +314,8 @@ class ConsoleDataIT {
             nats.jetStream().publish("audit", new byte[1]);
             browser.click("Configuration");
             browser.awaitText("\"max_msgs\": 77");
-            assertThat(streams.getStreamInfo("EVENTS").getConfiguration().getMaxAge()).isEqualTo(Duration.ofDays(400));
+            assertThat(streams.getStreamInfo("EVENTS").getConfiguration().getMaxAge())
+                    .isEqualTo(Duration.ofDays(400));
 
             browser.click("Delete messages…");
             browser.type("dialog input", "1" + Keys.ENTER);

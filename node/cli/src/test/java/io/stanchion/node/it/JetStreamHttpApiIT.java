@@ -50,7 +50,8 @@ class JetStreamHttpApiIT {
 
     /** @param fields with ' for a quote, and ` for a quote within a string */
     private String post(String word, String fields) {
-        return follower.post("/api/" + word, "{" + fields.replace('\'', '"').replace("`", "\\\"") + "}").body();
+        return follower.post("/api/" + word, "{" + fields.replace('\'', '"').replace("`", "\\\"") + "}")
+                .body();
     }
 
     private List<String> search(String query) {
@@ -59,7 +60,9 @@ class JetStreamHttpApiIT {
 
     @Test
     void shouldSearchBySubjectAndTime() {
-        long last = follower.page("/api/search?stream=S").at("/messages/0/time_millis").asLong();
+        long last = follower.page("/api/search?stream=S")
+                .at("/messages/0/time_millis")
+                .asLong();
 
         assertThat(search("subject=s.b")).containsExactly("4", "2");
         assertThat(search("oldest_first=true&from=2&count=2")).containsExactly("2", "3");
@@ -74,20 +77,27 @@ class JetStreamHttpApiIT {
 
         assertThat(post("publish-stream", withId)).contains("published message 6");
         assertThat(post("publish-stream", withId)).contains("nothing was stored");
-        assertThat(post("publish-stream", "'stream':'S','subject':'$JS.API.STREAM.DELETE.S'")).contains("does not listen");
-        assertThat(post("publish-stream", "'stream':'S','subject':'s.a 0\\r\\nPING'")).contains("is no subject");
-        assertThat(post("publish-stream", "'stream':'S','subject':'s.a','headers':['A: 1\\r\\n\\r\\n']")).contains("on one line");
-        assertThat(post("edit-stream", "'stream':'S','config':'{`no_ack`:true}'")).contains("changed no_ack");
+        assertThat(post("publish-stream", "'stream':'S','subject':'$JS.API.STREAM.DELETE.S'"))
+                .contains("does not listen");
+        assertThat(post("publish-stream", "'stream':'S','subject':'s.a 0\\r\\nPING'"))
+                .contains("is no subject");
+        assertThat(post("publish-stream", "'stream':'S','subject':'s.a','headers':['A: 1\\r\\n\\r\\n']"))
+                .contains("on one line");
+        assertThat(post("edit-stream", "'stream':'S','config':'{`no_ack`:true}'"))
+                .contains("changed no_ack");
         assertThat(post("publish-stream", "'stream':'S','subject':'s.a'")).contains("confirms nothing");
         await().until(() -> search("count=1").contains("7"));
-        assertThat(post("edit-stream", "'stream':'S','config':'{`sealed`:true}','remove':['no_ack']")).contains("changed");
+        assertThat(post("edit-stream", "'stream':'S','config':'{`sealed`:true}','remove':['no_ack']"))
+                .contains("changed");
         assertThat(post("publish-stream", "'stream':'S','subject':'s.a'")).contains("sealed");
     }
 
     @Test
     void shouldRefuseWhatTheApiRefusesToAClient() {
-        assertThat(post("create-stream", "'config':'{`name`:`T`,`subjects`:[`s.a`]}'")).contains("overlap");
-        assertThat(post("create-stream", "'config':'{`name`:`T`}','account':'NONE'")).contains("does not serve JetStream");
+        assertThat(post("create-stream", "'config':'{`name`:`T`,`subjects`:[`s.a`]}'"))
+                .contains("overlap");
+        assertThat(post("create-stream", "'config':'{`name`:`T`}','account':'NONE'"))
+                .contains("does not serve JetStream");
         assertThat(post("edit-stream", "'stream':'S','config':'{`name`:`T`}'")).contains("does not match");
         assertThat(post("edit-stream", "'stream':'S','config':'{`name`:['")).contains("must be a JSON object");
     }
@@ -98,17 +108,24 @@ class JetStreamHttpApiIT {
         JetStreamInbox inbox = js.pull(5);
         inbox.receives(1, 2);
 
-        assertThat(post("skip-consumer", "'stream':'S','name':'C','sequence':3")).contains("has not delivered");
-        assertThat(post("skip-consumer", "'stream':'S','name':'C','sequence':2")).contains("skipped message 2");
+        assertThat(post("skip-consumer", "'stream':'S','name':'C','sequence':3"))
+                .contains("has not delivered");
+        assertThat(post("skip-consumer", "'stream':'S','name':'C','sequence':2"))
+                .contains("skipped message 2");
 
         inbox.receives(3);
-        assertThat(follower.page("/api/all-consumers").at("/rows/0/of_stream/first_unacknowledged").asLong()).isOne();
+        assertThat(follower.page("/api/all-consumers")
+                        .at("/rows/0/of_stream/first_unacknowledged")
+                        .asLong())
+                .isOne();
     }
 
     @Test
     void shouldListKeysInPagesWithoutTheDeletedOnes() {
-        assertThat(post("create-stream", "'config':'{`name`:`KV_b`,`subjects`:[`$KV.b.>`]}'")).contains("created");
-        List.of("d", "b", "a.x", "c").forEach(key -> post("publish-stream", "'stream':'KV_b','subject':'$KV.b." + key + "'"));
+        assertThat(post("create-stream", "'config':'{`name`:`KV_b`,`subjects`:[`$KV.b.>`]}'"))
+                .contains("created");
+        List.of("d", "b", "a.x", "c")
+                .forEach(key -> post("publish-stream", "'stream':'KV_b','subject':'$KV.b." + key + "'"));
         post("publish-stream", "'stream':'KV_b','subject':'$KV.b.b','headers':['KV-Operation: DEL']");
 
         JsonNode first = follower.page("/api/keys?stream=KV_b&count=2");

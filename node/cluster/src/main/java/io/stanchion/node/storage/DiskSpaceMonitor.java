@@ -99,7 +99,8 @@ public final class DiskSpaceMonitor implements AutoCloseable {
     public void start(Runnable free) {
         var unused = thread.scheduleWithFixedDelay(() -> poll(free), 0, 1, TimeUnit.SECONDS);
         // A volume can be enlarged while it is in use.
-        var unusedToo = thread.scheduleWithFixedDelay(() -> totalBytes = total(use.directory()), 0, 1, TimeUnit.MINUTES);
+        var unusedToo =
+                thread.scheduleWithFixedDelay(() -> totalBytes = total(use.directory()), 0, 1, TimeUnit.MINUTES);
     }
 
     void poll(Runnable free) {

@@ -20,6 +20,8 @@ import io.stanchion.proto.admin.MoveDurableRequest;
 import io.stanchion.proto.admin.PublishRequest;
 import io.stanchion.proto.admin.PurgeRequest;
 import io.stanchion.proto.admin.Refused;
+import io.stanchion.proto.admin.SkipDurableRequest;
+import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.command.CloseSessionProto;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.CreateChannelProto;
@@ -36,6 +38,7 @@ import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.model.view.ChannelStatus;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import io.stanchion.raftsm.model.view.SessionStatus;
+import io.stanchion.raftsm.model.view.SubscriptionStatus;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -43,9 +46,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntSupplier;
-import io.stanchion.proto.admin.SkipDurableRequest;
-import io.stanchion.proto.command.AckProto;
-import io.stanchion.raftsm.model.view.SubscriptionStatus;
 import java.util.function.Supplier;
 
 /**
@@ -116,7 +116,12 @@ public final class AdminCommands {
                     DELETE_CONSUMER,
                     LIMIT_STREAM,
                     MOVE_CONSUMER,
-CREATE_STREAM, EDIT_STREAM, PUBLISH_STREAM, PAUSE_CONSUMER, SKIP_CONSUMER, SKIP_DURABLE,
+                    CREATE_STREAM,
+                    EDIT_STREAM,
+                    PUBLISH_STREAM,
+                    PAUSE_CONSUMER,
+                    SKIP_CONSUMER,
+                    SKIP_DURABLE,
                     DISCONNECT,
                     OPEN,
                     IMPORT -> true;
@@ -163,9 +168,9 @@ CREATE_STREAM, EDIT_STREAM, PUBLISH_STREAM, PAUSE_CONSUMER, SKIP_CONSUMER, SKIP_
             case CREATE_STREAM -> streamRequests.create(request.getCreateStream());
             case EDIT_STREAM -> streamRequests.edit(request.getEditStream());
             case PUBLISH_STREAM -> {
-checkPublishing();
-yield streamRequests.publish(request.getPublishStream());
-}
+                checkPublishing();
+                yield streamRequests.publish(request.getPublishStream());
+            }
             case OPEN -> open();
             case IMPORT -> beginImport(request.getImport());
             default ->
@@ -419,12 +424,16 @@ yield streamRequests.publish(request.getPublishStream());
                 .filter(each -> sequence > 0 && sequence <= each.lastSent())
                 .findFirst()
                 .orElseThrow(() -> new AdminException(
-                        Refused.INVALID, durable + " is offline, or has not received message " + sequence + "; move it instead"));
+                        Refused.INVALID,
+                        durable + " is offline, or has not received message " + sequence + "; move it instead"));
         ChannelStatus present = replica.channel(channel);
         if (present == null || (request.getChannelId() != 0 && request.getChannelId() != present.id())) {
             throw gone("channel " + channel + " was deleted");
         }
-        AckProto.Builder ack = AckProto.newBuilder().setAckInbox(member.ackInbox()).addRanges(sequence).addRanges(0);
+        AckProto.Builder ack = AckProto.newBuilder()
+                .setAckInbox(member.ackInbox())
+                .addRanges(sequence)
+                .addRanges(0);
         refuse(append(channel, CommandProto.newBuilder().setAck(ack)), channel, durable.toString());
         return "skipped message " + sequence + " for " + durable + " of channel " + channel;
     }

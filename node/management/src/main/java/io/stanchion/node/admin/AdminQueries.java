@@ -1,6 +1,5 @@
 package io.stanchion.node.admin;
 
-import io.stanchion.proto.admin.ListRequest;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.stanchion.node.admin.ChannelInventory.BusyLeaderException;
@@ -10,6 +9,7 @@ import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.ChannelInfo;
 import io.stanchion.proto.admin.ConsumerInfo;
 import io.stanchion.proto.admin.ExplainRequest;
+import io.stanchion.proto.admin.ListRequest;
 import io.stanchion.proto.admin.PatternInfo;
 import io.stanchion.proto.admin.Refused;
 import io.stanchion.raftsm.model.limits.QualifiedPattern;
@@ -79,18 +79,23 @@ public final class AdminQueries {
                     channel(name);
                 }
                 ListPage<ConsumerInfo> consumers = inventory.consumers(name);
-                List<ConsumerInfo> listed = ListSelection.of(request.getConsumers()).page(consumers.items(), reply);
+                List<ConsumerInfo> listed =
+                        ListSelection.of(request.getConsumers()).page(consumers.items(), reply);
                 reply.addAllConsumers(request.getConsumers().getExplained() ? explained(listed) : listed)
-                        .setLeftOut(reply.getLeftOut() + consumers.total() - consumers.items().size());
+                        .setLeftOut(reply.getLeftOut()
+                                + consumers.total()
+                                - consumers.items().size());
             }
-            case CLIENTS -> reply.addAllClients(ListSelection.of(request.getClients()).page(inventory.clients(), reply));
+            case CLIENTS ->
+                reply.addAllClients(ListSelection.of(request.getClients()).page(inventory.clients(), reply));
             case OVERVIEW -> reply.mergeFrom(surveys.overview());
             case MQTT_SESSIONS -> new MqttSessionLister(streamInventory).list(request.getMqttSessions(), reply);
             case STREAMS -> streams.listStreams(request.getStreams(), surveys.latest(), reply);
             case STREAM_CONSUMERS -> streams.listConsumers(request.getStreamConsumers(), reply);
             case IMPORT_LIMITS -> ImportLimits.list(request.getImportLimits(), replica, reply);
             case EXPORT_STREAM -> streams.export(request.getExportStream(), reply);
-            case STREAM_CONFIG -> reply.setConfig(streamRequests.config(request.getStreamConfig().getStream()));
+            case STREAM_CONFIG ->
+                reply.setConfig(streamRequests.config(request.getStreamConfig().getStream()));
             case ALL_CONSUMERS -> consumerRows.list(request.getAllConsumers(), reply);
             case EXPLAIN -> explain(request.getExplain(), reply);
             case PEEK -> peek(request, reply);
@@ -167,7 +172,8 @@ public final class AdminQueries {
             found = List.of(channel(name));
         }
         Survey survey = surveys.latest();
-        reply.addAllChannels(ListSelection.of(request).page(found.stream().map(survey::withActivity).toList(), reply));
+        reply.addAllChannels(ListSelection.of(request)
+                .page(found.stream().map(survey::withActivity).toList(), reply));
     }
 
     private void listPatterns(QualifiedPattern asked, AdminReply.Builder reply) {

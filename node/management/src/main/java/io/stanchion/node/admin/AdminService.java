@@ -59,7 +59,7 @@ public final class AdminService {
                         .setLeader(raft.isStarted() ? raft.leader() : "")
                         .build();
             } else if (request.hasHistory()) {
- return history.find(request.getHistory()).setNodeId(nodeId).build();
+                return history.find(request.getHistory()).setNodeId(nodeId).build();
             } else if (!AdminCommands.isCommand(request)) {
                 return find(request);
             }

@@ -29,7 +29,8 @@ final class BucketListing {
     /** More than a page, because some keys turn out to be deleted. */
     private static final int CANDIDATES_MAX = 1_001;
 
-    private static final Pattern DELETE_MARKER = Pattern.compile("\r\n(KV-Operation: *(DEL|PURGE)\r|Nats-Marker-Reason:)");
+    private static final Pattern DELETE_MARKER =
+            Pattern.compile("\r\n(KV-Operation: *(DEL|PURGE)\r|Nats-Marker-Reason:)");
 
     private final KeysRequest request;
     private final StoredStream stream;
@@ -99,7 +100,8 @@ final class BucketListing {
         }
         String encoded = subject.split("\\.", 4)[3];
         try {
-            byte[] name = Base64.getUrlDecoder().decode(encoded.replace('+', '-').replace('/', '_'));
+            byte[] name =
+                    Base64.getUrlDecoder().decode(encoded.replace('+', '-').replace('/', '_'));
             return new String(name, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
             return encoded; // early clients did not encode names

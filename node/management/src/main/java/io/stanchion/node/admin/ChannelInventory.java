@@ -90,7 +90,9 @@ public final class ChannelInventory {
     }
 
     List<ChannelInfo> channels(QualifiedPattern pattern) {
-        return channels("").stream().filter(channel -> pattern.covers(QualifiedPattern.of(channel.getName()))).toList();
+        return channels("").stream()
+                .filter(channel -> pattern.covers(QualifiedPattern.of(channel.getName())))
+                .toList();
     }
 
     /** The channel of that name, or all if the name is empty. */

@@ -1,20 +1,20 @@
 package io.stanchion.node.admin;
 
-import java.util.List;
-import java.util.Map;
-import java.util.Deque;
-import java.util.ArrayDeque;
-import java.util.function.Function;
-import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.ClusterTotals;
 import io.stanchion.proto.admin.HistoryRequest;
 import io.stanchion.proto.admin.HistorySample;
 import io.stanchion.proto.admin.LatencyInfo;
 import io.stanchion.proto.admin.NodeInfo;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The rates, latency, lag and disk use of the cluster during the last hour and day, in a fixed number of samples. Thread-safe. */
 final class ClusterHistory {
@@ -50,7 +50,9 @@ final class ClusterHistory {
         Series series = request.getDay() ? day : hour;
         return AdminReply.newBuilder()
                 .setStepMillis(series.stepMillis)
-                .addAllSamples(series.samples.stream().filter(sample -> sample.getTimeMillis() > request.getAfterMillis()).toList());
+                .addAllSamples(series.samples.stream()
+                        .filter(sample -> sample.getTimeMillis() > request.getAfterMillis())
+                        .toList());
     }
 
     private static final class Series {
@@ -89,16 +91,25 @@ final class ClusterHistory {
             if (before == null || before.getUptimeMillis() > node.getUptimeMillis()) {
                 return; // it is unknown when the node has counted what it reports
             }
-            ToLongFunction<ToLongFunction<NodeInfo>> growth = counter -> Math.max(0, counter.applyAsLong(node) - counter.applyAsLong(before));
-            sample.setPublishedMessages(sample.getPublishedMessages() + growth.applyAsLong(NodeInfo::getPublishedMessages))
+            ToLongFunction<ToLongFunction<NodeInfo>> growth =
+                    counter -> Math.max(0, counter.applyAsLong(node) - counter.applyAsLong(before));
+            sample.setPublishedMessages(
+                            sample.getPublishedMessages() + growth.applyAsLong(NodeInfo::getPublishedMessages))
                     .setPublishedBytes(sample.getPublishedBytes() + growth.applyAsLong(NodeInfo::getPublishedBytes))
-                    .setDeliveredMessages(sample.getDeliveredMessages() + growth.applyAsLong(NodeInfo::getDeliveredMessages))
+                    .setDeliveredMessages(
+                            sample.getDeliveredMessages() + growth.applyAsLong(NodeInfo::getDeliveredMessages))
                     .setDeliveredBytes(sample.getDeliveredBytes() + growth.applyAsLong(NodeInfo::getDeliveredBytes));
             long bound = 0;
             for (int i = 0; i < Math.min(node.getPublishLatencyCount(), before.getPublishLatencyCount()); i++) {
                 LatencyInfo bucket = node.getPublishLatency(i);
                 bound = bucket.getUpToMicros() == 0 ? 2 * bound : bucket.getUpToMicros();
-                latencies.merge(bound, Math.max(0, bucket.getPublishes() - before.getPublishLatency(i).getPublishes()), Long::sum);
+                latencies.merge(
+                        bound,
+                        Math.max(
+                                0,
+                                bucket.getPublishes()
+                                        - before.getPublishLatency(i).getPublishes()),
+                        Long::sum);
             }
         }
 
@@ -109,9 +120,11 @@ final class ClusterHistory {
         }
 
         HistorySample toSample() {
-            double publishes = latencies.values().stream().mapToDouble(Long::doubleValue).sum();
+            double publishes =
+                    latencies.values().stream().mapToDouble(Long::doubleValue).sum();
             if (publishes > 0) {
-                sample.setLatencyMedianMicros(latencyAt(0.5 * publishes)).setLatencyP99Micros(latencyAt(0.99 * publishes));
+                sample.setLatencyMedianMicros(latencyAt(0.5 * publishes))
+                        .setLatencyP99Micros(latencyAt(0.99 * publishes));
             }
             return sample.build();
         }

@@ -1,5 +1,7 @@
 package io.stanchion.node.admin;
 
+import io.stanchion.node.admin.ChannelInventory.BusyLeaderException;
+import io.stanchion.node.admin.ChannelInventory.NotLeaderException;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AllConsumersRequest;
 import io.stanchion.proto.admin.ConsumerInfo;
@@ -8,10 +10,8 @@ import io.stanchion.proto.admin.ConsumerRow.State;
 import io.stanchion.proto.admin.MemberInfo;
 import io.stanchion.proto.admin.Progress;
 import io.stanchion.proto.admin.StreamConsumerSummary;
-import java.util.ArrayList;
-import io.stanchion.node.admin.ChannelInventory.BusyLeaderException;
-import io.stanchion.node.admin.ChannelInventory.NotLeaderException;
 import io.stanchion.raftsm.model.view.ListPage;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Lists the consumers of NATS Streaming and of JetStream together. Runs on the leader. */
@@ -48,8 +48,9 @@ record ConsumerRows(ChannelInventory channels, StreamInventory streams) {
         if (all.size() >= StreamInventory.CONSUMERS_MAX) {
             reply.setUnfinished(true);
         }
-        List<StreamConsumerSnapshot> asked =
-                all.stream().filter(consumer -> isAsked(request, consumer.name())).toList();
+        List<StreamConsumerSnapshot> asked = all.stream()
+                .filter(consumer -> isAsked(request, consumer.name()))
+                .toList();
         return asked.size() == 1 ? streams.explained(asked) : streams.summaries(asked);
     }
 
@@ -61,7 +62,9 @@ record ConsumerRows(ChannelInventory channels, StreamInventory streams) {
                 .setLag(consumer.getLag())
                 .setLagMillis(consumer.getLagMillis())
                 .setUnacknowledged(consumer.getUnacknowledged())
-                .addAllClients(consumer.getMembersList().stream().map(MemberInfo::getClientId).toList())
+                .addAllClients(consumer.getMembersList().stream()
+                        .map(MemberInfo::getClientId)
+                        .toList())
                 .setOfChannel(consumer)
                 .build();
     }

@@ -1,19 +1,19 @@
 package io.stanchion.node.admin;
 
+import com.google.protobuf.ByteString;
+import io.stanchion.gateway.jetstream.AdminClient;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.AccountUsage;
 import io.stanchion.proto.jetstream.ClusterInfo;
+import io.stanchion.raftsm.model.FilterMatches;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
-import com.google.protobuf.ByteString;
-import io.stanchion.gateway.jetstream.AdminClient;
-import io.stanchion.raftsm.model.FilterMatches;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +69,8 @@ public interface JetStreamView {
     long lastOf(long streamId, ByteString subject);
 
     /** Passes on each subject that matches with its number of messages, while apply continues. Returns false if the time was over before the end. */
-    boolean forEachSubject(long streamId, SubjectFilter filter, BooleanSupplier isTimeOver, ObjLongConsumer<ByteString> visitor);
+    boolean forEachSubject(
+            long streamId, SubjectFilter filter, BooleanSupplier isTimeOver, ObjLongConsumer<ByteString> visitor);
 
     /** Empty unless this node serves JetStream in the account. */
     Optional<AdminClient> clientOf(String account);

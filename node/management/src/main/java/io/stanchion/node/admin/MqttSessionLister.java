@@ -1,25 +1,25 @@
 package io.stanchion.node.admin;
 
-import java.util.List;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ArrayBlockingQueue;
+import io.stanchion.gateway.mqtt.SessionStatus;
+import io.stanchion.node.admin.ChannelInventory.BusyLeaderException;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.MqttSessionInfo;
 import io.stanchion.proto.admin.MqttSessionsRequest;
+import io.stanchion.proto.jetstream.BatchQuery;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;
-import io.stanchion.proto.jetstream.Query;
-import io.stanchion.proto.jetstream.MessageQuery;
-import io.stanchion.proto.jetstream.BatchQuery;
 import io.stanchion.proto.jetstream.MessageBatch;
-import io.stanchion.node.admin.ChannelInventory.BusyLeaderException;
-import io.stanchion.gateway.mqtt.SessionStatus;
-import java.util.TreeMap;
+import io.stanchion.proto.jetstream.MessageQuery;
+import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.StoredMessage;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Reads the MQTT sessions of all accounts from their streams. Each instance serves one listing, on the thread of its caller. */
 final class MqttSessionLister {
@@ -42,7 +42,8 @@ final class MqttSessionLister {
         this.inventory = inventory;
     }
 
-    void list(MqttSessionsRequest request, AdminReply.Builder reply) throws AdminException, BusyLeaderException, InterruptedException {
+    void list(MqttSessionsRequest request, AdminReply.Builder reply)
+            throws AdminException, BusyLeaderException, InterruptedException {
         try {
             for (String account : inventory.view().accounts().keySet()) {
                 StoredStream stream = inventory.view().stream(account, SessionStatus.STREAM);
@@ -74,17 +75,30 @@ final class MqttSessionLister {
             bytes += page.getBytes();
             for (StoredMessage message : page.getMessagesList()) {
                 next = message.getSequence() + 1;
-                SessionStatus.of(message).ifPresent(session -> found.put(stream.account() + " " + session.clientId(),
-                        describe(session, message.getTimeNanos(), lags).setAccount(stream.account()).build()));
+                SessionStatus.of(message)
+                        .ifPresent(session -> found.put(
+                                stream.account() + " " + session.clientId(),
+                                describe(session, message.getTimeNanos(), lags)
+                                        .setAccount(stream.account())
+                                        .build()));
             }
-        } while (!isFull() && page.getMessagesCount() > 0 && next <= stream.state().getLastSeq());
+        } while (!isFull()
+                && page.getMessagesCount() > 0
+                && next <= stream.state().getLastSeq());
     }
 
     private MessageBatch page(StoredStream stream, long from) throws InterruptedException, TimeoutException {
-        MessageQuery.Builder messages = MessageQuery.newBuilder().setNextBySubject(SessionStatus.SUBJECTS).setSeq(from)
-                .setBatch(BatchQuery.newBuilder().setMaxMessages(PAGE_MESSAGES).setMaxBytes(PAGE_BYTES).setStreamId(stream.id()));
-        LeaderRequest request = LeaderRequest.newBuilder().setAccount(stream.account())
-                .setRead(Query.newBuilder().setStream(stream.name()).setMessage(messages)).build();
+        MessageQuery.Builder messages = MessageQuery.newBuilder()
+                .setNextBySubject(SessionStatus.SUBJECTS)
+                .setSeq(from)
+                .setBatch(BatchQuery.newBuilder()
+                        .setMaxMessages(PAGE_MESSAGES)
+                        .setMaxBytes(PAGE_BYTES)
+                        .setStreamId(stream.id()));
+        LeaderRequest request = LeaderRequest.newBuilder()
+                .setAccount(stream.account())
+                .setRead(Query.newBuilder().setStream(stream.name()).setMessage(messages))
+                .build();
         BlockingQueue<LeaderReply> answer = new ArrayBlockingQueue<>(1);
         inventory.view().leader().call(request, answer::add);
         LeaderReply reply = answer.poll(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
@@ -102,7 +116,9 @@ final class MqttSessionLister {
                 .setSubscriptions(session.filters().size());
         session.filters().stream().limit(FILTERS_MAX).forEach(filter -> info.addFilters(shown(filter)));
         if (lags.keySet().containsAll(session.consumers())) {
-            info.setQueued(session.consumers().stream().mapToLong(name -> lags.getOrDefault(name, 0L)).sum());
+            info.setQueued(session.consumers().stream()
+                    .mapToLong(name -> lags.getOrDefault(name, 0L))
+                    .sum());
         }
         return session.isOnline() ? info : info.setOfflineMillis(inventory.millisSince(storedNanos));
     }

@@ -20,9 +20,15 @@ import java.util.stream.Stream;
  */
 public enum NamedAdminRequest {
     CLUSTER(Kind.QUERY, "cluster", "nodes", List.of(), List.of("cluster_id", "leader", "nodes")),
-    OVERVIEW(Kind.QUERY, "overview", "overview", List.of(), List.of("totals", "consumers", "stream_consumers", "jetstream")),
+    OVERVIEW(
+            Kind.QUERY,
+            "overview",
+            "overview",
+            List.of(),
+            List.of("totals", "consumers", "stream_consumers", "jetstream")),
     HISTORY(Kind.QUERY, "history", "history", List.of(), List.of("step_millis", "samples")),
-    MQTT_SESSIONS(Kind.QUERY, "mqtt-sessions", "mqtt_sessions", List.of(), List.of("mqtt_sessions", "total", "left_out")),
+    MQTT_SESSIONS(
+            Kind.QUERY, "mqtt-sessions", "mqtt_sessions", List.of(), List.of("mqtt_sessions", "total", "left_out")),
     CHANNELS(Kind.QUERY, "channels", "channels", List.of(), List.of("channels", "patterns", "total", "left_out")),
     DURABLES(Kind.QUERY, "durables", "consumers", List.of(), List.of("consumers", "total", "left_out")),
     CLIENTS(Kind.QUERY, "clients", "clients", List.of(), List.of("clients", "total", "left_out")),
@@ -31,7 +37,12 @@ public enum NamedAdminRequest {
     EXPLAIN(Kind.QUERY, "explain", "explain", List.of("channel"), List.of()),
     PEEK(Kind.READ_MESSAGES, "peek", "peek", List.of("channel"), List.of("messages", "last_sequence", "channel_id")),
     ALL_CONSUMERS(Kind.QUERY, "all-consumers", "all_consumers", List.of(), List.of("rows", "total", "unfinished")),
-    SEARCH(Kind.READ_MESSAGES, "search", "search", List.of(), List.of("messages", "next_sequence", "last_sequence", "channel_id")),
+    SEARCH(
+            Kind.READ_MESSAGES,
+            "search",
+            "search",
+            List.of(),
+            List.of("messages", "next_sequence", "last_sequence", "channel_id")),
     KEYS(Kind.READ_MESSAGES, "keys", "keys", List.of("stream"), List.of("keys", "next_key", "unfinished")),
     STREAM_CONFIG(Kind.READ_MESSAGES, "stream-config", "stream_config", List.of("stream"), List.of("config")),
     PUBLISH(Kind.CHANGE, "publish", "publish", List.of("channel"), List.of()),

@@ -45,33 +45,33 @@ final class StoredMessageDecoder implements MessageReader.ReferenceSink {
         return bytes >= REPLY_BYTES_MAX;
     }
 
-        @Override
-        public void onMessage(long sequence, long timestampNanos, ByteString record) {
-            if (!isFull()) {
-                StoredMessage.Builder message = messageOf(sequence, timestampNanos, record);
-                add(message.setSize(message.getData().size()).setData(part(message.getData(), 0)));
-            }
+    @Override
+    public void onMessage(long sequence, long timestampNanos, ByteString record) {
+        if (!isFull()) {
+            StoredMessage.Builder message = messageOf(sequence, timestampNanos, record);
+            add(message.setSize(message.getData().size()).setData(part(message.getData(), 0)));
         }
+    }
 
-        @Override
-        public void onLargeMessage(long sequence, long timestampNanos, LargeMessageReference record) {
-            if (isFull()) {
-                return;
-            }
-            List<ByteString> parts = new ArrayList<>();
-            reader.read(
-                    record.dataId(),
-                    start / LargeMessageUpload.CHUNK_BYTES + 1,
-                    (end - 1) / LargeMessageUpload.CHUNK_BYTES + 1,
-                    (number, nanos, chunk) -> parts.add(part(chunk, (number - 1) * LargeMessageUpload.CHUNK_BYTES)));
-            ByteString data = ByteString.copyFrom(parts);
-            boolean isDeleted = data.size() < Math.min(end, record.dataBytes()) - start;
-            if (!isDeleted) {
-                add(messageOf(sequence, timestampNanos, record.reply())
-                        .setSize(record.dataBytes())
-                        .setData(data));
-            }
+    @Override
+    public void onLargeMessage(long sequence, long timestampNanos, LargeMessageReference record) {
+        if (isFull()) {
+            return;
         }
+        List<ByteString> parts = new ArrayList<>();
+        reader.read(
+                record.dataId(),
+                start / LargeMessageUpload.CHUNK_BYTES + 1,
+                (end - 1) / LargeMessageUpload.CHUNK_BYTES + 1,
+                (number, nanos, chunk) -> parts.add(part(chunk, (number - 1) * LargeMessageUpload.CHUNK_BYTES)));
+        ByteString data = ByteString.copyFrom(parts);
+        boolean isDeleted = data.size() < Math.min(end, record.dataBytes()) - start;
+        if (!isDeleted) {
+            add(messageOf(sequence, timestampNanos, record.reply())
+                    .setSize(record.dataBytes())
+                    .setData(data));
+        }
+    }
 
     /** The bytes that were asked for, of those that begin at {@code offset} in the data. A copy, so that a preview does not retain its message. */
     private ByteString part(ByteString data, long offset) {

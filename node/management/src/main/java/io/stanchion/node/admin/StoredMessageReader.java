@@ -1,27 +1,18 @@
 package io.stanchion.node.admin;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.stanchion.proto.LargeMessageReference;
-import io.stanchion.proto.LargeMessageUpload;
-import io.stanchion.proto.StreamRecordCursor;
+import io.stanchion.gateway.jetstream.AdminClient;
+import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.admin.AdminReply;
+import io.stanchion.proto.admin.KeysRequest;
 import io.stanchion.proto.admin.PeekRequest;
 import io.stanchion.proto.admin.Refused;
-import io.stanchion.proto.admin.StoredMessage;
-import io.stanchion.proto.stan.MsgProto;
+import io.stanchion.proto.admin.SearchRequest;
 import io.stanchion.raftsm.model.view.ChannelStatus;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import io.stanchion.raftsm.store.MessageReader;
-import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.List;
-import io.stanchion.proto.admin.SearchRequest;
-import io.stanchion.proto.admin.KeysRequest;
-import io.stanchion.gateway.jetstream.AdminClient;
-import java.util.function.BooleanSupplier;
-import io.stanchion.proto.SubjectFilter;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** Reads stored messages for operators, from this node's replica. Changes no position of any consumer. */
 public final class StoredMessageReader {
@@ -59,7 +50,8 @@ public final class StoredMessageReader {
     private boolean tryRead(PeekRequest request, AdminReply.Builder reply) throws AdminException {
         int count = request.hasCount() ? Math.min(request.getCount(), COUNT_MAX) : COUNT;
         ChannelStatus channel = replica.channel(request.getChannel());
-        StoredMessageDecoder page = new StoredMessageDecoder(reader, request.getOffset(), request.getBytes(), reply::addMessages);
+        StoredMessageDecoder page =
+                new StoredMessageDecoder(reader, request.getOffset(), request.getBytes(), reply::addMessages);
         if (channel != null) {
             refuseView(channel);
             reply.setLastSequence(channel.last()).setChannelId(channel.id());
@@ -98,7 +90,8 @@ public final class StoredMessageReader {
 
     void search(SearchRequest request, AdminReply.Builder reply) throws AdminException {
         checkText(request.getText());
-        new MessageSearch(request, sourceOf(request), reader).run(countOf(request.getCount()), timeLimit(SEARCH_MILLIS_MAX), reply);
+        new MessageSearch(request, sourceOf(request), reader)
+                .run(countOf(request.getCount()), timeLimit(SEARCH_MILLIS_MAX), reply);
     }
 
     void listKeys(KeysRequest request, AdminReply.Builder reply) throws AdminException {
@@ -109,7 +102,8 @@ public final class StoredMessageReader {
 
     private MessageSource sourceOf(SearchRequest request) throws AdminException {
         if (request.getChannel().isEmpty()) {
-            return new MessageSource.OfStream(streams.findOne(request.getStream()), filterOf(request.getSubject()), jetStream);
+            return new MessageSource.OfStream(
+                    streams.findOne(request.getStream()), filterOf(request.getSubject()), jetStream);
         } else if (!request.getStream().isEmpty() || !request.getSubject().isEmpty()) {
             throw new AdminException(Refused.INVALID, "a search in a channel takes neither a stream nor a subject");
         }

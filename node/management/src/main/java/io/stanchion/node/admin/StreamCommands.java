@@ -11,12 +11,14 @@ import io.stanchion.proto.admin.DeleteConsumerRequest;
 import io.stanchion.proto.admin.DeleteStreamRequest;
 import io.stanchion.proto.admin.LimitStreamRequest;
 import io.stanchion.proto.admin.MoveConsumerRequest;
+import io.stanchion.proto.admin.PauseConsumerRequest;
 import io.stanchion.proto.admin.PurgeStreamRequest;
 import io.stanchion.proto.admin.Refused;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
+import io.stanchion.proto.jetstream.PauseConsumerProto;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.ConvertChannelProto;
 import io.stanchion.proto.stream.DeleteStreamProto;
@@ -25,8 +27,6 @@ import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.model.view.ChannelStatus;
-import io.stanchion.proto.admin.PauseConsumerRequest;
-import io.stanchion.proto.jetstream.PauseConsumerProto;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 
@@ -195,7 +195,8 @@ final class StreamCommands {
         StoredStream stream = queries.findOne(request.getStream(), request.getStreamId());
         long millis = request.getForMillis();
         if (millis < 0 || millis > PAUSE_MILLIS_MAX) {
-            throw new AdminException(Refused.INVALID, "a pause lasts at most " + HumanFormat.duration(PAUSE_MILLIS_MAX));
+            throw new AdminException(
+                    Refused.INVALID, "a pause lasts at most " + HumanFormat.duration(PAUSE_MILLIS_MAX));
         }
         PauseConsumerProto.Builder pause = PauseConsumerProto.newBuilder()
                 .setName(request.getName())

@@ -122,7 +122,9 @@ public final class StreamInventory {
 
     private StreamConsumerSummary summary(StreamConsumerSnapshot consumer, BooleanSupplier mayRead) {
         ConsumerInfo info = consumer.info();
-        long oldest = consumer.lag() == 0 ? 0 : firstMatch(consumer, consumer.lagFrom(), mayRead).orElse(0);
+        long oldest = consumer.lag() == 0
+                ? 0
+                : firstMatch(consumer, consumer.lagFrom(), mayRead).orElse(0);
         StreamConsumerSummary.Builder summary = StreamConsumerSummary.newBuilder()
                 .setAccount(consumer.stream().account())
                 .setStream(consumer.stream().name())
@@ -132,13 +134,20 @@ public final class StreamInventory {
                 .addAllFilters(consumer.filters())
                 .setLag(consumer.lag())
                 .setLagMillis(lagMillis(consumer, oldest, mayRead))
-.setStreamId(consumer.stream().id()).setFirstUnacknowledged(oldest)
-.setWorstSequence(info.getActivity().getWorstSequence()).setWorstRedeliveries(info.getActivity().getWorstRedeliveries())
-.setDeletesAcknowledged(consumer.stream().config().getRetention() != StreamConfig.Retention.LIMITS)
-.setLastExhausted(info.getActivity().getLastExhausted())
-.setPausedMillis(TimeUnit.NANOSECONDS.toMillis(info.getPauseRemainingNanos()))
-.setAckPolicy(consumer.config().getAckPolicy().name().replace("ACK_", "").toLowerCase(Locale.ROOT))
-.setAckWaitMillis(TimeUnit.NANOSECONDS.toMillis(consumer.config().getAckWaitNanos()))
+                .setStreamId(consumer.stream().id())
+                .setFirstUnacknowledged(oldest)
+                .setWorstSequence(info.getActivity().getWorstSequence())
+                .setWorstRedeliveries(info.getActivity().getWorstRedeliveries())
+                .setDeletesAcknowledged(consumer.stream().config().getRetention() != StreamConfig.Retention.LIMITS)
+                .setLastExhausted(info.getActivity().getLastExhausted())
+                .setPausedMillis(TimeUnit.NANOSECONDS.toMillis(info.getPauseRemainingNanos()))
+                .setAckPolicy(consumer.config()
+                        .getAckPolicy()
+                        .name()
+                        .replace("ACK_", "")
+                        .toLowerCase(Locale.ROOT))
+                .setAckWaitMillis(
+                        TimeUnit.NANOSECONDS.toMillis(consumer.config().getAckWaitNanos()))
                 .setUnacknowledged(info.getNumAckPending())
                 .setMaxAckPending(Math.max(0, consumer.config().getMaxAckPending()))
                 .setRedelivered(info.getNumRedelivered())

@@ -1,8 +1,9 @@
 package io.stanchion.node.admin;
 
+import io.stanchion.proto.admin.Refused;
 import java.util.Arrays;
 import java.util.function.Predicate;
-import io.stanchion.proto.admin.Refused;
+
 /** What client libraries use a stream for. They tell it by its name. */
 enum StreamKind {
     STREAM,

@@ -1,12 +1,12 @@
 package io.stanchion.node.admin;
 
-import io.stanchion.proto.admin.StreamSummary;
-import io.stanchion.proto.admin.StreamsRequest;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.ExportStreamRequest;
 import io.stanchion.proto.admin.Refused;
 import io.stanchion.proto.admin.StreamConsumerSummary;
 import io.stanchion.proto.admin.StreamConsumersRequest;
+import io.stanchion.proto.admin.StreamSummary;
+import io.stanchion.proto.admin.StreamsRequest;
 import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.LeaderReply;
@@ -196,8 +196,7 @@ final class StreamQueries {
                 .toList();
     }
 
-    List<StreamConsumerSnapshot> consumersOf(List<StoredStream> streams)
-            throws AdminException, InterruptedException {
+    List<StreamConsumerSnapshot> consumersOf(List<StoredStream> streams) throws AdminException, InterruptedException {
         if (!streams.isEmpty() && !inventory.isServed()) {
             throw new AdminException(
                     Refused.UNAVAILABLE,

@@ -143,7 +143,12 @@ final class StreamRequests {
         StoredStream stream = queries.findOne(request.getStream(), request.getStreamId());
         String title = "consumer " + request.getName() + " of stream " + stream.qualifiedName();
         long sequence = request.getSequence();
-        if (sequence <= 0 || sequence > queries.consumerOf(stream, request.getName()).info().getDelivered().getStreamSeq()) {
+        if (sequence <= 0
+                || sequence
+                        > queries.consumerOf(stream, request.getName())
+                                .info()
+                                .getDelivered()
+                                .getStreamSeq()) {
             throw new AdminException(
                     Refused.INVALID, title + " has not delivered message " + sequence + "; move the consumer instead");
         }
@@ -156,7 +161,12 @@ final class StreamRequests {
                         .setReason("skipped by an operator"));
         CompletableFuture<LeaderReply> committed = new CompletableFuture<>();
         view.leader()
-                .call(LeaderRequest.newBuilder().setAccount(stream.account()).setConsumer(term).build(), committed::complete);
+                .call(
+                        LeaderRequest.newBuilder()
+                                .setAccount(stream.account())
+                                .setConsumer(term)
+                                .build(),
+                        committed::complete);
         LeaderReply reply = await(committed);
         if (reply.getFailure() != LeaderReply.Failure.NONE) {
             throw new AdminException(Refused.UNAVAILABLE, NO_ANSWER);
@@ -183,7 +193,9 @@ final class StreamRequests {
     private static ObjectNode successOf(String title, String json) throws AdminException {
         ObjectNode response = parse(json);
         if (response.has("error")) {
-            throw new AdminException(Refused.OTHER, title + ": " + response.at("/error/description").asText());
+            throw new AdminException(
+                    Refused.OTHER,
+                    title + ": " + response.at("/error/description").asText());
         }
         return response;
     }

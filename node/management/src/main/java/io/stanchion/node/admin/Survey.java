@@ -1,21 +1,22 @@
 package io.stanchion.node.admin;
 
-import java.util.List;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.Comparator;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import io.stanchion.proto.ExposedNames;
+import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.admin.ChannelInfo;
 import io.stanchion.proto.admin.ClusterTotals;
 import io.stanchion.proto.admin.ConsumerInfo;
 import io.stanchion.proto.admin.Progress;
 import io.stanchion.proto.admin.StreamConsumerSummary;
 import io.stanchion.proto.admin.StreamSummary;
-import io.stanchion.proto.QualifiedName;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
 /** What the leader has found in one pass over all channels, streams and consumers. Immutable. */
 final class Survey {
     /** A consumer that makes progress needs attention if its oldest message has this age. */
@@ -47,17 +48,41 @@ final class Survey {
      * @param name unique in its store, and the same in both protocols
      * @param source a {@link ConsumerInfo} or a {@link StreamConsumerSnapshot}
      */
-    record Consumer(long storeId, String name, boolean isDurable, Progress progress, long lag, long lagMillis, long unacknowledged, Object source) {
+    record Consumer(
+            long storeId,
+            String name,
+            boolean isDurable,
+            Progress progress,
+            long lag,
+            long lagMillis,
+            long unacknowledged,
+            Object source) {
         static Consumer of(long channelId, ConsumerInfo info) {
             DurableName durable = DurableName.of(info);
-            String exposed = new ExposedNames.Durable(QualifiedName.of(durable.clientId()).name(), durable.durableName(), durable.queueGroup()).consumerName();
-            return new Consumer(channelId, exposed == null ? "." + info.getConsumerId() : exposed, !durable.durableName().isEmpty(),
-                    info.getProgress(), info.getLag(), info.getLagMillis(), info.getUnacknowledged(), info);
+            String exposed = new ExposedNames.Durable(
+                            QualifiedName.of(durable.clientId()).name(), durable.durableName(), durable.queueGroup())
+                    .consumerName();
+            return new Consumer(
+                    channelId,
+                    exposed == null ? "." + info.getConsumerId() : exposed,
+                    !durable.durableName().isEmpty(),
+                    info.getProgress(),
+                    info.getLag(),
+                    info.getLagMillis(),
+                    info.getUnacknowledged(),
+                    info);
         }
 
         static Consumer of(StreamConsumerSnapshot snapshot, StreamConsumerSummary summary) {
-            return new Consumer(snapshot.stream().id(), snapshot.name(), snapshot.isDurable(), summary.getProgress(), summary.getLag(),
-                    summary.getLagMillis(), summary.getUnacknowledged(), snapshot);
+            return new Consumer(
+                    snapshot.stream().id(),
+                    snapshot.name(),
+                    snapshot.isDurable(),
+                    summary.getProgress(),
+                    summary.getLag(),
+                    summary.getLagMillis(),
+                    summary.getUnacknowledged(),
+                    snapshot);
         }
 
         /** An ephemeral consumer without a client is about to be deleted. */
@@ -71,35 +96,48 @@ final class Survey {
     }
 
     /** @param previous for the rates */
-    Survey(long nanos, List<ChannelInfo> channels, List<StoredStream> streams, List<Consumer> consumers, @Nullable Survey previous) {
+    Survey(
+            long nanos,
+            List<ChannelInfo> channels,
+            List<StoredStream> streams,
+            List<Consumer> consumers,
+            @Nullable Survey previous) {
         this.nanos = nanos;
-        channels.forEach(channel -> add(channel.getChannelId(), channel.getLastSequence(), channel.getBytes(), previous));
-        streams.forEach(stream -> add(stream.id(), stream.state().getLastSeq(), stream.state().getBytes(), previous));
+        channels.forEach(
+                channel -> add(channel.getChannelId(), channel.getLastSequence(), channel.getBytes(), previous));
+        streams.forEach(stream ->
+                add(stream.id(), stream.state().getLastSeq(), stream.state().getBytes(), previous));
         ClusterTotals.Builder sums = ClusterTotals.newBuilder()
                 .setChannels(channels.size())
                 .setStreams(count(streams, StreamKind.STREAM))
                 .setBuckets(count(streams, StreamKind.BUCKET))
                 .setObjectStores(count(streams, StreamKind.OBJECT_STORE))
-                .setStoredBytes(stores.values().stream().mapToLong(store -> store.bytes).sum());
+                .setStoredBytes(
+                        stores.values().stream().mapToLong(store -> store.bytes).sum());
         List<Consumer> distinct = distinct(consumers);
         distinct.forEach(consumer -> add(consumer, sums));
         this.totals = sums.build();
         this.urgent = distinct.stream()
                 .filter(Consumer::needsAttention)
-                .sorted(Comparator.<Consumer>comparingInt(each -> URGENCY.indexOf(each.progress)).thenComparingLong(each -> -each.lag))
+                .sorted(Comparator.<Consumer>comparingInt(each -> URGENCY.indexOf(each.progress))
+                        .thenComparingLong(each -> -each.lag))
                 .limit(URGENT_MAX)
                 .toList();
     }
 
     private static int count(List<StoredStream> streams, StreamKind kind) {
-        return (int) streams.stream().filter(stream -> StreamKind.of(stream) == kind).count();
+        return (int)
+                streams.stream().filter(stream -> StreamKind.of(stream) == kind).count();
     }
 
     /** Both protocols list the durable of an exposed channel. The one that has its client describes it. */
     private static List<Consumer> distinct(List<Consumer> consumers) {
         return List.copyOf(consumers.stream()
-                .collect(Collectors.toMap(each -> each.storeId + " " + each.name, Function.identity(),
-                        (one, other) -> one.progress == Progress.OFFLINE && other.progress != Progress.OFFLINE ? other : one))
+                .collect(Collectors.toMap(
+                        each -> each.storeId + " " + each.name,
+                        Function.identity(),
+                        (one, other) ->
+                                one.progress == Progress.OFFLINE && other.progress != Progress.OFFLINE ? other : one))
                 .values());
     }
 
@@ -129,7 +167,9 @@ final class Survey {
                 store.stuck++;
                 sums.setStuckConsumers(sums.getStuckConsumers() + 1);
             }
-            case OFFLINE -> sums.setOfflineConsumers(sums.getOfflineConsumers() + 1).setOfflineLagMax(Math.max(sums.getOfflineLagMax(), consumer.lag));
+            case OFFLINE ->
+                sums.setOfflineConsumers(sums.getOfflineConsumers() + 1)
+                        .setOfflineLagMax(Math.max(sums.getOfflineLagMax(), consumer.lag));
             default -> sums.setSlowConsumers(sums.getSlowConsumers() + 1);
         }
     }

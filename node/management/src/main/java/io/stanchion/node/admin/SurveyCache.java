@@ -1,24 +1,25 @@
 package io.stanchion.node.admin;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Map;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
+import static java.util.Objects.requireNonNull;
+
+import io.stanchion.gateway.mqtt.SessionStatus;
+import io.stanchion.node.admin.ChannelInventory.BusyLeaderException;
+import io.stanchion.node.admin.ChannelInventory.NotLeaderException;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.ChannelInfo;
 import io.stanchion.proto.admin.ConsumerInfo;
 import io.stanchion.proto.admin.StreamConsumerSummary;
-import io.stanchion.node.admin.ChannelInventory.NotLeaderException;
-import io.stanchion.node.admin.ChannelInventory.BusyLeaderException;
-import io.stanchion.gateway.mqtt.SessionStatus;
-import static java.util.Objects.requireNonNull;
 import io.stanchion.raftsm.model.view.ReplicaView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Shares one {@link Survey} between all nodes and browsers. The larger the cluster, the longer a survey is kept, so that surveys take a small part
@@ -90,14 +91,21 @@ final class SurveyCache {
         }
         List<ChannelInfo> allChannels = channels.channels("");
         List<StoredStream> allStreams = streams.streams();
-        Map<String, ChannelInfo> byName = allChannels.stream().collect(Collectors.toMap(ChannelInfo::getName, Function.identity(), (one, again) -> again));
+        Map<String, ChannelInfo> byName = allChannels.stream()
+                .collect(Collectors.toMap(ChannelInfo::getName, Function.identity(), (one, again) -> again));
         // Devices that sleep are no fault, and MQTT has a list of its own.
-        List<StoredStream> read = allStreams.stream().filter(stream -> !stream.name().equals(SessionStatus.STREAM)).toList();
-        long consumerCount = replica.totals().subscriptions() + read.stream().mapToLong(stream -> stream.state().getConsumerCount()).sum();
+        List<StoredStream> read = allStreams.stream()
+                .filter(stream -> !stream.name().equals(SessionStatus.STREAM))
+                .toList();
+        long consumerCount = replica.totals().subscriptions()
+                + read.stream()
+                        .mapToLong(stream -> stream.state().getConsumerCount())
+                        .sum();
         // A survey that times out has cost time too, so the next one must wait as well.
-        dueNanos = now + TimeUnit.MILLISECONDS.toNanos(KEPT_MILLIS
-                + KEPT_MILLIS_PER_STORE * ((long) allChannels.size() + allStreams.size())
-                + KEPT_MILLIS_PER_CONSUMER * Math.min(consumerCount, 2L * ChannelInventory.LIST_MAX));
+        dueNanos = now
+                + TimeUnit.MILLISECONDS.toNanos(KEPT_MILLIS
+                        + KEPT_MILLIS_PER_STORE * ((long) allChannels.size() + allStreams.size())
+                        + KEPT_MILLIS_PER_CONSUMER * Math.min(consumerCount, 2L * ChannelInventory.LIST_MAX));
         try {
             List<Survey.Consumer> consumers = consumersOf(byName);
             consumers.addAll(consumersOf(read));
@@ -109,9 +117,15 @@ final class SurveyCache {
         }
     }
 
-    private List<Survey.Consumer> consumersOf(Map<String, ChannelInfo> byName) throws NotLeaderException, BusyLeaderException, InterruptedException {
+    private List<Survey.Consumer> consumersOf(Map<String, ChannelInfo> byName)
+            throws NotLeaderException, BusyLeaderException, InterruptedException {
         List<Survey.Consumer> found = new ArrayList<>();
-        List<ConsumerInfo> all = channels.consumers(replica.channels(0, Integer.MAX_VALUE).items(), replica.subscriptions(), ChannelInventory.LIST_MAX, READ_NANOS_MAX).items();
+        List<ConsumerInfo> all = channels.consumers(
+                        replica.channels(0, Integer.MAX_VALUE).items(),
+                        replica.subscriptions(),
+                        ChannelInventory.LIST_MAX,
+                        READ_NANOS_MAX)
+                .items();
         for (ConsumerInfo consumer : all) {
             ChannelInfo channel = byName.get(consumer.getChannel());
             if (channel != null) {
@@ -124,11 +138,14 @@ final class SurveyCache {
     private List<Survey.Consumer> consumersOf(List<StoredStream> read) throws InterruptedException, TimeoutException {
         List<StreamConsumerSnapshot> snapshots = streams.isServed() ? streams.consumers(read) : List.of();
         List<StreamConsumerSummary> summaries = streams.summaries(snapshots);
-        return IntStream.range(0, snapshots.size()).mapToObj(i -> Survey.Consumer.of(snapshots.get(i), summaries.get(i))).toList();
+        return IntStream.range(0, snapshots.size())
+                .mapToObj(i -> Survey.Consumer.of(snapshots.get(i), summaries.get(i)))
+                .toList();
     }
 
     private AdminReply overviewOf(Survey survey, Map<String, ChannelInfo> byName) {
-        AdminReply.Builder reply = AdminReply.newBuilder().setTotals(survey.totals()).setJetstream(streams.isServed());
+        AdminReply.Builder reply =
+                AdminReply.newBuilder().setTotals(survey.totals()).setJetstream(streams.isServed());
         for (Survey.Consumer consumer : survey.urgent()) {
             if (consumer.source() instanceof StreamConsumerSnapshot snapshot) {
                 reply.addAllStreamConsumers(streams.explained(List.of(snapshot)));

@@ -36,7 +36,19 @@ class MessageSearchTest {
 
     private MessageSource channel(long last, SequenceRanges deleted) {
         return new MessageSource.OfChannel(
-                new ChannelStatus(1, "orders", 0, 0, 1, last, 0, 0, ChannelLimits.NONE, OwnLimitsProto.getDefaultInstance(), deleted, ""),
+                new ChannelStatus(
+                        1,
+                        "orders",
+                        0,
+                        0,
+                        1,
+                        last,
+                        0,
+                        0,
+                        ChannelLimits.NONE,
+                        OwnLimitsProto.getDefaultInstance(),
+                        deleted,
+                        ""),
                 reader);
     }
 
@@ -58,7 +70,14 @@ class MessageSearchTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, 3, false", "false, 3, false", "true, 999, false", "false, 999, false", "true, 9, true", "false, 9, true"})
+    @CsvSource({
+        "true, 3, false",
+        "false, 3, false",
+        "true, 999, false",
+        "false, 999, false",
+        "true, 9, true",
+        "false, 9, true"
+    })
     void shouldFindEachMatchOnceHoweverAPageEnds(boolean isOldestFirst, int count, boolean isTimeOver) {
         SearchRequest.Builder search = SearchRequest.newBuilder()
                 .setText("NEEDLE.")
@@ -86,7 +105,11 @@ class MessageSearchTest {
     void shouldLimitTheBytesOfAPageWithoutLosingAMessage() {
         padding = "x".repeat(900_000);
 
-        assertThat(allPages(channel(16, SequenceRanges.EMPTY), SearchRequest.newBuilder().setText("needle"), 99, false))
+        assertThat(allPages(
+                        channel(16, SequenceRanges.EMPTY),
+                        SearchRequest.newBuilder().setText("needle"),
+                        99,
+                        false))
                 .hasSize(16)
                 .doesNotHaveDuplicates();
     }

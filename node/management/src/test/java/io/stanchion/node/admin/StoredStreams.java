@@ -1,6 +1,7 @@
 package io.stanchion.node.admin;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.gateway.jetstream.AdminClient;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.gateway.wire.ApiLevel;
@@ -18,19 +19,18 @@ import io.stanchion.proto.jetstream.ReplicaInfo;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.proto.jetstream.StreamState;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.model.FilterMatches;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import io.stanchion.gateway.jetstream.AdminClient;
-import io.stanchion.raftsm.model.FilterMatches;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.ObjLongConsumer;
-import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import org.jspecify.annotations.Nullable;
 
 /** Streams and consumers in memory, and a leader that answers at once with pages of two consumers. Every message is a minute old. */
@@ -159,7 +159,8 @@ public final class StoredStreams implements JetStreamView {
     }
 
     @Override
-    public boolean forEachSubject(long streamId, SubjectFilter filter, BooleanSupplier isTimeOver, ObjLongConsumer<ByteString> visitor) {
+    public boolean forEachSubject(
+            long streamId, SubjectFilter filter, BooleanSupplier isTimeOver, ObjLongConsumer<ByteString> visitor) {
         return true;
     }
 

@@ -1,25 +1,35 @@
 package io.stanchion.node.admin;
 
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.stanchion.proto.admin.ChannelInfo;
 import io.stanchion.proto.admin.ClusterTotals;
 import io.stanchion.proto.admin.ConsumerInfo;
 import io.stanchion.proto.admin.MemberInfo;
 import io.stanchion.proto.admin.Progress;
 import io.stanchion.proto.admin.StreamConsumerSummary;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 
 final class SurveyTest {
     private static ChannelInfo channel(long lastSequence) {
-        return ChannelInfo.newBuilder().setChannelId(1).setLastSequence(lastSequence).setBytes(500).build();
+        return ChannelInfo.newBuilder()
+                .setChannelId(1)
+                .setLastSequence(lastSequence)
+                .setBytes(500)
+                .build();
     }
 
     private static Survey.Consumer durable(String name, Progress progress, long lag) {
-        return Survey.Consumer.of(1, ConsumerInfo.newBuilder().setDurableName(name).setProgress(progress).setLag(lag)
-                .addMembers(MemberInfo.newBuilder().setClientId("shop")).build());
+        return Survey.Consumer.of(
+                1,
+                ConsumerInfo.newBuilder()
+                        .setDurableName(name)
+                        .setProgress(progress)
+                        .setLag(lag)
+                        .addMembers(MemberInfo.newBuilder().setClientId("shop"))
+                        .build());
     }
 
     @Test
@@ -33,8 +43,16 @@ final class SurveyTest {
 
     @Test
     void shouldPutStuckConsumersFirst() {
-        Survey survey = new Survey(0, List.of(channel(100)), List.of(), List.of(durable("away", Progress.OFFLINE, 90), durable("done", Progress.OFFLINE, 0),
-                durable("busy", Progress.BEHIND, 5), durable("failing", Progress.STUCK, 1)), null);
+        Survey survey = new Survey(
+                0,
+                List.of(channel(100)),
+                List.of(),
+                List.of(
+                        durable("away", Progress.OFFLINE, 90),
+                        durable("done", Progress.OFFLINE, 0),
+                        durable("busy", Progress.BEHIND, 5),
+                        durable("failing", Progress.STUCK, 1)),
+                null);
 
         assertThat(survey.urgent()).extracting(Survey.Consumer::name).containsExactly("shop:failing", "shop:away");
         assertThat(survey.totals().getLag()).isEqualTo(96);
@@ -44,10 +62,23 @@ final class SurveyTest {
     @Test
     void shouldCountAnExposedChannelAndItsDurableOnce() {
         StoredStream stream = new StoredStreams().add("$G", "orders");
-        Survey.Consumer pulled = Survey.Consumer.of(new StreamConsumerSnapshot(stream, StoredStreams.durable("shop:audit").build()),
-                StreamConsumerSummary.newBuilder().setProgress(Progress.BEHIND).setLag(3).build());
-        Survey survey = new Survey(0, List.of(channel(5)), List.of(stream), List.of(durable("audit", Progress.OFFLINE, 3), pulled), null);
+        Survey.Consumer pulled = Survey.Consumer.of(
+                new StreamConsumerSnapshot(
+                        stream, StoredStreams.durable("shop:audit").build()),
+                StreamConsumerSummary.newBuilder()
+                        .setProgress(Progress.BEHIND)
+                        .setLag(3)
+                        .build());
+        Survey survey = new Survey(
+                0, List.of(channel(5)), List.of(stream), List.of(durable("audit", Progress.OFFLINE, 3), pulled), null);
 
-        assertThat(survey.totals()).isEqualTo(ClusterTotals.newBuilder().setChannels(1).setStreams(1).setStoredBytes(500).setConsumers(1).setLag(3).build());
+        assertThat(survey.totals())
+                .isEqualTo(ClusterTotals.newBuilder()
+                        .setChannels(1)
+                        .setStreams(1)
+                        .setStoredBytes(500)
+                        .setConsumers(1)
+                        .setLag(3)
+                        .build());
     }
 }

@@ -87,7 +87,8 @@ class AdminApiTest {
         String path = word + "?stream=S";
 
         assertThat(ask(USERS, HERE, HttpMethod.GET, path, Map.of()).status()).isEqualTo(401);
-        assertThat(ask(USERS, HERE, HttpMethod.GET, path, as("admin:secret")).status()).isEqualTo(200);
+        assertThat(ask(USERS, HERE, HttpMethod.GET, path, as("admin:secret")).status())
+                .isEqualTo(200);
     }
 
     @Test

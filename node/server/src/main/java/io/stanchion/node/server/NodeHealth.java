@@ -35,7 +35,7 @@ record NodeHealth(
                 .setDeliveredBytes(counted.bytesOut() + streams.bytesOut())
                 .setRedeliveredMessages(counted.redeliveriesOut())
                 .setDiskTotalBytes(member.disk().totalBytes())
-.setDiskFreeBytes(member.disk().freeBytes());
+                .setDiskFreeBytes(member.disk().freeBytes());
         if (local.raft().isStarted()) {
             info.setRole(local.raft().role())
                     .setAppliedIndex(Math.max(0, local.raft().appliedIndex()))

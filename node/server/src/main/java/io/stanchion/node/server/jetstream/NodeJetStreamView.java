@@ -1,5 +1,8 @@
 package io.stanchion.node.server.jetstream;
 
+import com.google.protobuf.ByteString;
+import io.stanchion.gateway.jetstream.AdminClient;
+import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.gateway.wire.ApiLevel;
@@ -11,6 +14,7 @@ import io.stanchion.proto.jetstream.AccountUsage;
 import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.StreamInfo;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.FilterMatches;
 import io.stanchion.raftsm.model.WorkBudget;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
@@ -22,19 +26,15 @@ import io.stanchion.raftsm.store.StreamReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import com.google.protobuf.ByteString;
-import io.stanchion.gateway.jetstream.AdminClient;
-import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.ObjLongConsumer;
-import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import java.util.Objects;
-import java.util.concurrent.CancellationException;
-import io.stanchion.gateway.jetstream.JetStreamService;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,7 +137,10 @@ public record NodeJetStreamView(
 
     @Override
     public FilterMatches matches(long streamId, SubjectFilter filter, long from, long to, int messagesMax) {
-        return Objects.requireNonNullElse(machine.streams().read(streamId, content -> content.matches(filter, from, to, messagesMax, WorkBudget.step())), new FilterMatches(SequenceRanges.EMPTY, to));
+        return Objects.requireNonNullElse(
+                machine.streams()
+                        .read(streamId, content -> content.matches(filter, from, to, messagesMax, WorkBudget.step())),
+                new FilterMatches(SequenceRanges.EMPTY, to));
     }
 
     @Override
@@ -147,25 +150,30 @@ public record NodeJetStreamView(
 
     @Override
     public long lastOf(long streamId, ByteString subject) {
-        return Objects.requireNonNullElse(machine.streams().read(streamId, content -> content.lastOf(SubjectFilter.literal(subject), WorkBudget.step())), 0L);
+        return Objects.requireNonNullElse(
+                machine.streams()
+                        .read(streamId, content -> content.lastOf(SubjectFilter.literal(subject), WorkBudget.step())),
+                0L);
     }
 
     @Override
-    public boolean forEachSubject(long streamId, SubjectFilter filter, BooleanSupplier isTimeOver, ObjLongConsumer<ByteString> visitor) {
+    public boolean forEachSubject(
+            long streamId, SubjectFilter filter, BooleanSupplier isTimeOver, ObjLongConsumer<ByteString> visitor) {
         try {
-var unused = machine.streams().readSnapshot(streamId, content -> {
-content.forEachSubject(filter, WorkBudget.until(isTimeOver), visitor);
-return true;
-});
-return true;
-} catch (CancellationException e) {
-return false;
-}
+            var unused = machine.streams().readSnapshot(streamId, content -> {
+                content.forEachSubject(filter, WorkBudget.until(isTimeOver), visitor);
+                return true;
+            });
+            return true;
+        } catch (CancellationException e) {
+            return false;
+        }
     }
 
     @Override
     public Optional<AdminClient> clientOf(String account) {
-        return Optional.ofNullable(node == null ? null : node.services().get(account)).map(JetStreamService::newAdminClient);
+        return Optional.ofNullable(node == null ? null : node.services().get(account))
+                .map(JetStreamService::newAdminClient);
     }
 
     @Override
