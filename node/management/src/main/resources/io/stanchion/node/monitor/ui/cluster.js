@@ -26,11 +26,16 @@ export async function refreshCluster() {
   try {
     cluster.server = await askServer();
     cluster.id = cluster.server.cluster_id;
+    if (isStandby()) {
+      Object.assign(cluster, {nodes: [], totals: {}, attention: []});
+    }
     const [{nodes, leader}, varz] = await Promise.all([ask('cluster'), askPage('varz')]);
     Object.assign(cluster, {nodes, leader, hasMqtt: Boolean(varz.mqtt?.port), links: await findLinks(varz)});
     if (leader) {
       const {totals, consumers, stream_consumers: streamConsumers, jetstream} = await ask('overview');
       Object.assign(cluster, {totals, attention: [...streamConsumers, ...consumers], hasStreams: jetstream});
+    } else {
+      cluster.hasStreams = Boolean(varz.jetstream?.config);
     }
     cluster.isAnswered = true;
   } catch (refusal) {
