@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
+import io.nats.client.ConsumeOptions;
 import io.nats.client.ConsumerContext;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.KeyValue;
@@ -107,7 +108,7 @@ class ConsoleDataIT {
                         .durable("billing")
                         .maxAckPending(1)
                         .build());
-        billing.consume(message -> {
+        billing.consume(ConsumeOptions.builder().expiresIn(1_000).build(), message -> {
             if (message.metaData().streamSequence() == 3) {
                 message.nakWithDelay(200);
             } else {
@@ -165,7 +166,7 @@ class ConsoleDataIT {
             browser.click("Publish…");
             browser.type("[name=data]", "second");
             browser.click("Publish");
-            browser.awaitText("published 1 message");
+            browser.awaitText("published 1 message", "second");
             browser.press("g", "c");
             browser.click(EVIL);
             browser.awaitText("Message 1 was delivered", "poison");
@@ -200,6 +201,14 @@ class ConsoleDataIT {
             browser.type("[name=subject]", "*.eu.>");
             browser.type("[name=text]", "T-5" + Keys.ENTER);
             awaitRows(browser, 5);
+
+            browser.click("Time and order");
+            browser.type("[name=start]", "54" + Keys.ENTER);
+            awaitRows(browser, 3);
+            browser.screenshot("filters");
+            browser.driver().executeScript("document.querySelector('[name=before]').value = '2020-01-01T00:00'");
+            browser.click("Search");
+            browser.awaitText("No messages were found");
 
             browser.click("Follow live");
             browser.click("Publish…");

@@ -41,9 +41,13 @@ export function notify(text) {
   setTimeout(() => notice.remove(), 12_000);
 }
 
+/** How many changes this page has made. */
+export let changesMade = 0;
+
 /** Makes a change, and says what was done. */
 export async function perform(word, parameters) {
   const answer = await change(word, parameters);
+  changesMade++;
   notify(name(answer.paragraphs.join(' ')));
   dispatchEvent(new Event('changed'));
 }

@@ -3,6 +3,7 @@
 import {look} from './api.js';
 import {perSecond} from './cluster.js';
 import {lazyFold, showingRefusal} from './details.js';
+import {changesMade} from './dialogs.js';
 import {button, h, reconcile, setText} from './dom.js';
 import {completed, messageView, preview, PREVIEW_BYTES} from './payload.js';
 import {query, setQuery} from './router.js';
@@ -79,7 +80,7 @@ export class MessageBrowser {
 
   async refresh(store) {
     const {search} = this;
-    if (!search) {
+    if (!search || (search.changesMade !== changesMade && search.isAtEnd && !search.parameters.text)) { // shows what the user has just published
       this.start();
       return;
     }
@@ -101,7 +102,7 @@ export class MessageBrowser {
     const values = Object.fromEntries(new FormData(this.form));
     const millis = text => text ? Math.max(1, new Date(text).getTime()) : 0;
     setQuery(values);
-    const search = this.search = {messages: [], next: Number(values.start), isAtEnd: !(values.start || values.before || values.order),
+    const search = this.search = {messages: [], changesMade, next: Number(values.start), isAtEnd: !(values.start || values.before || values.order),
       parameters: {...this.source, text: values.text, subject: values.subject?.trim() ?? '', oldest_first: values.order !== '',
         since_time_millis: millis(values.since), before_time_millis: millis(values.before), bytes: PREVIEW_BYTES}};
     this.setLive(this.isLive && search.isAtEnd);

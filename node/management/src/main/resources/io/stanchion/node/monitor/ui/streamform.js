@@ -27,10 +27,10 @@ function fieldsOf(config) {
     text('subjects', 'Subjects, separated by blanks', config.subjects?.join(' '), 'orders.>', value => value.split(' ').filter(Boolean)),
     text('description', 'Description', config.description, undefined, value => value),
     choice('retention', 'Keep messages', RETENTIONS),
-    limit('max_age', 'Age of a message', NANOS),
-    limit('max_bytes', 'Size', SIZES),
-    limit('max_msgs', 'Messages'),
-    limit('max_msgs_per_subject', 'Messages of each subject'),
+    limit('max_age', 'Maximum age', NANOS),
+    limit('max_bytes', 'Maximum size', SIZES),
+    limit('max_msgs', 'Maximum messages'),
+    limit('max_msgs_per_subject', 'Maximum messages per subject'),
     choice('discard', 'At a limit', DISCARDS)
   ];
 }

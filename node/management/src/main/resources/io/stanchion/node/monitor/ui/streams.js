@@ -65,7 +65,7 @@ addStreamPage('bucket', {
   parent: 'Buckets',
   prefix: 'KV_',
   actions: {'New key': addKey},
-  figures: {Keys: stream => [count(stream.stored_subjects), 'with deleted'], Revisions: FIGURES.Messages, ...BUCKET_FIGURES},
+  figures: {Keys: stream => [count(stream.stored_subjects), 'including deleted'], Revisions: FIGURES.Messages, ...BUCKET_FIGURES},
   tabs: {Keys: () => restricted('the keys', keyList)}
 });
 
