@@ -1,6 +1,6 @@
 package io.stanchion.node.admin;
 
-import io.stanchion.gateway.mqtt.SessionStatus;
+import io.stanchion.gateway.mqtt.MqttSessionStatus;
 import io.stanchion.node.admin.ChannelInventory.BusyLeaderException;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.MqttSessionInfo;
@@ -46,7 +46,7 @@ final class MqttSessionLister {
             throws AdminException, BusyLeaderException, InterruptedException {
         try {
             for (String account : inventory.view().accounts().keySet()) {
-                StoredStream stream = inventory.view().stream(account, SessionStatus.STREAM);
+                StoredStream stream = inventory.view().stream(account, MqttSessionStatus.STREAM);
                 if (stream != null && !isFull()) {
                     read(stream);
                 }
@@ -75,7 +75,7 @@ final class MqttSessionLister {
             bytes += page.getBytes();
             for (StoredMessage message : page.getMessagesList()) {
                 next = message.getSequence() + 1;
-                SessionStatus.of(message)
+                MqttSessionStatus.of(message)
                         .ifPresent(session -> found.put(
                                 stream.account() + " " + session.clientId(),
                                 describe(session, message.getTimeNanos(), lags)
@@ -89,7 +89,7 @@ final class MqttSessionLister {
 
     private MessageBatch page(StoredStream stream, long from) throws InterruptedException, TimeoutException {
         MessageQuery.Builder messages = MessageQuery.newBuilder()
-                .setNextBySubject(SessionStatus.SUBJECTS)
+                .setNextBySubject(MqttSessionStatus.SUBJECTS)
                 .setSeq(from)
                 .setBatch(BatchQuery.newBuilder()
                         .setMaxMessages(PAGE_MESSAGES)
@@ -108,7 +108,7 @@ final class MqttSessionLister {
         return reply.getRead().getBatch();
     }
 
-    private MqttSessionInfo.Builder describe(SessionStatus session, long storedNanos, Map<String, Long> lags) {
+    private MqttSessionInfo.Builder describe(MqttSessionStatus session, long storedNanos, Map<String, Long> lags) {
         MqttSessionInfo.Builder info = MqttSessionInfo.newBuilder()
                 .setClientId(session.clientId())
                 .setOnline(session.isOnline())

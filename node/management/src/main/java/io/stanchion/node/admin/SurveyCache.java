@@ -2,7 +2,7 @@ package io.stanchion.node.admin;
 
 import static java.util.Objects.requireNonNull;
 
-import io.stanchion.gateway.mqtt.SessionStatus;
+import io.stanchion.gateway.mqtt.MqttSessionStatus;
 import io.stanchion.node.admin.ChannelInventory.BusyLeaderException;
 import io.stanchion.node.admin.ChannelInventory.NotLeaderException;
 import io.stanchion.proto.admin.AdminReply;
@@ -95,7 +95,7 @@ final class SurveyCache {
                 .collect(Collectors.toMap(ChannelInfo::getName, Function.identity(), (one, again) -> again));
         // Devices that sleep are no fault, and MQTT has a list of its own.
         List<StoredStream> read = allStreams.stream()
-                .filter(stream -> !stream.name().equals(SessionStatus.STREAM))
+                .filter(stream -> !stream.name().equals(MqttSessionStatus.STREAM))
                 .toList();
         long consumerCount = replica.totals().subscriptions()
                 + read.stream()

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * @param filters its topic filters
  * @param consumers the names of its consumers in {@link #STREAM}
  */
-public record SessionStatus(
+public record MqttSessionStatus(
         String clientId, boolean isOnline, boolean isPersistent, List<String> filters, List<String> consumers) {
     public static final String STREAM = MqttStore.SESSIONS;
 
@@ -25,7 +25,7 @@ public record SessionStatus(
     public static final String SUBJECTS = StoredSession.PREFIX + "*";
 
     /** Empty if the message is no session. */
-    public static Optional<SessionStatus> of(StoredMessage message) {
+    public static Optional<MqttSessionStatus> of(StoredMessage message) {
         StoredSession session;
         try {
             session = StoredSession.of(message);
@@ -33,11 +33,13 @@ public record SessionStatus(
             return Optional.empty();
         }
         SessionRecord record = session.record();
-        return Optional.of(new SessionStatus(
+        return Optional.of(new MqttSessionStatus(
                 session.clientId(),
                 session.isHeld(),
                 !record.getClean(),
-                record.getFiltersList().stream().map(SessionStatus::topicFilter).toList(),
+                record.getFiltersList().stream()
+                        .map(MqttSessionStatus::topicFilter)
+                        .toList(),
                 record.getFiltersList().stream()
                         .filter(filter -> filter.getConsumer() != 0)
                         .map(filter -> StoredSession.consumerName(record.getId(), filter.getConsumer()))
