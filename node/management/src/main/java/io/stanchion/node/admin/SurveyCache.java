@@ -67,7 +67,7 @@ final class SurveyCache {
     /** Answers an {@code OverviewRequest}, and makes a new survey if one is due. */
     AdminReply overview() throws NotLeaderException, BusyLeaderException, InterruptedException {
         try {
-            if (surveying.tryLock(recent() == null ? KEPT_MILLIS : 0, TimeUnit.MILLISECONDS)) {
+            if (surveying.tryLock(KEPT_MILLIS, TimeUnit.MILLISECONDS)) {
                 try {
                     surveyIfDue();
                 } finally {
