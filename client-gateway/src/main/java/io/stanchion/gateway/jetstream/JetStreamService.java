@@ -128,8 +128,8 @@ public final class JetStreamService implements AutoCloseable {
         return new AccountStreams(context, responses, streams::containsKey);
     }
 
-    public AdminClient newAdminClient() {
-        return new AdminClient(context, api, streams);
+    public JetStreamAdminClient newAdminClient() {
+        return new JetStreamAdminClient(context, api, streams);
     }
 
     public synchronized Set<String> streamNames() {

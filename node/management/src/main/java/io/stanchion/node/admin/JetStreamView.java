@@ -1,7 +1,7 @@
 package io.stanchion.node.admin;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.gateway.jetstream.AdminClient;
+import io.stanchion.gateway.jetstream.JetStreamAdminClient;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.gateway.wire.ApiLevel;
@@ -73,7 +73,7 @@ public interface JetStreamView {
             long streamId, SubjectFilter filter, BooleanSupplier isTimeOver, ObjLongConsumer<ByteString> visitor);
 
     /** Empty unless this node serves JetStream in the account. */
-    Optional<AdminClient> clientOf(String account);
+    Optional<JetStreamAdminClient> clientOf(String account);
 
     /** Only the leader knows the state of the other members. */
     ClusterInfo cluster();

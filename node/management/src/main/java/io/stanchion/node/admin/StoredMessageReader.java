@@ -1,6 +1,6 @@
 package io.stanchion.node.admin;
 
-import io.stanchion.gateway.jetstream.AdminClient;
+import io.stanchion.gateway.jetstream.JetStreamAdminClient;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.KeysRequest;
@@ -132,7 +132,7 @@ public final class StoredMessageReader {
 
     /** @param pattern empty for all subjects */
     static SubjectFilter filterOf(String pattern) throws AdminException {
-        if (!pattern.isEmpty() && !AdminClient.isPattern(pattern)) {
+        if (!pattern.isEmpty() && !JetStreamAdminClient.isPattern(pattern)) {
             throw new AdminException(
                     Refused.INVALID,
                     "\"" + pattern + "\" is no subject: write words between dots, * for one word, and > for the rest");

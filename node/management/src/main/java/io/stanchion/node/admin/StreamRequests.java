@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
-import io.stanchion.gateway.jetstream.AdminClient;
+import io.stanchion.gateway.jetstream.JetStreamAdminClient;
 import io.stanchion.gateway.wire.Json;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.SubjectFilter;
@@ -57,7 +57,7 @@ final class StreamRequests {
     String create(CreateStreamRequest request) throws AdminException, InterruptedException {
         ObjectNode config = parse(request.getConfig());
         String name = config.path("name").asText();
-        if (!AdminClient.isStreamName(name)) {
+        if (!JetStreamAdminClient.isStreamName(name)) {
             throw new AdminException(
                     Refused.INVALID, "a stream needs a name without blanks, and without the characters . * > / \\");
         }
@@ -119,7 +119,7 @@ final class StreamRequests {
     private static void checkSubject(String subject, StoredStream stream) throws AdminException {
         List<String> own = stream.config().getSubjectsList();
         ByteString bytes = ByteString.copyFromUtf8(subject);
-        if (!AdminClient.isPattern(subject) || !SubjectFilter.isLiteral(bytes)) {
+        if (!JetStreamAdminClient.isPattern(subject) || !SubjectFilter.isLiteral(bytes)) {
             throw new AdminException(
                     Refused.INVALID,
                     "\"" + subject + "\" is no subject; write words between dots, without blanks or wildcards");
@@ -182,7 +182,7 @@ final class StreamRequests {
         return successOf("stream " + StoredStream.qualifiedName(account, stream), response);
     }
 
-    private AdminClient clientOf(String account) throws AdminException {
+    private JetStreamAdminClient clientOf(String account) throws AdminException {
         return view.clientOf(account)
                 .orElseThrow(() -> new AdminException(
                         Refused.UNAVAILABLE,

@@ -1,7 +1,7 @@
 package io.stanchion.node.admin;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.gateway.jetstream.AdminClient;
+import io.stanchion.gateway.jetstream.JetStreamAdminClient;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.gateway.wire.ApiLevel;
@@ -165,7 +165,7 @@ public final class StoredStreams implements JetStreamView {
     }
 
     @Override
-    public Optional<AdminClient> clientOf(String account) {
+    public Optional<JetStreamAdminClient> clientOf(String account) {
         return Optional.empty();
     }
 

@@ -1,7 +1,7 @@
 package io.stanchion.node.server.jetstream;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.gateway.jetstream.AdminClient;
+import io.stanchion.gateway.jetstream.JetStreamAdminClient;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.MessageCounters;
@@ -171,7 +171,7 @@ public record NodeJetStreamView(
     }
 
     @Override
-    public Optional<AdminClient> clientOf(String account) {
+    public Optional<JetStreamAdminClient> clientOf(String account) {
         return Optional.ofNullable(node == null ? null : node.services().get(account))
                 .map(JetStreamService::newAdminClient);
     }

@@ -20,12 +20,12 @@ import java.util.function.Function;
  *
  * <p>A future completes with the JSON response. The caller cancels a future for which it no longer waits.
  */
-public final class AdminClient {
+public final class JetStreamAdminClient {
     private final JetStreamContext context;
     private final ApiDispatcher api;
     private final Map<String, StreamInterests> streams;
 
-    AdminClient(JetStreamContext context, ApiDispatcher api, Map<String, StreamInterests> streams) {
+    JetStreamAdminClient(JetStreamContext context, ApiDispatcher api, Map<String, StreamInterests> streams) {
         this.context = context;
         this.api = api;
         this.streams = streams;
