@@ -128,6 +128,10 @@ public final class JetStreamService implements AutoCloseable {
         return new AccountStreams(context, responses, streams::containsKey);
     }
 
+    public JetStreamAdminClient newAdminClient() {
+        return new JetStreamAdminClient(context, api, streams);
+    }
+
     public synchronized Set<String> streamNames() {
         return Set.copyOf(streams.keySet());
     }

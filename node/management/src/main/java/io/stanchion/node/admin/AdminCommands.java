@@ -20,6 +20,8 @@ import io.stanchion.proto.admin.MoveDurableRequest;
 import io.stanchion.proto.admin.PublishRequest;
 import io.stanchion.proto.admin.PurgeRequest;
 import io.stanchion.proto.admin.Refused;
+import io.stanchion.proto.admin.SkipDurableRequest;
+import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.command.CloseSessionProto;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.CreateChannelProto;
@@ -36,6 +38,7 @@ import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.model.view.ChannelStatus;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import io.stanchion.raftsm.model.view.SessionStatus;
+import io.stanchion.raftsm.model.view.SubscriptionStatus;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -65,6 +68,7 @@ public final class AdminCommands {
     private final FeatureLevelUpgrader level;
     private final ReplicaView replica;
     private final StreamCommands streams;
+    private final StreamRequests streamRequests;
     private final Supplier<Refusal.Code> publishRefusal;
     private final IntSupplier payloadBytesMax;
     private final Supplier<Set<String>> accounts;
@@ -90,6 +94,7 @@ public final class AdminCommands {
         this.replica = replica;
         this.streams = new StreamCommands(
                 streams, needed -> level.rejectionReason(needed).isEmpty(), this::appendForStream);
+        this.streamRequests = new StreamRequests(streams);
         this.publishRefusal = publishRefusal;
         this.payloadBytesMax = payloadBytesMax;
         this.accounts = accounts;
@@ -111,6 +116,12 @@ public final class AdminCommands {
                     DELETE_CONSUMER,
                     LIMIT_STREAM,
                     MOVE_CONSUMER,
+                    CREATE_STREAM,
+                    EDIT_STREAM,
+                    PUBLISH_STREAM,
+                    PAUSE_CONSUMER,
+                    SKIP_CONSUMER,
+                    SKIP_DURABLE,
                     DISCONNECT,
                     OPEN,
                     IMPORT -> true;
@@ -151,6 +162,15 @@ public final class AdminCommands {
             case DELETE_CONSUMER -> streams.deleteConsumer(request.getDeleteConsumer());
             case LIMIT_STREAM -> streams.limit(request.getLimitStream());
             case MOVE_CONSUMER -> streams.moveConsumer(request.getMoveConsumer());
+            case PAUSE_CONSUMER -> streams.pauseConsumer(request.getPauseConsumer());
+            case SKIP_CONSUMER -> streamRequests.skip(request.getSkipConsumer());
+            case SKIP_DURABLE -> skipDurable(request.getSkipDurable());
+            case CREATE_STREAM -> streamRequests.create(request.getCreateStream());
+            case EDIT_STREAM -> streamRequests.edit(request.getEditStream());
+            case PUBLISH_STREAM -> {
+                checkPublishing();
+                yield streamRequests.publish(request.getPublishStream());
+            }
             case OPEN -> open();
             case IMPORT -> beginImport(request.getImport());
             default ->
@@ -327,12 +347,7 @@ public final class AdminCommands {
     private String publish(PublishRequest request) throws AdminException, InterruptedException {
         String channel = request.getChannel();
         checkName(channel);
-        if (publishRefusal.get() != Refusal.Code.NONE) {
-            throw new AdminException(
-                    Refused.UNAVAILABLE,
-                    StanErrors.of(
-                            Refusal.newBuilder().setCode(publishRefusal.get()).build()));
-        }
+        checkPublishing();
         PublishCommands publish = PublishCommands.of(request, payloadBytesMax.getAsInt());
         for (CommandProto command : publish.commands()) {
             ReplyProto reply = append(channel, command.toBuilder());
@@ -346,6 +361,15 @@ public final class AdminCommands {
         return publish.messages() == 0
                 ? ""
                 : "published " + count(publish.messages(), "message") + " to channel " + channel;
+    }
+
+    private void checkPublishing() throws AdminException {
+        if (publishRefusal.get() != Refusal.Code.NONE) {
+            throw new AdminException(
+                    Refused.UNAVAILABLE,
+                    StanErrors.of(
+                            Refusal.newBuilder().setCode(publishRefusal.get()).build()));
+        }
     }
 
     // Durables and clients
@@ -388,6 +412,30 @@ public final class AdminCommands {
         ReplyProto reply = append(channel, CommandProto.newBuilder().setMoveDurable(move));
         refuse(reply, channel, durable.toString());
         return PositionChange.describe(durable, channel, reply.getMove());
+    }
+
+    /** Acknowledges in the name of a subscriber. In a queue group, the ack of any member counts. */
+    private String skipDurable(SkipDurableRequest request) throws AdminException, InterruptedException {
+        String channel = request.getChannel();
+        long sequence = request.getSequence();
+        DurableName durable = find(channel, request.getName(), request.getClientId());
+        SubscriptionStatus member = replica.subscriptionsOn(channel).stream()
+                .filter(each -> !each.isOffline() && DurableName.of(each).equals(durable))
+                .filter(each -> sequence > 0 && sequence <= each.lastSent())
+                .findFirst()
+                .orElseThrow(() -> new AdminException(
+                        Refused.INVALID,
+                        durable + " is offline, or has not received message " + sequence + "; move it instead"));
+        ChannelStatus present = replica.channel(channel);
+        if (present == null || (request.getChannelId() != 0 && request.getChannelId() != present.id())) {
+            throw gone("channel " + channel + " was deleted");
+        }
+        AckProto.Builder ack = AckProto.newBuilder()
+                .setAckInbox(member.ackInbox())
+                .addRanges(sequence)
+                .addRanges(0);
+        refuse(append(channel, CommandProto.newBuilder().setAck(ack)), channel, durable.toString());
+        return "skipped message " + sequence + " for " + durable + " of channel " + channel;
     }
 
     private String disconnect(DisconnectRequest request) throws AdminException, InterruptedException {

@@ -9,6 +9,7 @@ import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.ChannelInfo;
 import io.stanchion.proto.admin.ConsumerInfo;
 import io.stanchion.proto.admin.ExplainRequest;
+import io.stanchion.proto.admin.ListRequest;
 import io.stanchion.proto.admin.PatternInfo;
 import io.stanchion.proto.admin.Refused;
 import io.stanchion.raftsm.model.limits.QualifiedPattern;
@@ -39,8 +40,12 @@ public final class AdminQueries {
     private final ReplicaView replica;
     private final ChannelInventory inventory;
     private final StreamQueries streams;
+    private final StreamRequests streamRequests;
+    private final ConsumerRows consumerRows;
     private final StoredMessageReader messages;
     private final BooleanSupplier isHeardByMajority;
+    private final StreamInventory streamInventory;
+    private final SurveyCache surveys;
 
     /** @param isHeardByMajority whether this node, as the leader, hears from a majority */
     public AdminQueries(
@@ -53,8 +58,12 @@ public final class AdminQueries {
         this.clusterId = clusterId;
         this.replica = replica;
         this.inventory = inventory;
+        this.streamInventory = streams;
+        this.surveys = new SurveyCache(replica, inventory, streams);
         this.streams = new StreamQueries(streams);
         this.messages = messages;
+        this.streamRequests = new StreamRequests(streams);
+        this.consumerRows = new ConsumerRows(inventory, streams);
         this.isHeardByMajority = isHeardByMajority;
     }
 
@@ -63,27 +72,35 @@ public final class AdminQueries {
             throws AdminException, NotLeaderException, BusyLeaderException, InterruptedException {
         AdminReply.Builder reply = AdminReply.newBuilder();
         switch (request.getRequestCase()) {
-            case CHANNELS -> listChannels(request.getChannels().getChannel(), reply);
+            case CHANNELS -> listChannels(request.getChannels(), reply);
             case CONSUMERS -> {
                 String name = request.getConsumers().getChannel();
                 if (!name.isEmpty()) {
                     channel(name);
                 }
                 ListPage<ConsumerInfo> consumers = inventory.consumers(name);
-                List<ConsumerInfo> listed = fitting(consumers.items());
+                List<ConsumerInfo> listed =
+                        ListSelection.of(request.getConsumers()).page(consumers.items(), reply);
                 reply.addAllConsumers(request.getConsumers().getExplained() ? explained(listed) : listed)
-                        .setLeftOut(consumers.total() - listed.size());
+                        .setLeftOut(reply.getLeftOut()
+                                + consumers.total()
+                                - consumers.items().size());
             }
-            case CLIENTS -> {
-                reply.addAllClients(fitting(inventory.clients()));
-                reply.setLeftOut((int) Math.max(0, replica.totals().sessions() - reply.getClientsCount()));
-            }
-            case STREAMS -> streams.listStreams(request.getStreams().getStream(), reply);
+            case CLIENTS ->
+                reply.addAllClients(ListSelection.of(request.getClients()).page(inventory.clients(), reply));
+            case OVERVIEW -> reply.mergeFrom(surveys.overview());
+            case MQTT_SESSIONS -> new MqttSessionLister(streamInventory).list(request.getMqttSessions(), reply);
+            case STREAMS -> streams.listStreams(request.getStreams(), surveys.latest(), reply);
             case STREAM_CONSUMERS -> streams.listConsumers(request.getStreamConsumers(), reply);
             case IMPORT_LIMITS -> ImportLimits.list(request.getImportLimits(), replica, reply);
             case EXPORT_STREAM -> streams.export(request.getExportStream(), reply);
+            case STREAM_CONFIG ->
+                reply.setConfig(streamRequests.config(request.getStreamConfig().getStream()));
+            case ALL_CONSUMERS -> consumerRows.list(request.getAllConsumers(), reply);
             case EXPLAIN -> explain(request.getExplain(), reply);
             case PEEK -> peek(request, reply);
+            case SEARCH -> messages.search(request.getSearch(), reply);
+            case KEYS -> messages.listKeys(request.getKeys(), reply);
             default ->
                 throw new AdminException(Refused.INVALID, "this node has a version that does not know the command");
         }
@@ -94,9 +111,11 @@ public final class AdminQueries {
     AdminReply.Builder answerWithoutLeader(AdminRequest request) throws AdminException, InterruptedException {
         AdminReply.Builder reply = AdminReply.newBuilder();
         switch (request.getRequestCase()) {
-            case CHANNELS -> listChannels(request.getChannels().getChannel(), reply);
-            case STREAMS -> streams.listStreams(request.getStreams().getStream(), reply);
+            case CHANNELS -> listChannels(request.getChannels(), reply);
+            case STREAMS -> streams.listStreams(request.getStreams(), surveys.latest(), reply);
             case PEEK -> peek(request, reply);
+            case SEARCH -> messages.search(request.getSearch(), reply);
+            case KEYS -> messages.listKeys(request.getKeys(), reply);
             default -> throw new AdminException(Refused.UNAVAILABLE, NO_LEADER);
         }
         return reply.addParagraphs("The cluster has no leader. This is what the node has that was asked.");
@@ -141,21 +160,23 @@ public final class AdminQueries {
         return found.get(0);
     }
 
-    private void listChannels(String name, AdminReply.Builder reply) throws AdminException {
+    private void listChannels(ListRequest request, AdminReply.Builder reply) throws AdminException {
+        String name = request.getChannel();
+        List<ChannelInfo> found;
         if (name.isEmpty()) {
-            reply.addAllChannels(fitting(inventory.channels("")));
-            reply.setLeftOut((int) Math.max(0, replica.totals().channels() - reply.getChannelsCount()));
+            found = inventory.channels("");
         } else if (QualifiedPattern.of(name).isWildcard()) {
-            listPattern(QualifiedPattern.of(name), reply);
+            found = inventory.channels(QualifiedPattern.of(name));
+            listPatterns(QualifiedPattern.of(name), reply);
         } else {
-            reply.addChannels(channel(name));
+            found = List.of(channel(name));
         }
+        Survey survey = surveys.latest();
+        reply.addAllChannels(ListSelection.of(request)
+                .page(found.stream().map(survey::withActivity).toList(), reply));
     }
 
-    private void listPattern(QualifiedPattern asked, AdminReply.Builder reply) {
-        ListPage<ChannelInfo> found = inventory.channels(asked);
-        reply.addAllChannels(fitting(found.items()));
-        reply.setLeftOut(found.total() - reply.getChannelsCount());
+    private void listPatterns(QualifiedPattern asked, AdminReply.Builder reply) {
         replica.patternLimits().byPattern().forEach((pattern, limits) -> {
             if (asked.overlaps(pattern)) {
                 reply.addPatterns(PatternInfo.newBuilder()

@@ -1,15 +1,21 @@
 package io.stanchion.node.admin;
 
+import com.google.protobuf.ByteString;
+import io.stanchion.gateway.jetstream.JetStreamAdminClient;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.AccountUsage;
 import io.stanchion.proto.jetstream.ClusterInfo;
+import io.stanchion.raftsm.model.FilterMatches;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** What administration and monitoring can read of JetStream at a node. Thread-safe. The methods that read streams may wait for the disk. */
@@ -52,6 +58,22 @@ public interface JetStreamView {
      * @param from 0 for the newest messages
      */
     List<Long> sequences(long streamId, long from, int count);
+
+    /** The first stored messages in {@code from..to} that match, as far as one short step finds them. */
+    FilterMatches matches(long streamId, SubjectFilter filter, long from, long to, int messagesMax);
+
+    /** The first sequence with this timestamp or a later one; after the last sequence if there is none. */
+    long firstSince(long streamId, long timestampNanos);
+
+    /** The last message with exactly this subject; 0 if there is none. */
+    long lastOf(long streamId, ByteString subject);
+
+    /** Passes on each subject that matches with its number of messages, while apply continues. Returns false if the time was over before the end. */
+    boolean forEachSubject(
+            long streamId, SubjectFilter filter, BooleanSupplier isTimeOver, ObjLongConsumer<ByteString> visitor);
+
+    /** Empty unless this node serves JetStream in the account. */
+    Optional<JetStreamAdminClient> clientOf(String account);
 
     /** Only the leader knows the state of the other members. */
     ClusterInfo cluster();

@@ -5,6 +5,8 @@ import io.stanchion.proto.admin.ExportStreamRequest;
 import io.stanchion.proto.admin.Refused;
 import io.stanchion.proto.admin.StreamConsumerSummary;
 import io.stanchion.proto.admin.StreamConsumersRequest;
+import io.stanchion.proto.admin.StreamSummary;
+import io.stanchion.proto.admin.StreamsRequest;
 import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.LeaderReply;
@@ -74,13 +76,12 @@ final class StreamQueries {
         return !inventory.streams(name).isEmpty();
     }
 
-    void listStreams(String name, AdminReply.Builder reply) throws AdminException {
-        List<StoredStream> streams = find(name);
-        reply.addAllStreams(AdminQueries.fitting(streams.stream()
-                .limit(ChannelInventory.LIST_MAX)
-                .map(inventory::summary)
-                .toList()));
-        reply.setLeftOut(streams.size() - reply.getStreamsCount()).setJetstream(inventory.isServed());
+    void listStreams(StreamsRequest request, Survey survey, AdminReply.Builder reply) throws AdminException {
+        List<StreamSummary> streams = find(request.getStream()).stream()
+                .filter(StreamKind.filter(request.getKind()))
+                .map(stream -> survey.withActivity(inventory.summary(stream)))
+                .toList();
+        reply.addAllStreams(ListSelection.of(request).page(streams, reply)).setJetstream(inventory.isServed());
     }
 
     void listConsumers(StreamConsumersRequest request, AdminReply.Builder reply)
@@ -165,6 +166,25 @@ final class StreamQueries {
         return named.get(0);
     }
 
+    /** @param id 0 for the present stream of that name */
+    StoredStream findOne(String name, long id) throws AdminException {
+        StoredStream stream = findOne(name);
+        if (id != 0 && id != stream.id()) {
+            throw new AdminException(
+                    Refused.UNKNOWN,
+                    "stream " + name + " was deleted in the meantime, so nothing was changed; check the current state");
+        }
+        return stream;
+    }
+
+    StreamConsumerSnapshot consumerOf(StoredStream stream, String name) throws AdminException, InterruptedException {
+        return consumersOf(List.of(stream)).stream()
+                .filter(consumer -> consumer.name().equals(name))
+                .findAny()
+                .orElseThrow(() -> new AdminException(
+                        Refused.UNKNOWN, "stream " + stream.qualifiedName() + " has no consumer \"" + name + "\""));
+    }
+
     static String ambiguity(String name, List<String> accounts) {
         return "the accounts " + HumanFormat.list(accounts) + " have a stream " + name + "; write ACCOUNT/" + name;
     }
@@ -176,8 +196,7 @@ final class StreamQueries {
                 .toList();
     }
 
-    private List<StreamConsumerSnapshot> consumersOf(List<StoredStream> streams)
-            throws AdminException, InterruptedException {
+    List<StreamConsumerSnapshot> consumersOf(List<StoredStream> streams) throws AdminException, InterruptedException {
         if (!streams.isEmpty() && !inventory.isServed()) {
             throw new AdminException(
                     Refused.UNAVAILABLE,

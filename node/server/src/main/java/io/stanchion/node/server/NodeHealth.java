@@ -34,6 +34,7 @@ record NodeHealth(
                 .setDeliveredMessages(counted.messagesOut() + streams.messagesOut())
                 .setDeliveredBytes(counted.bytesOut() + streams.bytesOut())
                 .setRedeliveredMessages(counted.redeliveriesOut())
+                .setDiskTotalBytes(member.disk().totalBytes())
                 .setDiskFreeBytes(member.disk().freeBytes());
         if (local.raft().isStarted()) {
             info.setRole(local.raft().role())
