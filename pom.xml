@@ -11,6 +11,13 @@
   <name>Stanchion</name>
   <description>A Raft-clustered, fault-tolerant NATS Streaming server</description>
 
+  <licenses>
+    <license>
+      <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
+    </license>
+  </licenses>
+
   <modules>
     <module>chaos-tests/testkit</module>
     <module>proto</module>
@@ -57,6 +64,10 @@
     <skipped.fail>false</skipped.fail>
     <!-- Which release archives are packed: "none", "host" or "all". -->
     <archives>host</archives>
+    <!-- Only deploy/embedded is published: the other modules have no stable API. -->
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- The parent of the directory "licenses". -->
+    <licenses.directory>${project.build.directory}</licenses.directory>
 
     <!-- raft-sm/RATIS.md has the checklist for an upgrade. -->
     <ratis.version>3.3.0</ratis.version>
@@ -435,6 +446,61 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.11.0</version>
+          <executions>
+            <execution>
+              <id>licenses-in-jars</id>
+              <phase>prepare-package</phase>
+              <goals>
+                <goal>unpack-dependencies</goal>
+              </goals>
+              <configuration>
+                <includeScope>runtime</includeScope>
+                <excludeGroupIds>io.stanchion</excludeGroupIds>
+                <includes>**/*LICENSE*,**/*NOTICE*</includes>
+                <excludes>**/*.class</excludes>
+                <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
+                <outputDirectory>${licenses.directory}/licenses</outputDirectory>
+              </configuration>
+            </execution>
+            <!-- Many jars lack the text of their licence. This library has the texts of SPDX; we take those that NOTICE names. -->
+            <execution>
+              <id>license-texts</id>
+              <phase>prepare-package</phase>
+              <goals>
+                <goal>unpack</goal>
+              </goals>
+              <configuration>
+                <artifactItems>
+                  <artifactItem>
+                    <groupId>org.cyclonedx</groupId>
+                    <artifactId>cyclonedx-core-java</artifactId>
+                    <version>12.2.0</version>
+                  </artifactItem>
+                </artifactItems>
+                <includes>*/Apache-2.0.txt,*/BSD-2-Clause.txt,*/BSD-3-Clause.txt,*/bzip2-1.0.6.txt,*/CC0-1.0.txt,*/ISC.txt,*/MIT.txt,*/OpenSSL.txt,*/Zlib.txt</includes>
+                <outputDirectory>${licenses.directory}</outputDirectory>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
+          <executions>
+            <execution>
+              <id>sbom</id>
+              <phase>prepare-package</phase>
+              <goals>
+                <goal>makeBom</goal>
+              </goals>
+              <configuration>
+                <outputFormat>json</outputFormat>
+                <includeProvidedScope>false</includeProvidedScope>
+                <skipNotDeployed>false</skipNotDeployed>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -640,6 +706,29 @@
         <archives>all</archives>
       </properties>
     </profile>
+    <!-- Relocating the libraries of the embeddable jar takes time, so other builds leave that module out. -->
+    <profile>
+      <id>embedding</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>embedding</value>
+        </property>
+      </activation>
+      <modules>
+        <module>deploy/embedded</module>
+      </modules>
+    </profile>
+    <!-- For .ci/release. The modules add SBOMs, licence texts, sources and Javadoc. -->
+    <profile>
+      <id>release</id>
+      <modules>
+        <module>deploy/embedded</module>
+      </modules>
+      <properties>
+        <archives>all</archives>
+      </properties>
+    </profile>
     <!-- A test that measures time must have the machine to itself. -->
     <profile>
       <id>resources</id>
@@ -680,6 +769,9 @@
     <!-- mvn -Plint test-compile: the formatter, the warnings of javac, Error Prone and NullAway. They take six times as long as compiling. -->
     <profile>
       <id>lint</id>
+      <modules>
+        <module>deploy/embedded</module>
+      </modules>
       <build>
         <!-- In the usual directory, the compiler would find the classes up to date and not analyze them. -->
         <directory>${project.basedir}/target/lint</directory>

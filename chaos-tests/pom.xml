@@ -160,6 +160,42 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Only for the order of the build: the summary must come after the tests of that module. -->
+    <profile>
+      <id>embedding</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>embedding</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.stanchion</groupId>
+          <artifactId>stanchion-embedded</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- The soak ignores test failures. This step fails if a case has failed, also in an earlier run, or has no result. -->
     <profile>
       <id>soak</id>

@@ -47,6 +47,16 @@
       <directory>${project.build.directory}/trimmed</directory>
       <outputDirectory>lib</outputDirectory>
     </fileSet>
+    <!-- The profile "release" collects these. Below lib, they are also in the image. -->
+    <fileSet>
+      <directory>${project.build.directory}</directory>
+      <outputDirectory>lib</outputDirectory>
+      <includes>
+        <include>licenses/**/*.txt</include>
+        <include>licenses/**/*LICENSE*</include>
+        <include>licenses/**/*NOTICE*</include>
+      </includes>
+    </fileSet>
   </fileSets>
   <files>
     <!-- Helm reads only files inside a chart. A checkout has a symbolic link there. -->

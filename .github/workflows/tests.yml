@@ -12,7 +12,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        suite: [gate, failover, jetstream, links, modes, operations, packaging, reference, resources, streaming, upgrade]
+        suite: [gate, embedding, failover, jetstream, links, modes, operations, packaging, reference, resources, streaming, upgrade]
         java: [17, 25]
     steps:
       - uses: actions/checkout@v5
@@ -45,6 +45,18 @@ jobs:
           java-version: ${{ matrix.java }}
           cache: maven
       - run: mvn -B -ntp -Plint test-compile
+
+  release-rehearsal:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: .ci/release rehearse -DskipTests
 
   windows-archive:
     runs-on: ubuntu-24.04

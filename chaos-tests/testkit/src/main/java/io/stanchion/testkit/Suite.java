@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 public enum Suite {
     /** All classes that name no suite. */
     GATE,
+    /** The embeddable jar, and separate Maven projects that use it. */
+    EMBEDDING,
     /** Nodes that die, slow down, lose their disk or diverge, and the tools that inject such faults. */
     FAILOVER,
     /** JetStream on whole nodes: failover, storage, and channels that are also streams. */

@@ -36,20 +36,23 @@ public final class NativeCryptography {
 
     private static void loadIfDue() {
         if (isAllowed && isNeeded && begun.compareAndSet(false, true)) {
-            Threads.startDaemon("load-cryptography", NativeCryptography::load);
+            Threads.startDaemon("load-cryptography", Corretto::load);
         }
     }
 
-    private static void load() {
-        try {
-            Throwable failure = AmazonCorrettoCryptoProvider.INSTANCE.getLoadingError();
-            if (failure == null) {
-                Security.insertProviderAt(AmazonCorrettoCryptoProvider.INSTANCE, 1);
-            } else {
-                log.debug("no native cryptography", failure);
+    /** A class of its own, because the JVM loads the provider to verify this code, and the embeddable jar has no provider. */
+    private static final class Corretto {
+        private static void load() {
+            try {
+                Throwable failure = AmazonCorrettoCryptoProvider.INSTANCE.getLoadingError();
+                if (failure == null) {
+                    Security.insertProviderAt(AmazonCorrettoCryptoProvider.INSTANCE, 1);
+                } else {
+                    log.debug("no native cryptography", failure);
+                }
+            } catch (RuntimeException | LinkageError e) {
+                log.debug("no native cryptography", e);
             }
-        } catch (RuntimeException | LinkageError e) {
-            log.debug("no native cryptography", e);
         }
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Provides JUnit 5 tests with one node or a cluster of three.
+ * Provides tests of JUnit 5 and 6 with one node or a cluster of three.
  *
  * <pre>
  * &#64;RegisterExtension

@@ -1,40 +1,25 @@
-package io.stanchion.embedded;
+package com.example;
 
-import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nats.streaming.NatsStreaming;
 import io.nats.streaming.Options;
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.SubscriptionOptions;
+import io.stanchion.embedded.Stanchion;
 import io.stanchion.embedded.junit.StanchionExtension;
-import io.stanchion.testkit.Documents;
-import io.stanchion.testkit.InSuite;
-import io.stanchion.testkit.Suite;
+import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The examples of {@code deploy/docs/embedding.md}. */
 @Timeout(300)
-@InSuite(Suite.PACKAGING)
-class EmbeddingPageIT {
-    @Test
-    void shouldRunEveryJavaExampleOfThePage() {
-        String page = Documents.text(Documents.ROOT.resolve("deploy/docs/embedding.md"));
-        String source =
-                Documents.text(Documents.files(".*/EmbeddingPageIT.java").get(0));
-
-        assertThat(Pattern.compile("(?s)```java\n(.*?)```").matcher(page).results())
-                .isNotEmpty()
-                .allSatisfy(example -> assertThat(source).containsIgnoringWhitespaces(example.group(1)));
-    }
+class StreamingTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @Test
     void shouldStoreAMessage() throws Exception {
