@@ -1,63 +1,85 @@
+# The steps are in .ci/release. CONTRIBUTING.md lists the secrets. No job that runs Maven gets a secret or may write.
 name: Release
 on:
   push:
     tags: ["v*"]
 permissions:
   contents: read
+env:
+  REGISTRY: ghcr.io
 jobs:
-  build:
+  test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 40
+    strategy:
+      matrix:
+        suite: [gate, packaging]
     steps:
       - uses: actions/checkout@v5
-      - name: Check that the tag names the version of the project
-        run: grep -x "  <version>${GITHUB_REF_NAME#v}</version>" pom.xml
       - uses: ./.github/actions/verify
         with:
           java: 17
-      - name: Pack and try the archives of all platforms
-        uses: ./.github/actions/verify
+          arguments: -Dsuite=${{ matrix.suite }}
+
+  build:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - run: .ci/release check "$GITHUB_REF_NAME"
+      - uses: actions/setup-java@v5
         with:
-          java: 17
-          arguments: -Dsuite=packaging
-      - name: Put the add-on beside the other archives
-        run: cp chaos-tests/target/stanchion-*.tar.gz* deploy/target
+          distribution: temurin
+          java-version: 17
+      - run: .ci/release build
       - uses: actions/upload-artifact@v6
         with:
-          name: archives
-          path: |
-            deploy/target/stanchion-*.tar.gz*
-            deploy/target/stanchion-*.zip*
+          name: unsigned
+          path: target/release
+          if-no-files-found: error
+
+  sign:
+    needs: [test, build]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    environment: release
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v7
+        with:
+          name: unsigned
+          path: target/release
+      - run: .ci/release sign
+        env:
+          GPG_PRIVATE_KEY: ${{ secrets.GPG_PRIVATE_KEY }}
+          GPG_PASSPHRASE: ${{ secrets.GPG_PASSPHRASE }}
+      - uses: actions/upload-artifact@v6
+        with:
+          name: signed
+          path: target/release
           if-no-files-found: error
 
   # On native runners, because building the image starts a cluster ("stanchion prepare").
   image:
-    needs: build
+    needs: sign
     strategy:
       matrix:
-        include:
-          - { arch: x86_64, runner: ubuntu-24.04 }
-          - { arch: aarch64, runner: ubuntu-24.04-arm }
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 20
     permissions:
+      contents: read
       packages: write
-    env:
-      ARCH: ${{ matrix.arch }}
-      GH_TOKEN: ${{ github.token }}
     steps:
+      - uses: actions/checkout@v5
       - uses: actions/download-artifact@v7
         with:
-          name: archives
-      - name: Build, try and push the image
-        run: |
-          version=${GITHUB_REF_NAME#v}
-          image=ghcr.io/${GITHUB_REPOSITORY,,}:$version-$ARCH
-          tar xzf "stanchion-$version-linux-$ARCH.tar.gz"
-          docker build -t "$image" -f "stanchion-$version/docker/Dockerfile" "stanchion-$version"
-          docker run --rm "$image" version
-          docker login ghcr.io -u "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
-          docker push "$image"
+          name: signed
+          path: target/release
+      - run: docker login "$REGISTRY" -u "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+        env:
+          GH_TOKEN: ${{ github.token }}
+      - run: .ci/release image
 
   publish:
     needs: image
@@ -65,16 +87,39 @@ jobs:
     timeout-minutes: 20
     permissions:
       contents: write
+      id-token: write # cosign signs with the identity of this workflow
       packages: write
-    env:
-      GH_TOKEN: ${{ github.token }}
     steps:
+      - uses: actions/checkout@v5
       - uses: actions/download-artifact@v7
         with:
-          name: archives
-      - name: Publish the multi-platform image and the archives
-        run: |
-          image=ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}
-          docker login ghcr.io -u "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
-          docker buildx imagetools create -t "$image" "$image-x86_64" "$image-aarch64"
-          gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --verify-tag --notes "See CHANGELOG.md. Image: $image" stanchion-*
+          name: signed
+          path: target/release
+      - uses: sigstore/cosign-installer@v4.0.0
+      - run: docker login "$REGISTRY" -u "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+        env:
+          GH_TOKEN: ${{ github.token }}
+      - run: helm registry login "$REGISTRY" -u "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+        env:
+          GH_TOKEN: ${{ github.token }}
+      - run: .ci/release image-index
+      - run: .ci/release chart
+      - run: .ci/release github
+        env:
+          GH_TOKEN: ${{ github.token }}
+
+  central:
+    needs: publish
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    environment: release
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v7
+        with:
+          name: signed
+          path: target/release
+      - run: .ci/release central
+        env:
+          CENTRAL_USERNAME: ${{ secrets.CENTRAL_USERNAME }}
+          CENTRAL_PASSWORD: ${{ secrets.CENTRAL_PASSWORD }}
