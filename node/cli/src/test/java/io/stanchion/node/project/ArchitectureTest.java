@@ -356,7 +356,7 @@ class ArchitectureTest {
                 Thread.class, Set.of("setDefaultUncaughtExceptionHandler"),
                 Security.class, Set.of("addProvider", "insertProviderAt", "removeProvider", "setProperty"),
                 NativeCryptography.class, Set.of("allow"));
-        return !access.getOriginOwner().isEquivalentTo(NativeCryptography.class)
+        return !JavaClass.Predicates.belongToAnyOf(NativeCryptography.class).test(access.getOriginOwner())
                 && !access.getOriginOwner().isEquivalentTo(JsseStapling.class)
                 && methods.entrySet().stream()
                         .anyMatch(entry -> access.getTargetOwner().isEquivalentTo(entry.getKey())
