@@ -107,10 +107,10 @@ class MembershipIT {
     }
 
     private void growToFive() {
-        for (NodeProcess node : List.of(d, e, f)) {
+        for (NodeProcess node : List.of(d, f)) {
             node.start();
         }
-        for (NodeProcess node : List.of(d, e, f)) {
+        for (NodeProcess node : List.of(d, f)) {
             await().until(() -> node.monitor().health().contains("no member of the cluster yet"));
             await() // a process that has just started may take long for its first answer
                     .untilAsserted(() -> assertThat(operatorAt(node, 0, "status"))
@@ -118,9 +118,11 @@ class MembershipIT {
                             .contains("node " + node.id() + " itself is not one of them: this node is no member"));
         }
         String wrong = "d=127.0.0.1:" + LoopbackPorts.free(2);
-        assertThat(refused("add", wrong)).contains("no node answers this leader at", "start node d there first");
+        assertThat(refused("add", "--wait", "0s", wrong))
+                .contains("no node answers this leader at", "start node d there first");
         assertThat(cluster.runAdminCommand(cluster.node("b"), "add", d.plan().peer()))
                 .contains("is a member");
+        e.start(); // the command must wait for it
         assertThat(done("add", e.plan().peer())).contains("is a member");
         d.awaitReady(TIMEOUT);
         e.awaitReady(TIMEOUT);

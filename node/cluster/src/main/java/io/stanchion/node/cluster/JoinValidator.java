@@ -5,7 +5,9 @@ import io.stanchion.proto.peer.StatusReply;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.ratis.GroupMember;
 import java.io.IOException;
+import java.net.UnknownHostException;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks which node answers at an address before the leader adds it to the group. Ratis caches the first address of each peer for the life
@@ -36,8 +38,9 @@ final class JoinValidator implements RaftAdmin.PeerIdentifier {
                     + "; nothing was changed, correct the name or the address");
         }
         if (!answer.hasSelf()) {
-            throw new IOException("node " + asked.nodeId() + " at " + address + " is still starting: "
-                    + answer.getNotReadyReason() + "; try again when it waits to be added");
+            throw new NotStartedException(
+                    "node " + asked.nodeId() + " at " + address + " is still starting: " + answer.getNotReadyReason(),
+                    null);
         }
         if (!answer.getWaiting()) {
             throw new IOException("node " + asked.nodeId() + " at " + address + " does not wait to be added ("
@@ -72,12 +75,24 @@ final class JoinValidator implements RaftAdmin.PeerIdentifier {
     private StatusReply answer(GroupMember asked, String address) throws IOException {
         try {
             return calls.firstStatus(asked.host(), asked.peerPort());
-        } catch (IOException e) {
-            throw new IOException(
+        } catch (AdminCalls.NoAnswerException e) {
+            throw new NotStartedException(
                     "no node answers this leader at " + address
-                            + "; nothing was changed, correct the address, or start node " + asked.nodeId()
-                            + " there first, with an empty data directory",
+                            + (isUnknownHost(e) ? ": the name does not resolve" : ""),
                     e);
+        }
+    }
+
+    private static boolean isUnknownHost(@Nullable Throwable failure) {
+        return failure != null && (failure instanceof UnknownHostException || isUnknownHost(failure.getCause()));
+    }
+
+    /** The node does not answer, or is still starting. The leader cannot tell a wrong address from a node that will start soon. */
+    static final class NotStartedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        NotStartedException(String message, @Nullable Throwable cause) {
+            super(message, cause);
         }
     }
 }

@@ -156,6 +156,8 @@ public final class PeerRequestHandler implements PeerService {
             leader().ifPresent(reply::setLeader);
         } catch (RaftAdmin.TooSoonException e) {
             reply.setTooSoon(true).setError(String.valueOf(e.getMessage()));
+        } catch (JoinValidator.NotStartedException e) {
+            reply.setNodeNotStarted(true).setError(String.valueOf(e.getMessage()));
         } catch (IOException | RuntimeException e) {
             reply.setError(String.valueOf(e.getMessage()));
         }

@@ -5,9 +5,11 @@ import io.stanchion.proto.peer.ChangeRequest;
 import io.stanchion.proto.peer.Member;
 import io.stanchion.proto.peer.StatusReply;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Asks a cluster for one change of its members, and retries until the change is made or refused. A node that does not lead names the leader.
@@ -16,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 public final class MembershipChangeCall {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long RETRY_MILLIS = 200;
+    private static final long START_RETRY_MILLIS = 1_000;
 
     private final AdminCalls calls;
     private final ChangeRequest request;
@@ -39,19 +42,45 @@ public final class MembershipChangeCall {
         this.wasMember = contains(seen, request.getRemove());
     }
 
-    /** Blocks. Returns a sentence that says what was done. */
+    /** As {@link #make(Duration, Consumer)}, without waiting for a new node to start. */
     public String make() throws IOException, InterruptedException {
+        return make(Duration.ZERO, reason -> {});
+    }
+
+    /**
+     * Blocks. Returns a sentence that says what was done.
+     *
+     * @param startTimeout how long to retry while the node to be added does not answer the leader, or is still starting
+     * @param onWait receives the reason for these retries, whenever it changes
+     */
+    public String make(Duration startTimeout, Consumer<String> onWait) throws IOException, InterruptedException {
+        long firstBegan = System.nanoTime();
+        String waitReason = "";
         PeerAddress asked = nextAddress();
         end = System.nanoTime() + TIMEOUT_NANOS;
         while (true) {
             long began = System.nanoTime();
+            boolean waitsForNode = Duration.ofNanos(began - firstBegan).compareTo(startTimeout) < 0;
             try {
-                ChangeReply reply = calls.change(asked.host(), asked.port(), request);
+                ChangeReply reply = calls.change(
+                        asked.host(),
+                        asked.port(),
+                        request.toBuilder().setWaitsForNode(waitsForNode).build());
                 if (reply.getNotLeader()) {
                     goOn(began, new IOException("the cluster has no leader now; nothing was changed"));
                     asked = reply.getLeader().getPeerPort() > 0 ? address(reply.getLeader()) : nextAddress();
                 } else if (reply.getTooSoon()) {
                     goOn(began, new IOException(reply.getError()));
+                } else if (reply.getNodeNotStarted()) {
+                    if (!waitsForNode) {
+                        throw notStarted(reply);
+                    }
+                    if (!reply.getError().equals(waitReason)) {
+                        waitReason = reply.getError();
+                        onWait.accept(waitReason);
+                    }
+                    TimeUnit.MILLISECONDS.sleep(START_RETRY_MILLIS);
+                    end = System.nanoTime() + TIMEOUT_NANOS; // an election during this wait gets the full time
                 } else if (reply.getError().isEmpty()) {
                     return reply.getDone();
                 } else if (isGone(asked)) {
@@ -68,6 +97,13 @@ public final class MembershipChangeCall {
                 asked = nextAddress();
             }
         }
+    }
+
+    private IOException notStarted(ChangeReply reply) {
+        Member joining = request.hasReplace() ? request.getReplace().getBy() : request.getAdd();
+        return new IOException(
+                reply.getError() + "; nothing was changed, correct the address, or start node " + joining.getNodeId()
+                        + " there first, with an empty data directory, and try again when it waits to be added");
     }
 
     private PeerAddress nextAddress() {

@@ -48,16 +48,26 @@ class JoinValidatorTest {
     void shouldRefuseAnAddressWhereNobodyAnswers() {
         d.close();
         assertThatThrownBy(() -> joinValidator.identify(asked))
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining("no node answers this leader at 127.0.0.1:" + asked.peerPort())
-                .hasMessageContaining("start node d there first");
+                .isInstanceOf(JoinValidator.NotStartedException.class)
+                .hasMessage("no node answers this leader at 127.0.0.1:" + asked.peerPort());
+    }
+
+    /** The name of a pod resolves only when the pod has an address. This name is too long for DNS, so no query is sent. */
+    @Test
+    void shouldTakeANameThatDoesNotResolveForANodeThatHasNotStarted() {
+        GroupMember unknown = new GroupMember("d", "d".repeat(64) + ".invalid", 6222, 6223, "");
+        assertThatThrownBy(() -> joinValidator.identify(unknown))
+                .isInstanceOf(JoinValidator.NotStartedException.class)
+                .hasMessageEndingWith(".invalid:6222: the name does not resolve");
     }
 
     /** An alias of its address would make it a second member. */
     @Test
     void shouldRefuseTheAddressOfAnotherNode() {
         d.status = d.status.toBuilder().setNodeId("b").build();
-        assertThatThrownBy(() -> joinValidator.identify(asked)).hasMessageContaining("is node b, not d");
+        assertThatThrownBy(() -> joinValidator.identify(asked))
+                .isExactlyInstanceOf(IOException.class)
+                .hasMessageContaining("is node b, not d");
     }
 
     /** It would stop at the first log entry that it does not know. */
@@ -86,7 +96,9 @@ class JoinValidatorTest {
                 .hasMessageContaining("comes back by itself");
         d.status =
                 d.status.toBuilder().clearSelf().setNotReadyReason("starting").build();
-        assertThatThrownBy(() -> joinValidator.identify(asked)).hasMessageContaining("is still starting");
+        assertThatThrownBy(() -> joinValidator.identify(asked))
+                .isInstanceOf(JoinValidator.NotStartedException.class)
+                .hasMessageContaining("is still starting");
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.stanchion.proto.peer.Replacement;
 import io.stanchion.proto.peer.StatusReply;
 import io.stanchion.raftsm.ratis.GroupMember;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
@@ -44,19 +45,21 @@ public final class ClusterCommand extends BaseCommand {
 
     @Command(
             description = {
-                "Adds a node that was started with an empty data directory and waits.",
-                "Returns when the node has caught up and counts."
+                "Adds a node that was started with an empty data directory.",
+                "Waits for the node to start, and returns when it has caught up and counts."
             },
             mixinStandardHelpOptions = true)
-    int add(@Parameters(paramLabel = "NAME=HOST:PORT", description = "As in \"peers\".") String node) {
-        return change(ChangeRequest.newBuilder().setAdd(member(node)));
+    int add(
+            @Parameters(paramLabel = "NAME=HOST:PORT", description = "As in \"peers\".") String node,
+            @Mixin NewNodeOptions newNode) {
+        return change(ChangeRequest.newBuilder().setAdd(member(node)), newNode.startTimeout(commandLine()));
     }
 
     @Command(
             description = "Removes a member permanently. Refused if the others would have no majority.",
             mixinStandardHelpOptions = true)
     int remove(@Parameters(paramLabel = "NAME") String node, @Mixin ConfirmationOptions confirmation) {
-        return changeIfConfirmed(node, ChangeRequest.newBuilder().setRemove(node), confirmation);
+        return changeIfConfirmed(node, ChangeRequest.newBuilder().setRemove(node), Duration.ZERO, confirmation);
     }
 
     @Command(
@@ -65,17 +68,22 @@ public final class ClusterCommand extends BaseCommand {
     int replace(
             @Parameters(paramLabel = "OLD") String old,
             @Parameters(paramLabel = "NAME=HOST:PORT", description = "As in \"peers\".") String node,
+            @Mixin NewNodeOptions newNode,
             @Mixin ConfirmationOptions confirmation) {
         Replacement replacement =
                 Replacement.newBuilder().setOld(old).setBy(member(node)).build();
-        return changeIfConfirmed(old, ChangeRequest.newBuilder().setReplace(replacement), confirmation);
+        return changeIfConfirmed(
+                old,
+                ChangeRequest.newBuilder().setReplace(replacement),
+                newNode.startTimeout(commandLine()),
+                confirmation);
     }
 
     @Command(
             description = "Transfers leadership to another member; by default, to the member with the longest log.",
             mixinStandardHelpOptions = true)
     int transfer(@Parameters(paramLabel = "NAME", arity = "0..1", defaultValue = "") String node) {
-        return change(ChangeRequest.newBuilder().setTransfer(node));
+        return change(ChangeRequest.newBuilder().setTransfer(node), Duration.ZERO);
     }
 
     private Member member(String text) {
@@ -106,15 +114,16 @@ public final class ClusterCommand extends BaseCommand {
         }
     }
 
-    private int change(ChangeRequest.Builder change) {
+    private int change(ChangeRequest.Builder change, Duration startTimeout) {
         return answer(() -> {
             AdminConnector connection = adminConnection();
-            return make(change, connection, ask(connection));
+            return make(change, startTimeout, connection, ask(connection));
         });
     }
 
     /** Makes a change that removes a member, if the operator agrees. */
-    private int changeIfConfirmed(String nodeId, ChangeRequest.Builder change, ConfirmationOptions confirmation) {
+    private int changeIfConfirmed(
+            String nodeId, ChangeRequest.Builder change, Duration startTimeout, ConfirmationOptions confirmation) {
         return answer(() -> {
             AdminConnector connection = adminConnection();
             StatusReply seen = ask(connection);
@@ -124,7 +133,7 @@ public final class ClusterCommand extends BaseCommand {
             }
             boolean isConfirmed =
                     confirmation.isGiven() || confirmation.obtain(commandLine(), effectOfRemoval(nodeId, change, seen));
-            return isConfirmed ? make(change, connection, seen) : "";
+            return isConfirmed ? make(change, startTimeout, connection, seen) : "";
         });
     }
 
@@ -150,12 +159,14 @@ public final class ClusterCommand extends BaseCommand {
                 + String.join(", ", members) + ".";
     }
 
-    private static String make(ChangeRequest.Builder change, AdminConnector connection, StatusReply seen)
+    private String make(
+            ChangeRequest.Builder change, Duration startTimeout, AdminConnector connection, StatusReply seen)
             throws IOException, InterruptedException {
         ChangeRequest request = change.setClusterId(seen.getClusterId())
                 .setCaller(AdminClient.caller())
                 .build();
-        return new MembershipChangeCall(connection.calls(), request, connection.nodes(), seen).make();
+        return new MembershipChangeCall(connection.calls(), request, connection.nodes(), seen)
+                .make(startTimeout, reason -> err().println("waiting for the new node: " + reason));
     }
 
     /** Returns the status that the first responding node reports. */

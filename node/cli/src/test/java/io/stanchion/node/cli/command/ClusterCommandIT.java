@@ -133,6 +133,52 @@ class ClusterCommandIT {
     }
 
     @Test
+    void shouldWaitForANewNodeAcrossAChangeOfTheLeaderAndPrintEachReasonOnce() {
+        AtomicInteger asked = new AtomicInteger();
+        a.onChange = request -> switch (asked.incrementAndGet()) {
+            case 1, 2 -> notStarted("no such name");
+            case 3 -> notStarted("starting");
+            default -> a.dies();
+        };
+
+        assertThat(command("add", "d=d.example:6222")).as(err.toString()).isZero();
+
+        assertThat(err.toString().lines())
+                .containsExactly("waiting for the new node: no such name", "waiting for the new node: starting");
+        assertThat(out.toString()).isEqualToIgnoringNewLines("done");
+    }
+
+    @Test
+    void shouldGiveUpOnANewNodeAfterTheWaitAndAuditOnlyTheLastAttempt() {
+        a.onChange = request -> notStarted("d is silent");
+        try (AuditLines audit = new AuditLines()) {
+            assertThat(command("replace", "--yes", "--wait", "1s", "c", "d=d.example:6222"))
+                    .isEqualTo(1);
+
+            assertThat(audit.lines())
+                    .filteredOn(line -> line.endsWith("failed: d is silent"))
+                    .hasSize(1);
+        }
+        assertThat(err.toString())
+                .contains("waiting for the new node", "d is silent; nothing was changed", "start node d there");
+    }
+
+    @Test
+    void shouldNotWaitIfToldSoOrIfAnotherNodeAnswers() {
+        a.onChange = request -> notStarted("d is silent");
+        assertThat(command("add", "--wait", "0s", "d=d.example:6222")).isEqualTo(1);
+        a.onChange = request -> refusal("there is node e, not d");
+        assertThat(command("add", "d=d.example:6222")).isEqualTo(1);
+        assertThat(err.toString()).doesNotContain("waiting");
+    }
+
+    @Test
+    void shouldRefuseAWaitThatIsNoDuration() {
+        assertThat(command("add", "--wait", "long", "d=d.example:6222")).isEqualTo(2);
+        assertThat(err.toString()).contains("--wait: \"long\" is no duration");
+    }
+
+    @Test
     void shouldGoToTheLeaderThatANodeNames() {
         a.onChange = request -> ChangeReply.newBuilder()
                 .setNotLeader(true)
@@ -208,6 +254,10 @@ class ClusterCommandIT {
                     .isEqualTo(1);
             assertThat(err.toString()).contains("this is the port for clients; name the port for the other nodes");
         }
+    }
+
+    private static ChangeReply notStarted(String reason) {
+        return refusal(reason).toBuilder().setNodeNotStarted(true).build();
     }
 
     private static ChangeReply refusal(String reason) {
