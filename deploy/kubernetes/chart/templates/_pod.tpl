@@ -52,3 +52,45 @@
 {{- end }}
 {{- end }}
 {{- end -}}
+
+{{/* The beginning of a pod that mounts the backups. All such pods must fit the same machines, because the first one decides where the volume is. */}}
+{{- define "stan.backupPod" -}}
+metadata:
+  labels:
+    stanchion.io/admin-of: {{ include "stan.name" $ }}
+  {{- with $.Values.podAnnotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  restartPolicy: Never
+  {{- with include "stan.serviceAccount" $ }}
+  serviceAccountName: {{ . }}
+  {{- end }}
+  {{- range $key := list "imagePullSecrets" "securityContext" "nodeSelector" "tolerations" }}
+  {{- with get $.Values $key }}
+  {{ $key }}:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+  {{- end }}
+{{- end -}}
+
+{{- define "stan.bindBackupsPod" -}}
+{{ include "stan.backupPod" . }}
+  containers:
+    - name: bind
+      image: {{ .Values.stan.image }}
+      imagePullPolicy: {{ .Values.stan.pullPolicy }}
+      command: [sh, -c, 'test -w /backup || { echo "cannot write to the volume for backups; check securityContext.fsGroup"; exit 1; }']
+      resources:
+        {{- toYaml .Values.store.backup.resources | nindent 8 }}
+      securityContext:
+        {{- include "stan.containerSecurity" . | nindent 8 }}
+      volumeMounts:
+        - name: backups
+          mountPath: /backup
+  volumes:
+    - name: backups
+      persistentVolumeClaim:
+        claimName: {{ include "stan.name" . }}-backups
+{{- end -}}

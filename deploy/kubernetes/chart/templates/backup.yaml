@@ -22,6 +22,21 @@ spec:
     requests:
       storage: {{ .storageSize }}
 ---
+# With the binding mode WaitForFirstConsumer, the claim is pending until a pod uses it, and "helm --wait" waits for that. A hook would run too late.
+# This job takes no backup: after a new installation, the backup of the empty cluster would be the one that a restore takes.
+{{- $pod := include "stan.bindBackupsPod" $ }}
+apiVersion: batch/v1
+kind: Job
+metadata:
+  # The pod of a job is immutable, so another pod needs another job.
+  name: {{ $name | trunc 45 | trimSuffix "-" }}-bind-{{ sha256sum $pod | trunc 8 }}
+  labels:
+    {{- include "stan.labels" $ | nindent 4 }}
+spec:
+  backoffLimit: 2
+  template:
+    {{- $pod | nindent 4 }}
+---
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -35,24 +50,7 @@ spec:
     spec:
       backoffLimit: 2
       template:
-        metadata:
-          labels:
-            stanchion.io/admin-of: {{ $name }}
-          {{- with $.Values.podAnnotations }}
-          annotations:
-            {{- toYaml . | nindent 12 }}
-          {{- end }}
-        spec:
-          restartPolicy: Never
-          {{- with include "stan.serviceAccount" $ }}
-          serviceAccountName: {{ . }}
-          {{- end }}
-          {{- range $key := list "imagePullSecrets" "securityContext" "nodeSelector" "tolerations" }}
-          {{- with get $.Values $key }}
-          {{ $key }}:
-            {{- toYaml . | nindent 12 }}
-          {{- end }}
-          {{- end }}
+        {{- include "stan.backupPod" $ | nindent 8 }}
           {{ if .s3Path }}initContainers{{ else }}containers{{ end }}:
             - name: backup
               image: {{ $.Values.stan.image }}

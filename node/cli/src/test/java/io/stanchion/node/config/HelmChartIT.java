@@ -238,6 +238,19 @@ class HelmChartIT {
     }
 
     @Test
+    void shouldBindTheClaimOfTheBackupsWithAJobWhoseNameChangesWithItsPod() throws Exception {
+        String values = "store.backup.enabled=true,nodeSelector.zone=east";
+        String job = render(values).only("Job");
+        String name = job.replaceFirst("(?s).*name: (orders-bind-\\w+).*", "$1");
+
+        assertThat(job).contains("claimName: orders-backups", "zone: east").doesNotContain("helm.sh/hook");
+        assertThat(render(values + ",store.backup.keep=3").only("Job")).isEqualTo(job);
+        assertThat(render(values + ",stan.image=stanchion:next").only("Job"))
+                .contains("name: orders-bind-")
+                .doesNotContain(name);
+    }
+
+    @Test
     void shouldLinkToOtherClustersWithoutPasswordsInTheConfigMap() throws Exception {
         RenderedChart chart = render("""
                 auth: {enabled: true, secret: {name: users}}
