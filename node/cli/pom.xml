@@ -54,6 +54,10 @@
       <artifactId>log4j-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.apache.logging.log4j</groupId>
+      <artifactId>log4j-layout-template-json</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.stanchion</groupId>
       <artifactId>node-cluster</artifactId>
       <version>${project.version}</version>

@@ -18,6 +18,7 @@ stan:
   logging:
     debug: false
     trace: false
+    format: text # or json: one object per line
 
   # To serve the clients of an existing NATS server instead of opening a port for them.
   nats:

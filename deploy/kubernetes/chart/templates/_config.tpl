@@ -7,6 +7,9 @@
 http: 8222
 debug: {{ or .Values.stan.logging.debug .Values.nats.logging.debug | default false }}
 trace: {{ or .Values.stan.logging.trace .Values.nats.logging.trace | default false }}
+{{- with .Values.stan.logging.format }}
+log_format: {{ . }}
+{{- end }}
 {{- if kindIs "bool" .Values.nats.logging.logtime }}
 logtime: {{ .Values.nats.logging.logtime }}
 {{- end }}

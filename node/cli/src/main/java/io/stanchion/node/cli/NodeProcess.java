@@ -1,5 +1,6 @@
 package io.stanchion.node.cli;
 
+import io.stanchion.node.config.NodeConfig.LogFormat;
 import io.stanchion.gateway.security.tls.NativeCryptography;
 import io.stanchion.node.cli.logging.LogSetup;
 import io.stanchion.node.cli.process.EndpointFile;
@@ -89,7 +90,7 @@ final class NodeProcess implements NodeSupervisor.Host {
     static void logStartFailure(List<String> reasons) {
         try {
             LogFile terminal = new LogFile("", 0, 0);
-            LogSetup.apply(new LogConfig(false, false, false, false, false, LogTime.LOCAL, terminal, null));
+            LogSetup.apply(new LogConfig(false, false, false, false, false, LogFormat.TEXT, LogTime.LOCAL, terminal, null));
             reasons.forEach(reason -> log.error(LogSetup.fatal(), FAILED, reason));
         } catch (IOException e) {
             reasons.forEach(errors()::println);

@@ -83,6 +83,11 @@ class HelmChartIT {
     }
 
     @Test
+    void shouldPassTheLogFormat() throws Exception {
+        assertThat(render("stan.logging.format=json").node().log().format()).isEqualTo(NodeConfig.LogFormat.JSON);
+    }
+
+    @Test
     void shouldPassTheOcspSettings() throws Exception {
         NodeConfig config = render(
                         TLS + ",nats.tls.ocspPeer.verify=true,nats.ocsp.mode=always,nats.ocspCache=false,"

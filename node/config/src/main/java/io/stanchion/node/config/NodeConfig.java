@@ -112,6 +112,7 @@ public record NodeConfig(
             boolean streamingDebug,
             boolean streamingTrace,
             boolean raft,
+            LogFormat format,
             LogTime time,
             LogFile file,
             @Nullable SyslogConfig syslog) {}
@@ -122,6 +123,12 @@ public record NodeConfig(
      * @param filesMax the number of files to keep, including the current one; 0 for all
      */
     public record LogFile(String name, long bytesMax, int filesMax) {}
+
+    /** The format of log lines. */
+    public enum LogFormat {
+        TEXT,
+        JSON
+    }
 
     /** The timestamp format of log lines. */
     public enum LogTime {

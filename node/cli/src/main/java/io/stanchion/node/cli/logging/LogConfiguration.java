@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.logging;
 
+import io.stanchion.node.config.NodeConfig.LogFormat;
 import io.stanchion.node.config.NodeConfig.LogConfig;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.core.Appender;
@@ -59,7 +60,7 @@ final class LogConfiguration extends AbstractConfiguration {
     }
 
     private Appender newAppender() {
-        LogLineLayout layout = new LogLineLayout(log.time());
+        NodeLogLayout layout = log.format() == LogFormat.JSON ? new JsonLogLayout(log.time()) : new LogLineLayout(log.time());
         if (log.syslog() != null) {
             return new SyslogLogAppender(log.syslog(), layout, StderrAppender.stream());
         }

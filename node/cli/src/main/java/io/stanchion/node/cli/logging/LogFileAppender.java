@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.logging;
 
+import org.apache.logging.log4j.Level;
 import io.stanchion.node.config.NodeConfig.LogFile;
 import io.stanchion.platform.FileOperations;
 import io.stanchion.platform.PrivateFiles;
@@ -30,13 +31,13 @@ import org.jspecify.annotations.Nullable;
 final class LogFileAppender extends AbstractAppender {
     private final LogFile wanted;
     private final Path path;
-    private final LogLineLayout layout;
+    private final NodeLogLayout layout;
     private final Lock lock = new ReentrantLock();
     private @Nullable FileOutputStream
             out; // not a FileChannel, which closes permanently when an interrupted thread uses it
     private long size;
 
-    LogFileAppender(LogFile wanted, LogLineLayout layout) {
+    LogFileAppender(LogFile wanted, NodeLogLayout layout) {
         super("log", null, layout, true, Property.EMPTY_ARRAY);
         this.wanted = wanted;
         this.path = Path.of(wanted.name());
@@ -49,7 +50,7 @@ final class LogFileAppender extends AbstractAppender {
         try {
             write(layout.toByteArray(event));
             if (wanted.bytesMax() > 0 && size > wanted.bytesMax()) {
-                rotate(event);
+                rotate();
             }
         } catch (IOException e) {
             error("cannot write to " + path, event, e);
@@ -115,15 +116,14 @@ final class LogFileAppender extends AbstractAppender {
         }
     }
 
-    private void rotate(LogEvent event) throws IOException {
+    private void rotate() throws IOException {
         String time = DateTimeFormatter.ofPattern("yyyy.MM.dd.HH.mm.ss.nnnnnnnnn")
                 .format(LocalDateTime.now(ZoneId.systemDefault()));
         Path backup = path.resolveSibling(path.getFileName() + "." + time);
         close();
         FileOperations.rename(path, backup);
         open();
-        write(layout.line(event, "Rotated log, backup saved as \"" + backup + "\"")
-                .getBytes(StandardCharsets.UTF_8));
+        write(layout.toByteArray(NodeLogLayout.notice(Level.INFO, "Rotated log, backup saved as \"" + backup + "\"")));
         deleteOldest();
     }
 

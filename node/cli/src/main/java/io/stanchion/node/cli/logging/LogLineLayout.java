@@ -17,18 +17,13 @@ import org.apache.logging.log4j.core.util.Throwables;
  *
  * <p>It does not use the library's patterns and date formats, because loading them delays the start.
  */
-final class LogLineLayout extends AbstractStringLayout {
-    /** Marks the error that ends the process. */
-    static final String FATAL = "FATAL";
-
-    private static final String STREAM = "STREAM: ";
+final class LogLineLayout extends NodeLogLayout {
     private static final int NANOS_PER_MICRO = 1_000;
 
     private final LogTime time;
     private final String pid = "[" + ProcessHandle.current().pid() + "] ";
 
     LogLineLayout(LogTime time) {
-        super(StandardCharsets.UTF_8);
         this.time = time;
     }
 
@@ -39,17 +34,13 @@ final class LogLineLayout extends AbstractStringLayout {
         return appendText(line, event).toString();
     }
 
-    /** The line of an event without process ID, time and level. It ends with a line break. */
-    static String text(LogEvent event) {
+    @Override
+    String syslogText(LogEvent event) {
         return appendText(new StringBuilder(), event).toString();
     }
 
     private static StringBuilder appendText(StringBuilder line, LogEvent event) {
-        String text = event.getMessage().getFormattedMessage();
-        if (isStreaming(event.getLoggerName()) && !text.startsWith(STREAM)) {
-            line.append(STREAM);
-        }
-        appendPlain(line, text).append('\n');
+        appendPlain(line, messageOf(event)).append('\n');
         Throwable thrown = event.getThrown();
         if (thrown != null) {
             appendStackTrace(line, thrown);
@@ -78,18 +69,6 @@ final class LogLineLayout extends AbstractStringLayout {
             line.append(isBlank ? ' ' : Character.isISOControl(c) ? '?' : c);
         }
         return line;
-    }
-
-    /** Formats a text with the time and level of an event. */
-    String line(LogEvent event, String text) {
-        return line("INF", timeOf(event), text + '\n');
-    }
-
-    /** @param text ends with a line break */
-    String line(String level, Instant instant, String text) {
-        StringBuilder line = new StringBuilder();
-        appendHead(line, instant, level);
-        return line.append(text).toString();
     }
 
     private static Instant timeOf(LogEvent event) {
@@ -125,11 +104,7 @@ final class LogLineLayout extends AbstractStringLayout {
 
     /** The level in three letters, such as {@code WRN}. */
     static String level(LogEvent event) {
-        Marker marker = event.getMarker();
-        if (marker != null && marker.getName().equals(FATAL)) {
-            return "FTL";
-        }
-        return switch (event.getLevel().getStandardLevel()) {
+        return switch (levelOf(event).getStandardLevel()) {
             case FATAL -> "FTL";
             case ERROR -> "ERR";
             case WARN -> "WRN";
@@ -137,9 +112,5 @@ final class LogLineLayout extends AbstractStringLayout {
             case TRACE -> "TRC";
             default -> "INF";
         };
-    }
-
-    private static boolean isStreaming(String logger) {
-        return LogSetup.STREAMING.stream().anyMatch(logger::startsWith);
     }
 }

@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.logging;
 
+import io.stanchion.node.config.NodeConfig.LogFormat;
 import io.stanchion.node.config.NodeConfig.LogConfig;
 import io.stanchion.node.config.io.IoErrors;
 import java.io.File;
@@ -65,6 +66,7 @@ public final class LogSetup {
             context.reconfigure(wanted);
         }
         bridgeJavaLogging();
+        Thread.setDefaultUncaughtExceptionHandler(log.format() == LogFormat.JSON ? LogSetup::logUncaught : null);
         // SLF4J loses lines of loggers that one thread asks for while another one asks for the first
         var unused = LoggerFactory.getILoggerFactory();
     }
@@ -87,6 +89,11 @@ public final class LogSetup {
         SLF4JBridgeHandler.uninstall(); // installed by an earlier call
         SLF4JBridgeHandler.install();
         java.util.logging.Logger.getLogger("").setLevel(java.util.logging.Level.WARNING);
+    }
+
+    /** The JVM would print the stack trace as plain text, between the lines of JSON. */
+    private static void logUncaught(Thread thread, Throwable uncaught) {
+        LoggerFactory.getLogger(LogSetup.class).error("Exception in thread \"{}\"", thread.getName(), uncaught);
     }
 
     /** Opens the log file again, after a tool has moved it. */
@@ -117,7 +124,7 @@ public final class LogSetup {
 
     /** The marker for the error that ends the process. */
     public static Marker fatal() {
-        return MarkerFactory.getMarker(LogLineLayout.FATAL);
+        return MarkerFactory.getMarker(NodeLogLayout.FATAL);
     }
 
     private static void checkWritable(String file) throws IOException {

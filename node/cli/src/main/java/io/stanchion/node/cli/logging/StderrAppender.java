@@ -12,7 +12,7 @@ import org.apache.logging.log4j.core.config.Property;
 final class StderrAppender extends AbstractAppender {
     private final PrintStream out;
 
-    StderrAppender(LogLineLayout layout) {
+    StderrAppender(NodeLogLayout layout) {
         super("log", null, layout, true, Property.EMPTY_ARRAY);
         this.out = stream();
     }

@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.logging;
 
+import org.apache.logging.log4j.Level;
 import io.stanchion.gateway.security.tls.TlsErrors;
 import io.stanchion.node.admin.HumanFormat;
 import io.stanchion.node.config.SyslogConfig;
@@ -36,7 +37,7 @@ final class SyslogLogAppender extends AbstractAppender {
     private static final long FLUSH_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     private final SyslogConfig config;
-    private final LogLineLayout layout;
+    private final NodeLogLayout layout;
     private final PrintStream terminal;
     private final Lock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -51,14 +52,17 @@ final class SyslogLogAppender extends AbstractAppender {
     private boolean isUnreachable;
     private long failedNanos;
 
-    /** @param text ends with a line break; a stack trace has further lines */
-    private record Entry(String level, Instant time, String text) {
+    /**
+     * @param text ends with a line break; a stack trace may have further lines
+     * @param fallback for standard error
+     */
+    private record Entry(String level, Instant time, String text, String fallback) {
         long bytes() {
-            return ENTRY_OVERHEAD_BYTES + 2L * text.length();
+            return ENTRY_OVERHEAD_BYTES + 2L * (text.length() + fallback.length());
         }
     }
 
-    SyslogLogAppender(SyslogConfig config, LogLineLayout layout, PrintStream terminal) {
+    SyslogLogAppender(SyslogConfig config, NodeLogLayout layout, PrintStream terminal) {
         super("log", null, layout, true, Property.EMPTY_ARRAY);
         this.config = config;
         this.layout = layout;
@@ -76,8 +80,7 @@ final class SyslogLogAppender extends AbstractAppender {
     /** Waits only after a fatal error, because the process ends then. */
     @Override
     public void append(LogEvent event) {
-        Entry entry = new Entry(
-                LogLineLayout.level(event), Instant.ofEpochMilli(event.getTimeMillis()), LogLineLayout.text(event));
+        Entry entry = entryOf(event);
         boolean isFatal = entry.level().equals("FTL");
         lock.lock();
         try {
@@ -103,13 +106,17 @@ final class SyslogLogAppender extends AbstractAppender {
 
     private void reportDropped() {
         if (dropped > 0) {
-            add(notice("WRN", "syslog is too slow; dropped " + HumanFormat.count(dropped, "log line")));
+            add(notice(Level.WARN, "syslog is too slow; dropped " + HumanFormat.count(dropped, "log line")));
             dropped = 0;
         }
     }
 
-    private static Entry notice(String level, String text) {
-        return new Entry(level, Instant.now(), text + "\n");
+    private Entry entryOf(LogEvent event) {
+        return new Entry(LogLineLayout.level(event), Instant.ofEpochMilli(event.getTimeMillis()), layout.syslogText(event), layout.toSerializable(event));
+    }
+
+    private Entry notice(Level level, String text) {
+        return entryOf(NodeLogLayout.notice(level, text));
     }
 
     /** Waits up to two seconds for the queued lines, and writes the rest to standard error. */
@@ -195,7 +202,7 @@ final class SyslogLogAppender extends AbstractAppender {
         } catch (IOException e) {
             if (!isUnreachable) {
                 print(notice(
-                        "ERR",
+                        Level.ERROR,
                         "cannot write to syslog at " + config.url() + ": " + TlsErrors.of(e)
                                 + "; the log continues here until the syslog server is reachable"));
             }
@@ -205,13 +212,13 @@ final class SyslogLogAppender extends AbstractAppender {
         }
         if (isUnreachable) {
             isUnreachable = false;
-            print(notice("INF", "the log continues in syslog at " + config.url()));
+            print(notice(Level.INFO, "the log continues in syslog at " + config.url()));
         }
         return true;
     }
 
     private void print(Entry entry) {
-        terminal.print(layout.line(entry.level(), entry.time(), entry.text()));
+        terminal.print(entry.fallback());
         terminal.flush();
     }
 

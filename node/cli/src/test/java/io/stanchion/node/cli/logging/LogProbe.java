@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.logging;
 
+import io.stanchion.node.config.NodeConfig.LogFormat;
 import io.stanchion.node.config.NodeConfig.LogConfig;
 import io.stanchion.node.config.NodeConfig.LogFile;
 import io.stanchion.node.config.NodeConfig.LogTime;
@@ -18,7 +19,8 @@ final class LogProbe {
                 true,
                 false,
                 false,
-                LogTime.valueOf(arguments[0]),
+                LogFormat.TEXT,
+LogTime.valueOf(arguments[0]),
                 new LogFile(arguments[1], 0, 0),
                 null));
         System.gc(); // must not discard the configuration, although no logger exists yet

@@ -1,5 +1,8 @@
 package io.stanchion.node.cli.logging;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.stanchion.node.config.NodeConfig.LogFormat;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -53,6 +56,21 @@ class LogSetupIT {
         List<String> lines = Files.readAllLines(file);
         assertThat(lines.get(0)).isEqualTo("from an earlier start");
         assertLines(lines.subList(1, lines.size()), "\\[" + ended.pid + "] ");
+    }
+
+    @Test
+    void shouldWriteNothingButJsonOnceThatIsConfigured() throws Exception {
+        Ended ended = run(JsonLogProbe.class);
+
+        List<JsonNode> lines = new ArrayList<>();
+        for (String line : ended.err.subList(1, ended.err.size())) {
+            lines.add(new ObjectMapper().readTree(line));
+        }
+        assertThat(ended.out).isEmpty();
+        assertThat(ended.err.get(0)).endsWith("[INF] STREAM: in text");
+        assertThat(lines)
+                .extracting(line -> line.get("level").asText() + " " + line.get("message").asText())
+                .containsExactly("INFO STREAM: in json", "WARN by a library", "WARN by the JDK's logging", "FATAL the end", "ERROR Exception in thread \"main\"");
     }
 
     private static void assertLines(List<String> lines, String prefix) {
@@ -126,7 +144,7 @@ class LogSetupIT {
     }
 
     private static LogConfig toFile(String file) {
-        return new LogConfig(false, false, false, false, false, LogTime.LOCAL, new LogFile(file, 0, 0), null);
+        return new LogConfig(false, false, false, false, false, LogFormat.TEXT, LogTime.LOCAL, new LogFile(file, 0, 0), null);
     }
 
     private Ended run(Class<?> main, String... arguments) throws IOException, InterruptedException {

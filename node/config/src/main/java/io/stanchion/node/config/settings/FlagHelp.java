@@ -28,7 +28,7 @@ public final class FlagHelp {
             Server:
                 a p P m c n client_advertise ports_file_dir t
             Log:
-                l log_size_limit s r syslog_name T logtime_utc D V max_traced_msg_len""";
+                l log_format log_size_limit s r syslog_name T logtime_utc D V max_traced_msg_len""";
 
     private static final Map<String, String> OTHERS = Map.of(
             "c", line("-c, --config <file>", "configuration file"),

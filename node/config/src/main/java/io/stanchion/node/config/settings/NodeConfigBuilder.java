@@ -161,6 +161,7 @@ final class NodeConfigBuilder {
                 values.get(SettingDefinitions.SD),
                 values.get(SettingDefinitions.SV),
                 values.get(ClusterSettings.RAFT_LOGGING),
+                values.get(SettingDefinitions.LOG_FORMAT),
                 values.get(SettingDefinitions.LOG_TIME) ? local : LogTime.NONE,
                 new LogFile(
                         values.get(SettingDefinitions.LOG_FILE),

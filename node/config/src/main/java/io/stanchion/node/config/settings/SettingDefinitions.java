@@ -1,5 +1,6 @@
 package io.stanchion.node.config.settings;
 
+import io.stanchion.node.config.NodeConfig.LogFormat;
 import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.node.config.ReloadScope;
@@ -58,6 +59,8 @@ public final class SettingDefinitions {
             0,
             "bytes of a message that a trace shows, 0 for all",
             "max_traced_msg_len");
+    static final Setting<LogFormat> LOG_FORMAT =
+            top(ReloadScope.LOG, "log_format", new LogFormatType(), LogFormat.TEXT, "text or json", "log_format");
     static final Setting<Boolean> LOG_TIME =
             top(ReloadScope.LOG, "logtime", ValueTypes.BOOL, true, "times in the log", "T", "logtime");
     static final Setting<Boolean> LOG_TIME_UTC =
