@@ -412,7 +412,7 @@ class ProgramNameIT {
 
         Started unknown = start("stanchion", "status");
         assertThat(unknown.status()).isEqualTo(2);
-        assertThat(unknown.log()).contains("there is no command \"status\"; these exist:", "stanchion cluster status");
+        assertThat(unknown.log()).contains("there is no command \"status\"; did you mean", "stanchion cluster status");
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.stanchion.node.cli.command;
 
+import java.util.Optional;
+import io.stanchion.node.config.syntax.Suggestions;
 import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.List;
@@ -25,10 +27,11 @@ final class HelpCommand extends BaseCommand implements Callable<Integer> {
         CommandLine root = spec().root().commandLine();
         CommandLine command = root;
         for (String name : names) {
-            command = command.getSubcommands().get(name);
-            if (command == null) {
-                return reportUnknown(root, String.join(" ", names));
+            CommandLine child = command.getSubcommands().get(name);
+            if (child == null) {
+                return reportUnknown(command, name);
             }
+            command = child;
         }
         if (names.isEmpty()) {
             printCommands(root, root.getOut());
@@ -39,9 +42,14 @@ final class HelpCommand extends BaseCommand implements Callable<Integer> {
     }
 
     /** Returns the exit status. */
-    static int reportUnknown(CommandLine root, String name) {
-        root.getErr().println("stanchion: there is no command \"" + name + "\"; these exist:");
-        printCommands(root, root.getErr());
+    static int reportUnknown(CommandLine parent, String name) {
+        CommandLine root = parent.getCommandSpec().root().commandLine();
+        String typed = (parent.getCommandSpec().qualifiedName() + " " + name).substring(root.getCommandName().length() + 1);
+        Optional<String> question = CommandSuggestions.command(parent, name).map(Suggestions::question);
+        root.getErr().println("stanchion: there is no command \"" + typed + "\"; " + question.orElse("these exist:"));
+        if (question.isEmpty()) {
+            printCommands(root, root.getErr());
+        }
         return CommandLine.ExitCode.USAGE;
     }
 

@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.command;
 
+import io.stanchion.node.config.syntax.Suggestions;
 import io.stanchion.gateway.external.ServerUrl;
 import java.io.PrintWriter;
 import picocli.CommandLine;
@@ -13,10 +14,10 @@ final class UsageErrors {
 
     /** Installs the handler in a command and in the subcommands that it has now. */
     static CommandLine install(CommandLine command) {
-        return command.setParameterExceptionHandler((mistake, arguments) -> explain(mistake));
+        return command.setParameterExceptionHandler((mistake, arguments) -> explain(mistake, arguments));
     }
 
-    private static int explain(ParameterException mistake) {
+    private static int explain(ParameterException mistake, String... arguments) {
         CommandLine wrong = mistake.getCommandLine();
         PrintWriter err = wrong.getErr();
         boolean isAnyOther = !wrong.getSubcommands().isEmpty();
@@ -24,8 +25,8 @@ final class UsageErrors {
             wrong.usage(err); // lists the commands that exist
             err.println();
         }
-        err.println(SqlOptions.withoutPasswords(ServerUrl.withoutLogins(String.valueOf(mistake.getMessage()))));
-        UnmatchedArgumentException.printSuggestions(mistake, err);
+        String hint = CommandSuggestions.forUnmatched(wrong, arguments).map(name -> "; " + Suggestions.question(name)).orElse("");
+        err.println(SqlOptions.withoutPasswords(ServerUrl.withoutLogins(String.valueOf(mistake.getMessage()))) + hint);
         if (!isAnyOther) {
             err.println("\"" + wrong.getCommandSpec().qualifiedName() + " --help\" explains the options.");
         }

@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.process;
 
+import io.stanchion.node.config.syntax.Suggestions;
 import io.stanchion.platform.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +36,7 @@ public final class SignalSender {
         String signal = SIGNALS.get(command);
         if (signal == null) {
             throw new IOException(
-                    "unknown signal \"" + command + "\"; there are stop, quit, term, reopen, reload and ldm");
+                    "unknown signal \"" + command + "\"; there are stop, quit, term, reopen, reload and ldm" + Suggestions.hint(command, SIGNALS.keySet().stream().sorted().toList()));
         }
         long pid = equals < 0 ? onlyOne(main) : readPid(text.substring(equals + 1));
         boolean isSent = Platform.hasSignals() ? kill(signal, pid) : sendAsFile(signal, pid);

@@ -1,5 +1,7 @@
 package io.stanchion.node.cli.command;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
@@ -24,8 +26,31 @@ class CommandTreeTest {
 
     @Test
     void shouldListTheCommandsWhenOneIsUnknown() {
-        assertThat(run(2, "status")).contains("there is no command \"status\"", "stanchion cluster status");
+        assertThat(run(2, "xyz")).contains("there is no command \"xyz\"", "stanchion cluster status");
         assertThat(run(2, "help", "cluster", "x")).contains("there is no command \"cluster x\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            chanels                        | "stanchion channels"
+            status                         | "stanchion cluster status"
+            cluster stauts                 | "stanchion cluster status"
+            cluster --peer a:1 remoev b    | "stanchion cluster remove"
+            help cluster stauts            | "stanchion cluster status"
+            backup lsit directory          | "stanchion backup list"
+            channels --jsno                | --json
+            channels -json                 | --json
+            cluster status --pere=a:1      | --peer
+            cluster remove --dryrun        | --dry-run
+            purge --conf file orders       | --config
+            """)
+    void shouldSuggestWhatWasMeant(String line, String meant) {
+        assertThat(run(2, line.split(" ", -1))).contains("; did you mean " + meant + "?");
+    }
+
+    @Test
+    void shouldSuggestNothingFarFetched() {
+        assertThat(run(2, "channels", "--pepperoni")).doesNotContain("did you mean", "--peer");
     }
 
     @Test

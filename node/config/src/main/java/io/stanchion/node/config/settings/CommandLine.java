@@ -1,5 +1,6 @@
 package io.stanchion.node.config.settings;
 
+import io.stanchion.node.config.syntax.Suggestions;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.SourceLocation;
@@ -167,6 +168,16 @@ record CommandLine(
             }
         }
 
+        private static String advice(String unknownFlag) {
+            List<String> known = Stream.concat(
+                            Stream.of("help", "version", "config", "stan_config", "signal", "DV", "DVV", "SDV"),
+                            UnsupportedSettings.withSupported().flatMap(setting -> setting.flags().stream()))
+                    .toList();
+            return Suggestions.intended(unknownFlag.replace('-', '_'), known)
+                    .map(flag -> Suggestions.question("-" + flag))
+                    .orElse("see -help");
+        }
+
         private void readSetting(String flag, @Nullable String value) {
             Optional<? extends Setting<?>> known = SettingDefinitions.byFlag(flag);
             Setting<?> setting = known.isPresent()
@@ -178,8 +189,8 @@ record CommandLine(
                 boolean mayBePartOfASecret = last != null && last.setting().mayHoldSecret();
                 errors.add(
                         mayBePartOfASecret && last != null
-                                ? "-" + last.flag() + ": the flag after it does not exist; see -help"
-                                : "-" + flag + ": there is no such flag; see -help");
+                                ? "-" + last.flag() + ": the flag after it does not exist; " + advice(flag)
+                                : "-" + flag + ": there is no such flag; " + advice(flag));
                 rest.clear(); // the next argument may or may not be its value
                 return;
             }

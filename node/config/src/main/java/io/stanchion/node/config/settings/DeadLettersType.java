@@ -1,5 +1,6 @@
 package io.stanchion.node.config.settings;
 
+import io.stanchion.node.config.syntax.Suggestions;
 import io.stanchion.node.config.StreamingConfig.DeadLetterRule;
 import io.stanchion.node.config.syntax.ConfigMap.Entry;
 import io.stanchion.node.config.syntax.ConfigValue;
@@ -94,7 +95,7 @@ final class DeadLettersType extends NestedType<List<DeadLetterRule>> {
         if (!KEYS.contains(key)) {
             faults.add(new Fault(
                     entry.location(),
-                    "unknown field \"" + entry.key() + "\"; a rule can have " + String.join(", ", KEYS)));
+                    "unknown field \"" + entry.key() + "\"; a rule can have " + String.join(", ", KEYS) + Suggestions.hint(key, KEYS)));
         } else if (!(entry.value() instanceof Unreadable)) {
             try {
                 configured.put(key, typeOf(key).read(entry.value()));

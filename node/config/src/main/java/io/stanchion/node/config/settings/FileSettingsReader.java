@@ -38,8 +38,7 @@ final class FileSettingsReader {
      * @param part which settings the file provides
      */
     void readFile(ConfigMap map, ConfigFileScope part) {
-        boolean isFlat =
-                map.entries().stream().noneMatch(entry -> entry.key().equalsIgnoreCase(Section.STREAMING.path()));
+        boolean isFlat = isFlat(map);
         for (Entry entry : map.entries()) {
             String key = entry.key().toLowerCase(Locale.ROOT);
             if (part == ConfigFileScope.NATS && key.equals(Section.STREAMING.path())) {
@@ -52,6 +51,10 @@ final class FileSettingsReader {
                             || isForStreaming(key, entry.value()));
             read(isFlat && isStreaming ? Section.STREAMING : Section.TOP, map, entry);
         }
+    }
+
+    private static boolean isFlat(ConfigMap file) {
+        return file.entries().stream().noneMatch(entry -> entry.key().equalsIgnoreCase(Section.STREAMING.path()));
     }
 
     private static boolean isKnown(Section section, String key) {
@@ -190,15 +193,18 @@ final class FileSettingsReader {
     }
 
     private void reportUnknown(Section section, ConfigMap map, Entry entry) {
+        List<String> known = section == Section.TOP && isFlat(map)
+                ? Stream.concat(namesIn(section), namesIn(Section.STREAMING)).toList()
+                : namesIn(section).toList();
         if (mayBePartOfASecret(section, map, entry)) {
             errors.add(
                     entry.location(),
                     "unknown field; its name is not shown because it may be the end of the value before it. If so, put"
-                            + " that value in quotes");
+                            + " that value in quotes" + Suggestions.hint(entry.key(), known));
             return;
         }
         String key = entry.key().toLowerCase(Locale.ROOT);
-        errors.add(entry.location(), "unknown field \"" + entry.key() + "\"; " + advice(section, key));
+        errors.add(entry.location(), "unknown field \"" + entry.key() + "\"; " + advice(section, key, known));
     }
 
     /** A password without quotes ends at a comma or a semicolon, and then its rest looks like the next key. */
@@ -210,7 +216,7 @@ final class FileSettingsReader {
                         .isEmpty());
     }
 
-    private String advice(Section section, String key) {
+    private String advice(Section section, String key, List<String> known) {
         Optional<Setting<?>> elsewhere = SettingDefinitions.ALL.stream()
                 .filter(setting ->
                         setting.section() != section && setting.names().contains(key))
@@ -223,20 +229,18 @@ final class FileSettingsReader {
                     "it belongs in the block " + elsewhere.get().section().path();
             };
         }
-        return Suggestions.nearest(key, namesIn(section))
+        return Suggestions.intended(key, known)
                 .map(name -> {
                     SettingDefinitions.byName(section, name).ifPresent(values::markUnusable);
-                    return "did you mean " + name + "?";
+                    return Suggestions.question(name);
                 })
                 .orElse("remove it, or correct its name");
     }
 
-    private static List<String> namesIn(Section section) {
-        return Stream.concat(
-                        SettingDefinitions.ALL.stream(),
-                        UnsupportedSettings.all().stream().map(UnsupportedSetting::setting))
+    private static Stream<String> namesIn(Section section) {
+        Stream<String> keys = UnsupportedSettings.withSupported()
                 .filter(setting -> setting.section() == section)
-                .flatMap(setting -> setting.names().stream())
-                .toList();
+                .flatMap(setting -> setting.names().stream());
+        return Stream.concat(keys, SettingDefinitions.blockNamesIn(section).stream());
     }
 }

@@ -1,5 +1,6 @@
 package io.stanchion.node.config.settings;
 
+import io.stanchion.node.config.syntax.Suggestions;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.ConfigMap.Entry;
 import io.stanchion.node.config.syntax.ConfigValue;
@@ -26,8 +27,8 @@ final class NatsClusterBlock {
 
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9_.:%-]*");
 
-    private static final Set<String> ADDRESS_KEYS =
-            Set.of("listen", "host", "net", "port", "advertise", "cluster_advertise", "routes");
+    private static final List<String> ADDRESS_KEYS =
+            List.of("listen", "host", "net", "port", "advertise", "cluster_advertise", "routes");
 
     private static final Pattern URL = Pattern.compile("(?:\\s*[A-Za-z-]+://[^/@]*@)?[^,]+");
 
@@ -111,7 +112,7 @@ final class NatsClusterBlock {
                 errors.warn(
                         entry.location(),
                         "cluster." + key + ": no effect here: only the addresses of this block are used, and the nodes"
-                                + " authenticate with streaming.cluster.secret or streaming.cluster.tls");
+                                + " authenticate with streaming.cluster.secret or streaming.cluster.tls" + Suggestions.hint(key, ADDRESS_KEYS));
         }
     }
 

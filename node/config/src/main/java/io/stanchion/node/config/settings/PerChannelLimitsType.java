@@ -1,5 +1,6 @@
 package io.stanchion.node.config.settings;
 
+import io.stanchion.node.config.syntax.Suggestions;
 import io.stanchion.node.config.settings.PerChannelLimits.Section;
 import io.stanchion.node.config.syntax.ConfigMap.Entry;
 import io.stanchion.node.config.syntax.ConfigValue;
@@ -72,8 +73,9 @@ final class PerChannelLimitsType extends NestedType<PerChannelLimits> {
     }
 
     private static String unknown(String key) {
+List<String> names = PerChannelLimits.LIMITS.stream().flatMap(limit -> limit.names().stream()).toList();
         return "unknown field \"" + key + "\"; a channel can have "
-                + PerChannelLimits.LIMITS.stream().map(Setting::name).collect(Collectors.joining(", "));
+                + PerChannelLimits.LIMITS.stream().map(Setting::name).collect(Collectors.joining(", ")) + Suggestions.hint(key, names);
     }
 
     private static long read(Setting<?> limit, ConfigValue value) throws InvalidValueException {

@@ -423,6 +423,10 @@ public final class SettingDefinitions {
         return BLOCKS.getOrDefault(section, Map.of()).get(key);
     }
 
+    static List<String> blockNamesIn(Section section) {
+        return BLOCKS.getOrDefault(section, Map.of()).keySet().stream().sorted().toList();
+    }
+
     /** The ports of a node besides those for the other nodes, each with the words that complete "the port for". */
     public static Map<Setting<Integer>, String> ports() {
         Map<Setting<Integer>, String> ports = new LinkedHashMap<>();

@@ -1,5 +1,6 @@
 package io.stanchion.node.config.settings;
 
+import java.util.stream.Stream;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.ConfigValue;
@@ -42,6 +43,11 @@ public final class UnsupportedSettings {
                 .filter(unsupported -> unsupported.setting().section() == section
                         && unsupported.setting().names().contains(name))
                 .findFirst();
+    }
+
+    /** Every setting that is recognized, the supported ones first. */
+    static Stream<Setting<?>> withSupported() {
+        return Stream.concat(SettingDefinitions.ALL.stream(), ALL.stream().map(UnsupportedSetting::setting));
     }
 
     static Optional<UnsupportedSetting<?>> byFlag(String flag) {

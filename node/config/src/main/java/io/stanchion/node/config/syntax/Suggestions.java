@@ -1,5 +1,6 @@
 package io.stanchion.node.config.syntax;
 
+import java.util.Locale;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,27 @@ public final class Suggestions {
     private static final int EDITS_MAX = 2;
 
     private Suggestions() {}
+
+    /** The command, flag or key that was probably meant: the closest one regardless of case, or else the shortest that begins with the word. */
+    public static Optional<String> intended(String word, List<String> known) {
+        String folded = word.toLowerCase(Locale.ROOT);
+        return known.stream()
+                .filter(word::equalsIgnoreCase)
+                .findFirst()
+                .or(() -> nearest(folded, known))
+                .or(() -> known.stream()
+                        .filter(name -> folded.length() >= LETTERS_MIN && name.startsWith(folded))
+                        .min(Comparator.comparingInt(String::length)));
+    }
+
+    /** {@code ; did you mean port?} to end an error message with; empty if no name is similar. It never repeats the word. */
+    public static String hint(String word, List<String> known) {
+        return intended(word, known).map(name -> "; " + question(name)).orElse("");
+    }
+
+    public static String question(String name) {
+        return "did you mean " + name + "?";
+    }
 
     /** The closest known word; empty if none is similar. */
     public static Optional<String> nearest(String word, List<String> known) {

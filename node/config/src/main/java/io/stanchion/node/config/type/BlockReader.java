@@ -1,5 +1,6 @@
 package io.stanchion.node.config.type;
 
+import io.stanchion.node.config.syntax.Suggestions;
 import io.stanchion.node.config.syntax.ConfigMap;
 import io.stanchion.node.config.syntax.ConfigMap.Entry;
 import io.stanchion.node.config.syntax.ConfigValue;
@@ -110,6 +111,6 @@ public final class BlockReader {
                 .forEach(entry -> faults.add(new Fault(
                         entry.location(),
                         "there is an unknown field, whose name is not shown because it may be part of a password; known are "
-                                + String.join(", ", known))));
+                                + String.join(", ", known) + Suggestions.hint(entry.key(), known))));
     }
 }
