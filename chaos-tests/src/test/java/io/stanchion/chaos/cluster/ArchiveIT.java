@@ -1,5 +1,6 @@
 package io.stanchion.chaos.cluster;
 
+import io.stanchion.testkit.Documents;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -151,7 +152,10 @@ class ArchiveIT {
 
         assertThat(start(launcher, "demo", "--help").waitFor()).isEqualTo(1);
         assertThat(output()).contains("\"demo\" is in an archive of its own; add it");
-        Path lib = unpack("tests").resolve("lib");
+        String advice = output().lines().filter(line -> line.contains("tar xzf")).findFirst().orElseThrow();
+        Process tar = new ProcessBuilder("sh", "-c", advice).directory(Documents.ROOT.toFile()).start();
+        assertThat(tar.waitFor()).as(advice).isZero();
+        Path lib = launcher.resolveSibling("../lib").normalize();
         assertThat(names(lib, ".jar")).containsAll(classPath(lib, "chaos-tests-"));
         assertThat(start(launcher, "demo", "--help").waitFor()).as(output()).isZero();
     }

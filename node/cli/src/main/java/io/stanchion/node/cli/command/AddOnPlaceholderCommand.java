@@ -1,12 +1,14 @@
 package io.stanchion.node.cli.command;
 
+import java.io.PrintWriter;
+import io.stanchion.node.config.ProgramName;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** Stands for a command of the add-on {@code tests} where that is not installed, and says how to install it. */
-@Command(description = "Needs the archive \"tests\", which is not installed.")
+@Command(description = "Needs the archive \"tests\". Run this command to see how to install it.")
 final class AddOnPlaceholderCommand extends BaseCommand implements Callable<Integer> {
     private static final List<String> NAMES = List.of("demo", "bench", "chaos");
 
@@ -21,12 +23,16 @@ final class AddOnPlaceholderCommand extends BaseCommand implements Callable<Inte
 
     @Override
     public Integer call() {
-        CommandLine command = commandLine();
-        command.getErr()
-                .println("stanchion: \"" + command.getCommandName()
-                        + "\" is in an archive of its own; add it to this installation:"
-                        + " tar xzf stanchion-...-tests.tar.gz --strip-components=1 -C "
-                        + System.getProperty("stanchion.home", "DIRECTORY"));
+        String home = System.getProperty("stanchion.home", "DIRECTORY");
+        PrintWriter err = err();
+        err.println("stanchion: \"" + spec().name() + "\" is in an archive of its own; add it to this installation.");
+        err.println("In the source tree of this version, with Maven and a JDK, run:");
+        err.println();
+        err.println("    mvn -DskipTests package");
+        err.println("    tar xzf chaos-tests/target/stanchion-" + ProgramName.VERSION + "-tests.tar.gz --strip-components=1 -C \"" + home + '"');
+        err.println();
+        err.println("If you have that archive already, you need only the second command, with its path.");
+        err.println("\"deploy/bin/stanchion " + spec().name() + "\" in the source tree works without an installation.");
         return CommandLine.ExitCode.SOFTWARE;
     }
 }

@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.command;
 
+import io.stanchion.node.config.ProgramName;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -73,6 +74,7 @@ class CommandTreeTest {
     @Test
     void shouldSayHowToInstallAMissingAddOn() {
         assertThat(run(1, "demo", "--help")).contains("\"demo\" is in an archive of its own; add it");
+        assertThat(run(1, "bench", "workload", "fill")).contains("mvn -DskipTests package", "stanchion-" + ProgramName.VERSION + "-tests.tar.gz");
     }
 
     private static String run(int status, String... arguments) {
