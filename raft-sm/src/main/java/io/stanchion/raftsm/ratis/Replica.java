@@ -51,6 +51,7 @@ final class Replica {
 
     private volatile MachineTotals totals;
     private volatile long clockNanos;
+    private volatile long foundedNanos;
     private volatile int featureLevel;
     private volatile ImportPhase importPhase;
     private volatile long changes;
@@ -104,6 +105,7 @@ final class Replica {
         feed = new ChangeFeed(state, changing, position().index());
         totals = state.totals();
         clockNanos = state.clockNanos();
+        foundedNanos = state.origin().foundedNanos();
         featureLevel = state.featureLevel();
         importPhase = state.importPhase();
         retention = new LogRetention(
@@ -132,6 +134,7 @@ final class Replica {
         feed.onReadable(entry.getIndex());
         totals = state.totals();
         clockNanos = state.clockNanos();
+        foundedNanos = state.origin().foundedNanos();
         featureLevel = state.featureLevel();
         importPhase = state.importPhase();
         count(entry.getIndex(), content.size());
@@ -257,6 +260,11 @@ final class Replica {
     /** After the last entry that was applied. May be called from any thread. */
     MachineTotals totals() {
         return totals;
+    }
+
+    /** Takes no lock, so that a node reports its status even while apply hangs. May be called from any thread. */
+    long foundedNanos() {
+        return foundedNanos;
     }
 
     /** After the last entry that was applied. May be called from any thread. */

@@ -67,7 +67,8 @@ public final class ReplicaReader implements ReplicaView {
 
     @Override
     public long foundedNanos() {
-        return query(0L, StateQueries::foundedNanos);
+        Replica running = replica.get();
+return running == null ? 0 : running.foundedNanos();
     }
 
     @Override

@@ -206,6 +206,7 @@ public final class PeerRequestHandler implements PeerService {
                 .setFeatureLevel(FeatureLevel.known())
                 .setNotReadyReason(notReadyReason.get())
                 .setDiskLow(isDiskShort.getAsBoolean())
+                .setFoundedNanos(machine.view().foundedNanos())
                 .setAlarm(data.alarm())
                 .setEqualIndex(compared.equalIndex())
                 .setDisagreement(compared.disagreement());

@@ -1,5 +1,6 @@
 package io.stanchion.node.peer;
 
+import io.grpc.ClientInterceptor;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -36,9 +37,38 @@ public final class AdminCalls {
     private static final Map<String, String> GREETINGS = Map.of("494e464f20", "clients", "485454502f", "monitoring");
 
     private final PeerTls tls;
+    private final List<ClientInterceptor> interceptors;
 
     public AdminCalls(PeerTls tls) {
+        this(tls, List.of());
+    }
+
+    private AdminCalls(PeerTls tls, List<ClientInterceptor> interceptors) {
         this.tls = tls;
+        this.interceptors = interceptors;
+    }
+
+    /**
+     * Calls that only the nodes of one cluster accept, see {@link ClusterPin}.
+     *
+     * @param foundedNanos from the status of a node; 0 for the first cluster that answers
+     */
+    public static AdminCalls withinCluster(PeerTls tls, long foundedNanos) {
+        return new AdminCalls(tls, List.of(new ClusterPin(foundedNanos)));
+    }
+
+    /** Connections that stay open, for the same cluster as these calls. The caller closes them. */
+    public PeerChannels openChannels(List<PeerAddress> nodes) {
+        return new PeerChannels(tls, nodes, interceptors);
+    }
+
+    /** The node at that address is not known to belong to the cluster. It has not executed the call. */
+    public static final class OtherClusterException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        OtherClusterException(String message, Throwable cause) {
+            super(message, cause);
+        }
     }
 
     /** The node could not be reached, or closed the connection before it answered. */
@@ -122,7 +152,7 @@ public final class AdminCalls {
 
     private <T> T connect(String host, int port, Exchange<T> exchange) throws IOException {
         PeerAddress address = new PeerAddress("node", host, port);
-        try (PeerChannels channels = new PeerChannels(tls, List.of(address))) {
+        try (PeerChannels channels = openChannels(List.of(address))) {
             ManagedChannel channel = channels.to(address.nodeId());
             if (channel == null) {
                 throw new IOException("closed");
@@ -133,6 +163,9 @@ public final class AdminCalls {
             String prefix = host + ":" + port + ": ";
             if (status.getCode() == Status.Code.FAILED_PRECONDITION) {
                 throw new IOException(prefix + status.getDescription(), e);
+            }
+            if (status.getCode() == ClusterPin.REFUSED) {
+                throw new OtherClusterException(prefix + status.getDescription() + "; see \"stanchion cluster status\"", e);
             }
             String other = otherPort(e);
             if (!other.isEmpty()) {

@@ -59,6 +59,9 @@ public final class MembershipChangeCall {
                 } else {
                     throw new IOException(reply.getError());
                 }
+            } catch (AdminCalls.OtherClusterException e) {
+                goOn(began, e);
+                asked = nextAddress();
             } catch (AdminCalls.NoAnswerException e) {
                 goOn(
                         began,

@@ -1,5 +1,7 @@
 package io.stanchion.node.peer;
 
+import java.util.List;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
@@ -33,6 +35,7 @@ public final class PeerChannels implements AutoCloseable {
 
     private final NettySocketTransport transport = NettySocketTransport.best();
     private final PeerTls tls;
+    private final List<ClientInterceptor> interceptors;
     private final Map<String, Connected> channels = new ConcurrentHashMap<>();
 
     private record Connected(PeerAddress address, ManagedChannel channel, EventLoopGroup loops) {
@@ -43,7 +46,12 @@ public final class PeerChannels implements AutoCloseable {
     }
 
     public PeerChannels(PeerTls tls, Collection<PeerAddress> peers) {
+        this(tls, peers, List.of());
+    }
+
+    PeerChannels(PeerTls tls, Collection<PeerAddress> peers, List<ClientInterceptor> interceptors) {
         this.tls = tls;
+        this.interceptors = interceptors;
         setPeers(peers);
     }
 
@@ -95,6 +103,7 @@ public final class PeerChannels implements AutoCloseable {
                 // On Linux this is also how long the kernel waits for the other node to confirm what was sent.
                 .keepAliveTimeout(2, TimeUnit.SECONDS)
                 .keepAliveWithoutCalls(true)
+                .intercept(interceptors)
                 .disableRetry();
         tls.secure(builder);
         return builder.build();

@@ -90,6 +90,7 @@ public final class PeerServer implements AutoCloseable {
                 .addTransportFilter(meshOnLoop)
                 .callExecutor(meshOnLoop)
                 .intercept(new CallerAddressInterceptor())
+                .intercept(new ClusterPin.Check(() -> service.status().getFoundedNanos()))
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .flowControlWindow(FLOW_CONTROL_WINDOW)
                 .permitKeepAliveTime(500, TimeUnit.MILLISECONDS)

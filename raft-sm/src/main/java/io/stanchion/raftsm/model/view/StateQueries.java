@@ -31,10 +31,6 @@ public final class StateQueries {
         return state.settings();
     }
 
-    public long foundedNanos() {
-        return state.origin().foundedNanos();
-    }
-
     /** Scans all owners, unless {@code holdersMax} is 0. */
     public MemoryStatus memory(int holdersMax) {
         return state.budget().status(holdersMax);

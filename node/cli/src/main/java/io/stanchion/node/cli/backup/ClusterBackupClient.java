@@ -70,7 +70,7 @@ public final class ClusterBackupClient {
      * @param seen its answer
      */
     public Result take(PeerAddress contact, StatusReply seen) throws IOException {
-        refuseOtherCluster(seen.getClusterId());
+        refuseOtherCluster(seen.getClusterId(), seen.getFoundedNanos());
         BackedUpFiles backedUpFiles = BackedUpFiles.find(directory);
         List<Candidate> candidates = candidates(contact, seen);
         candidates.sort(Comparator.comparing((Candidate node) -> !node.isReady())
@@ -110,13 +110,19 @@ public final class ClusterBackupClient {
         throw failure;
     }
 
-    /** Backups of two clusters in one directory would replace each other. */
-    private void refuseOtherCluster(String clusterId) throws IOException {
+    /** Backups of two clusters in one directory would replace each other. A cluster may continue the directory of its predecessor. */
+    private void refuseOtherCluster(String clusterId, long foundedNanos) throws IOException {
         for (Manifest backup : directory.backups()) {
             if (!backup.source().clusterId().equals(clusterId)) {
                 throw new IOException("the directory holds backups of cluster "
                         + backup.source().clusterId() + ", and this is cluster " + clusterId
                         + "; choose another directory");
+            }
+            long other = backup.source().foundedNanos();
+            boolean isOfOtherLog = foundedNanos != 0 && other != 0 && other != foundedNanos;
+            if (isOfOtherLog && backup.time().isAfter(Instant.EPOCH.plusNanos(foundedNanos))) {
+                throw new IOException("the backup of " + backup.time() + " in this directory is of another cluster with the ID " + clusterId
+                        + ", which ran at the same time as this one; choose another directory");
             }
         }
     }

@@ -33,7 +33,7 @@ record AdminConnector(List<PeerAddress> nodes, PeerTls tls, AdminCalls calls, St
      */
     static AdminConnector to(List<String> peers, @Nullable String configFile) throws IOException {
         List<PeerAddress> nodes = peers.stream().map(AdminConnector::address).toList();
-        return of(nodes, configFile, LocalNodeFinder.securityOf(nodes), "");
+        return of(LocalNodeFinder.named(nodes), configFile, LocalNodeFinder.securityOf(nodes), "");
     }
 
     /** The node that has this configuration; for null, the cluster or the single node on this machine. */
@@ -44,28 +44,29 @@ record AdminConnector(List<PeerAddress> nodes, PeerTls tls, AdminCalls calls, St
     /** The nodes of the cluster that runs on this machine. */
     static AdminConnector local(@Nullable String configFile) throws IOException {
         LocalNodeFinder.Found found = LocalNodeFinder.find(configFile);
-        return of(found.addresses(), configFile, found.security(), found.how());
+        return of(found.nodes(), configFile, found.security(), found.how());
     }
 
     /** As {@link #local}, also if it is a single node. */
     static AdminConnector localOrStandalone(@Nullable String configFile) throws IOException {
         LocalNodeFinder.Found found = LocalNodeFinder.findAny(configFile);
-        return of(found.addresses(), found.isStandalone() ? null : configFile, found.security(), found.how());
+        return of(found.nodes(), found.isStandalone() ? null : configFile, found.security(), found.how());
     }
 
     /** The node that has this configuration. */
     static AdminConnector configured(String configFile) throws IOException {
         LocalNodeFinder.Found found = LocalNodeFinder.configured(configFile);
-        return of(found.addresses(), null, found.security(), "");
+        return of(found.nodes(), null, found.security(), "");
     }
 
     private static AdminConnector of(
-            List<PeerAddress> nodes, @Nullable String configFile, PeerSecurity ofLocalNode, String how)
+            List<NodeSurvey.Node> nodes, @Nullable String configFile, PeerSecurity ofLocalNode, String how)
             throws IOException {
         PeerSecurity security = configFile == null ? ofLocalNode : LocalNodeFinder.securityOf(configFile);
         NativeCryptography.allow();
         PeerTls tls = security.identity().map(PeerTls::with).orElse(PeerTls.OFF);
-        return new AdminConnector(nodes, tls, new AdminCalls(tls), how);
+        NodeSurvey survey = NodeSurvey.of(nodes, new AdminCalls(tls));
+        return new AdminConnector(survey.addresses(), tls, AdminCalls.withinCluster(tls, survey.foundedNanos()), how);
     }
 
     private static PeerAddress address(String peer) {

@@ -20,7 +20,7 @@ record ClusterStatus(StatusReply seen, List<Row> rows) {
     /**
      * A member and its own answer.
      *
-     * @param answer the default one if the member cannot be reached
+     * @param answer has only the reason if the member cannot be reached
      */
     record Row(Member member, boolean isReached, StatusReply answer) {
         String address() {
@@ -28,9 +28,6 @@ record ClusterStatus(StatusReply seen, List<Row> rows) {
         }
 
         String state() {
-            if (!isReached) {
-                return "cannot be reached";
-            }
             String state = answer.getNotReadyReason().isEmpty() ? "ready" : answer.getNotReadyReason();
             return answer.getAlarm().isEmpty() ? state : state + "; " + answer.getAlarm();
         }
@@ -43,7 +40,8 @@ record ClusterStatus(StatusReply seen, List<Row> rows) {
             try {
                 rows.add(new Row(member, true, calls.status(member.getHost(), member.getPeerPort())));
             } catch (IOException e) {
-                rows.add(new Row(member, false, StatusReply.getDefaultInstance()));
+                String reason = e instanceof AdminCalls.OtherClusterException ? "a node of another cluster has this address" : "cannot be reached";
+                rows.add(new Row(member, false, StatusReply.newBuilder().setNotReadyReason(reason).build()));
             }
         }
         return new ClusterStatus(seen, rows);

@@ -129,7 +129,7 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
 
     private record Target(AdminConnector connection, StatusReply status) {
         TargetLogAppender openLog() {
-            return new TargetLogAppender(connection.tls(), connection.nodes().get(0), status);
+            return new TargetLogAppender(connection.calls(), connection.nodes().get(0), status);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.stanchion.node.cli.command;
 
+import java.util.stream.Stream;
+import java.util.Comparator;
 import io.stanchion.node.cli.process.EndpointFile;
 import io.stanchion.node.cli.process.NodeEndpoint;
 import io.stanchion.node.cli.process.RuntimeDirectory;
@@ -56,7 +58,7 @@ final class LocalNodeFinder {
      * @param isStandalone whether it is a node without others; no configuration file has the secret of such a node
      * @param security what it takes to connect to them
      */
-    record Found(List<PeerAddress> addresses, String how, boolean isStandalone, PeerSecurity security) {}
+    record Found(List<NodeSurvey.Node> nodes, String how, boolean isStandalone, PeerSecurity security) {}
 
     /**
      * A process with a node in it.
@@ -125,17 +127,34 @@ final class LocalNodeFinder {
 
         /** Whether this is the node at that address, or another one of its cluster. */
         boolean knows(PeerAddress node) {
-            return node.equals(address())
-                    || contact.members().stream()
-                            .anyMatch(member -> member.host().equals(node.host()) && member.peerPort() == node.port());
+            return node.equals(address()) || members().contains(node);
         }
 
-        boolean couldBeStartedAs(Running configured) {
+        private Set<PeerAddress> members() {
+            return contact.isStandalone()
+                    ? Set.of(address)
+                    : contact.members().stream().map(member -> new PeerAddress("", member.host(), member.peerPort())).collect(Collectors.toSet());
+        }
+
+        NodeSurvey.Node toNode() {
+            return new NodeSurvey.Node(address, toString(), members());
+        }
+
+        /** Whether this node has the address of the configured one, but other data. A relative directory proves nothing. */
+        boolean displaces(Running configured) {
+            NodeContact wanted = configured.contact;
+            boolean hasOtherDirectory = wanted.store() == NodeConfig.Store.FILE
+                    && wanted.directory().isAbsolute()
+                    && !wanted.directory().normalize().equals(contact.directory().normalize());
+            return !wanted.isStandalone() && address.equals(configured.address) && (hasOtherDirectory || !contact.clusterId().equals(wanted.clusterId()));
+        }
+
+        boolean couldBeStartedAs(Running configured, List<PeerAddress> seeds) {
             NodeContact wanted = configured.contact;
             if (!contact.clusterId().equals(wanted.clusterId())) {
                 return false;
             } else if (!contact.isStandalone()) {
-                return isInPartitionOf(configured);
+                return Stream.concat(configured.members().stream(), seeds.stream()).anyMatch(this::knows);
             }
             return wanted.isStandalone()
                     && contact.store() == NodeConfig.Store.FILE // no other store is identified by its directory
@@ -146,8 +165,7 @@ final class LocalNodeFinder {
         /** Partitions have the same cluster ID, so only their members tell them apart. */
         boolean isInPartitionOf(Running other) {
             return (!contact.isPartition() && !other.contact.isPartition())
-                    || contact.members().stream()
-                            .anyMatch(member -> other.knows(new PeerAddress("", member.host(), member.peerPort())));
+|| members().stream().anyMatch(other::knows);
         }
 
         private static String reachable(String listenHost) {
@@ -215,17 +233,31 @@ final class LocalNodeFinder {
         }
     }
 
-    /** The node that has this configuration. Running nodes are consulted only if the file cannot be loaded, or leads to no port yet. */
+    /** The node that has this configuration. Running nodes provide the address only if the file cannot be loaded, or leads to no port yet. */
     static Found configured(String file) throws IOException {
         try {
             Running node = load(file);
-            return node.isStarting() && !startedWith(file).isEmpty() ? findAny(file) : chooseAny(List.of(node));
+            List<Running> started = startedWith(file);
+            refuseOtherNodeAt(node, started, file);
+            return node.isStarting() && !started.isEmpty() ? findAny(file) : chooseAny(List.of(node));
         } catch (InvalidConfigException e) {
             List<Running> started = startedWith(file);
             if (started.isEmpty()) {
                 throw new IOException(e.getMessage(), e);
             }
             return chooseAny(started);
+        }
+    }
+
+    /** The node of the file may be stopped, or flags may have given it another address. */
+    private static void refuseOtherNodeAt(Running configured, List<Running> started, String file) throws IOException {
+        if (configured.address.port() == 0 || started.stream().anyMatch(each -> each.knows(configured.address))) {
+            return;
+        }
+        for (Running each : all()) {
+            if (each.displaces(configured) || (!started.isEmpty() && each.address.equals(configured.address))) {
+                throw new IOException(file + " leads to " + each + ", which has another configuration; if you mean that node, omit -c or use --peer HOST:PORT");
+            }
         }
     }
 
@@ -244,7 +276,7 @@ final class LocalNodeFinder {
         List<String> unusable = new ArrayList<>();
         List<Running> usable = running(TrustedFileOwners.ofCommand(configFile), endpoint -> true, unusable);
         if (configFile != null) {
-            usable = describedBy(tryLoad(configFile), usable);
+            usable = describedBy(configFile, usable);
         }
         if (!usable.isEmpty() || unusable.isEmpty()) {
             return usable;
@@ -261,12 +293,13 @@ final class LocalNodeFinder {
         }
     }
 
-    private static Optional<Running> tryLoad(String file) {
+    private static List<Running> describedBy(String file, List<Running> running) {
         try {
             NodeConfig config = new ConfigLoader(ProgramName.STANCHION).loadAny(file);
-            return Optional.of(Running.of(0, NodeContact.of(config), TrustedFileOwners.ofCommand(file)));
+            List<PeerAddress> seeds = config.cluster().discovery().seeds().stream().map(seed -> new PeerAddress("", seed.host(), seed.port())).toList();
+            return describedBy(Running.of(0, NodeContact.of(config), TrustedFileOwners.ofCommand(file)), seeds, running);
         } catch (InvalidConfigException e) {
-            return Optional.empty(); // the file may still have the secret of a cluster
+            return List.of(); // the file does not say which nodes it is for
         }
     }
 
@@ -274,29 +307,42 @@ final class LocalNodeFinder {
      * The nodes that a configuration file refers to, although no process was started with it: the file is a copy, or the server is embedded.
      * A standalone node accepts every local command, so only this choice keeps a command away from the wrong one.
      *
-     * @param configured the node of the file; empty if the file alone configures none
+     * @param node the node of the file
+     * @param seeds the addresses at which it looks for its cluster
      */
-    static List<Running> describedBy(Optional<Running> configured, List<Running> running) {
-        if (configured.isEmpty()) {
-            return running.stream().filter(each -> !each.contact.isStandalone()).toList();
+    static List<Running> describedBy(Running node, List<PeerAddress> seeds, List<Running> running) {
+        if (running.stream().anyMatch(each -> each.displaces(node))) {
+            return List.of();
         }
-        Running node = configured.get();
         if (node.contact.isStandalone() && node.address.port() > 0 && Running.isListening(node.address.port())) {
             return List.of(node);
         }
-        return running.stream().filter(each -> each.couldBeStartedAs(node)).toList();
+        return running.stream().filter(each -> each.couldBeStartedAs(node, seeds)).toList();
+    }
+
+    /** The nodes at these addresses, with what is known about those that run on this machine. */
+    static List<NodeSurvey.Node> named(List<PeerAddress> addresses) {
+        Map<PeerAddress, NodeSurvey.Node> local = new LinkedHashMap<>();
+        all().forEach(each -> local.put(each.address, each.toNode()));
+        return addresses.stream()
+                .map(at -> local.getOrDefault(at, new NodeSurvey.Node(at, at.host() + ":" + at.port(), Set.of())))
+                .toList();
+    }
+
+    private static List<Running> all() {
+        return running(TrustedFileOwners.ofCommand(null), endpoint -> true, new ArrayList<>());
     }
 
     /** What it takes to connect to one of these nodes, if a node on this machine belongs to the same cluster. */
     static PeerSecurity securityOf(List<PeerAddress> nodes) {
-        return securityOf(nodes, running(TrustedFileOwners.ofCommand(null), endpoint -> true, new ArrayList<>()));
+        return securityOf(nodes, all());
     }
 
     static PeerSecurity securityOf(List<PeerAddress> nodes, List<Running> running) {
         return running.stream()
                 .filter(each -> nodes.stream().anyMatch(each::knows))
+                .max(Comparator.comparing(each -> nodes.contains(each.address))) // others may list an outdated address
                 .map(Running::security)
-                .findFirst()
                 .orElse(PeerSecurity.NONE);
     }
 
@@ -382,7 +428,7 @@ final class LocalNodeFinder {
         return List.copyOf(byAddress.values());
     }
 
-    /** The nodes of the only cluster that has nodes on this machine. */
+    /** The nodes of the only cluster that has nodes on this machine, as far as configurations tell. {@link NodeSurvey} asks the nodes. */
     private static Found only(List<Running> running) throws IOException {
         String names = running.stream().map(Running::toString).collect(Collectors.joining(", "));
         boolean isOne = running.stream()
@@ -397,7 +443,7 @@ final class LocalNodeFinder {
                     "several clusters have nodes on this machine; choose one with --peer HOST:PORT: " + names);
         }
         return new Found(
-                running.stream().map(Running::address).toList(),
+                running.stream().map(Running::toNode).toList(),
                 "found on this machine: " + names,
                 running.get(0).contact.isStandalone(),
                 running.get(0).security);

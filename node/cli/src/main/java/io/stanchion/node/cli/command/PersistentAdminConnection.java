@@ -25,7 +25,7 @@ final class PersistentAdminConnection implements TargetReader.Queries, AutoClose
                 connection.firstAnswer().getClusterId(), "admin", 0, ClientAddresses.NONE, MemoryPlan.ofWholeHeap());
         PeerAddress alive = connection.findAlive();
         this.adminConnection = connection;
-        this.channels = new PeerChannels(connection.tls(), List.of(new PeerAddress(NODE, alive.host(), alive.port())));
+        this.channels = connection.calls().openChannels(List.of(new PeerAddress(NODE, alive.host(), alive.port())));
         this.calls = new PeerCalls(self, channels);
     }
 

@@ -48,8 +48,8 @@ public final class TargetLogAppender implements ImportBatcher.Log, AutoCloseable
      * @param contact a node that has answered
      * @param seen its answer
      */
-    public TargetLogAppender(PeerTls tls, PeerAddress contact, StatusReply seen) {
-        this.questions = new AdminCalls(tls);
+    public TargetLogAppender(AdminCalls questions, PeerAddress contact, StatusReply seen) {
+        this.questions = questions;
         this.clusterId = seen.getClusterId();
         this.leader = seen.getLeader();
         for (Member member : seen.getMembersList()) {
@@ -60,7 +60,7 @@ public final class TargetLogAppender implements ImportBatcher.Log, AutoCloseable
         if (contacts.isEmpty()) { // a standalone node has no address in its log
             contacts.add(new PeerAddress(seen.getNodeId(), contact.host(), contact.port()));
         }
-        this.channels = new PeerChannels(tls, contacts);
+        this.channels = questions.openChannels(contacts);
         this.calls = new PeerCalls(
                 new LocalIdentity(clusterId, GATEWAY, incarnation, ClientAddresses.NONE, MemoryPlan.ofWholeHeap()),
                 channels);

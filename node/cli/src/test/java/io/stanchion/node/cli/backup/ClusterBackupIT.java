@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.backup;
 
+import java.util.concurrent.TimeUnit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
@@ -86,6 +87,17 @@ class ClusterBackupIT {
             }
             assertThat(dir.drop(1, null)).containsExactly(lastOfLost);
         }
+    }
+
+    @Test
+    void shouldContinueTheDirectoryOfAPredecessorButNotThatOfAContemporary() throws IOException {
+        Manifest first = replica.backUp(backups).backup();
+        long madeNanos = TimeUnit.SECONDS.toNanos(first.time().getEpochSecond());
+
+        replica.reportFounding(madeNanos - 1);
+        assertThatThrownBy(() -> replica.backUp(backups)).hasMessageContaining("another cluster with the ID orders");
+        replica.reportFounding(madeNanos + 1);
+        assertThat(replica.backUp(backups).warning()).isEmpty();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.backup;
 
+import io.stanchion.proto.peer.StatusReply;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import io.stanchion.node.peer.AdminCalls;
@@ -100,6 +101,12 @@ final class StoredReplica implements BackupSource, AutoCloseable {
     ClusterBackupClient.Result backUp(BackupDirectory dir) throws IOException {
         return new ClusterBackupClient(dir, new AdminCalls(PeerTls.OFF), "tester", copied -> {})
                 .take(new PeerAddress("a", "127.0.0.1", node.port()), node.status);
+    }
+
+    void reportFounding(long nanos) {
+        foundedNanos = nanos;
+        StatusReply before = node.status;
+        node.status = before.toBuilder().setFoundedNanos(nanos).build();
     }
 
     int port() {

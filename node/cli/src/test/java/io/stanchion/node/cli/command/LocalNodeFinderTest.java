@@ -56,7 +56,7 @@ class LocalNodeFinderTest {
     void shouldAskAllNodesOfTheOneClusterThatRunsHere() throws Exception {
         LocalNodeFinder.Found found = LocalNodeFinder.choose(
                 List.of(node("orders", "a", 6222, "10.0.0.1"), single(), node("orders", "b", 7222, "0.0.0.0")));
-        assertThat(found.addresses())
+        assertThat(found.nodes()).extracting(NodeSurvey.Node::address)
                 .containsExactly(new PeerAddress("", "10.0.0.1", 6222), new PeerAddress("", "127.0.0.1", 7222));
         assertThat(found.how()).contains("node a of orders (process 7, 10.0.0.1:6222)");
     }
@@ -83,25 +83,24 @@ class LocalNodeFinderTest {
             Files.writeString(data.resolve("admin-address"), embedded.getLocalPort() + " " + "ab".repeat(32));
             Running configured = running(0, "test-cluster", alone, "127.0.0.1", data);
 
-            assertThat(LocalNodeFinder.describedBy(Optional.of(configured), others))
+            assertThat(LocalNodeFinder.describedBy(configured, List.of(), others))
                     .containsExactly(configured);
-            assertThat(LocalNodeFinder.describedBy(Optional.of(configured), List.of()))
+            assertThat(LocalNodeFinder.describedBy(configured, List.of(), List.of()))
                     .containsExactly(configured);
         }
         Running stopped = running(0, "test-cluster", alone, "127.0.0.1", data);
-        assertThat(LocalNodeFinder.describedBy(Optional.of(stopped), others)).isEmpty();
-        assertThat(LocalNodeFinder.describedBy(Optional.of(node("bills", "a", 7222, "0.0.0.0")), others))
+        assertThat(LocalNodeFinder.describedBy(stopped, List.of(), others)).isEmpty();
+        assertThat(LocalNodeFinder.describedBy(node("bills", "a", 7222, "0.0.0.0"), List.of(), others))
                 .isEmpty();
-        assertThat(LocalNodeFinder.describedBy(Optional.of(node("orders", "b", 7222, "0.0.0.0")), others))
+        assertThat(LocalNodeFinder.describedBy(node("orders", "b", 7222, "0.0.0.0"), List.of(), others))
                 .containsExactly(ofOrders);
-        assertThat(LocalNodeFinder.describedBy(Optional.empty(), others)).containsExactly(ofOrders);
     }
 
     @Test
     void shouldNotTakeAnotherPartitionForTheOneInTheConfigurationFile() {
         Running configured = withoutPeers(6222, true);
 
-        assertThat(LocalNodeFinder.describedBy(Optional.of(configured), List.of(withoutPeers(7222, true), configured)))
+        assertThat(LocalNodeFinder.describedBy(configured, List.of(), List.of(withoutPeers(7222, true), configured)))
                 .containsExactly(configured);
     }
 
@@ -139,9 +138,9 @@ class LocalNodeFinderTest {
     @Test
     void shouldTakeNodesWithoutPeersForOneClusterUnlessTheyArePartitions() throws Exception {
         assertThat(LocalNodeFinder.choose(List.of(withoutPeers(6222, false), withoutPeers(7222, false)))
-                        .addresses())
+                        .nodes()).extracting(NodeSurvey.Node::address)
                 .hasSize(2);
-        assertThat(LocalNodeFinder.choose(List.of(withoutPeers(6222, true))).addresses())
+        assertThat(LocalNodeFinder.choose(List.of(withoutPeers(6222, true))).nodes()).extracting(NodeSurvey.Node::address)
                 .hasSize(1);
         assertThatThrownBy(() -> LocalNodeFinder.choose(List.of(withoutPeers(6222, true), withoutPeers(7222, true))))
                 .hasMessageContaining("several clusters");
@@ -153,7 +152,7 @@ class LocalNodeFinderTest {
                 running(7, "orders", List.of(new Member("a", "10.0.0.1", 6222, 6223)), "0.0.0.0"),
                 running(8, "orders", List.of(new Member("b", "10.0.0.1", 7222, 7223)), "0.0.0.0"));
 
-        assertThat(LocalNodeFinder.choose(both).addresses()).hasSize(2);
+        assertThat(LocalNodeFinder.choose(both).nodes()).extracting(NodeSurvey.Node::address).hasSize(2);
     }
 
     @Test
@@ -164,5 +163,23 @@ class LocalNodeFinderTest {
                 List.of(node(PARTITIONED, "a", 6222, "0.0.0.0"), running(9, PARTITIONED, members, "0.0.0.0"));
 
         assertThatThrownBy(() -> LocalNodeFinder.chooseAny(both)).hasMessageContaining("several clusters");
+    }
+
+    @Test
+    void shouldMatchAConfigurationFileByItsAddressesAndNotOnlyByItsClusterId() {
+        Running stopped = withoutPeers(6222, false);
+        Running other = withoutPeers(7222, false);
+
+        assertThat(LocalNodeFinder.describedBy(stopped, List.of(), List.of(other))).isEmpty();
+        assertThat(LocalNodeFinder.describedBy(stopped, List.of(other.address()), List.of(other))).containsExactly(other);
+        assertThat(LocalNodeFinder.describedBy(single(), List.of(), List.of(node("test-cluster", "a", 6222, "0.0.0.0")))).isEmpty();
+    }
+
+    @Test
+    void shouldNotTakeAClusterWithTheSamePortsAndOtherDataForTheConfiguredOne() {
+        Running stopped = node("orders", "a", 6222, "0.0.0.0");
+        Running other = running(9, "orders", stopped.contact().members(), "0.0.0.0", Path.of("/other/data"));
+
+        assertThat(LocalNodeFinder.describedBy(stopped, List.of(), List.of(other))).isEmpty();
     }
 }
