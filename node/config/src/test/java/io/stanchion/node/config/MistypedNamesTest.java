@@ -41,4 +41,10 @@ class MistypedNamesTest {
                 .contains("did you mean timeout?")
                 .doesNotContain("timeout7");
     }
+
+    @Test
+    void shouldSuggestTheKeyWithoutWhichABlockHasNoEffect() throws Exception {
+        assertThat(ConfigFile.in(directory).load("cluster { port: 6222, rotues: [a] }").report().warnings())
+                .anyMatch(warning -> warning.endsWith("did you mean routes?"));
+    }
 }

@@ -237,6 +237,20 @@ final class FileSettingsReader {
                 .orElse("remove it, or correct its name");
     }
 
+    /** A suggestion for the first mistyped key of a block that is not read. That key may be why the block has no effect. */
+    static String hintForIgnored(Section section, ConfigValue value) {
+        if (!(value instanceof Block block)) {
+            return "";
+        }
+        return block.map().entries().stream()
+                .filter(entry -> !isKnown(section, entry.key().toLowerCase(Locale.ROOT)))
+                .map(entry -> Suggestions.hint(entry.key(), namesIn(section).toList()))
+                .filter(hint -> !hint.isEmpty())
+                .findFirst()
+                .map(hint -> ". The block has an unknown field" + hint)
+                .orElse("");
+    }
+
     private static Stream<String> namesIn(Section section) {
         Stream<String> keys = UnsupportedSettings.withSupported()
                 .filter(setting -> setting.section() == section)
