@@ -1,9 +1,9 @@
 package io.stanchion.chaos.cluster;
 
-import io.stanchion.testkit.Documents;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.stanchion.testkit.Documents;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.Suite;
@@ -152,8 +152,13 @@ class ArchiveIT {
 
         assertThat(start(launcher, "demo", "--help").waitFor()).isEqualTo(1);
         assertThat(output()).contains("\"demo\" is in an archive of its own; add it");
-        String advice = output().lines().filter(line -> line.contains("tar xzf")).findFirst().orElseThrow();
-        Process tar = new ProcessBuilder("sh", "-c", advice).directory(Documents.ROOT.toFile()).start();
+        String advice = output().lines()
+                .filter(line -> line.contains("tar xzf"))
+                .findFirst()
+                .orElseThrow();
+        Process tar = new ProcessBuilder("sh", "-c", advice)
+                .directory(Documents.ROOT.toFile())
+                .start();
         assertThat(tar.waitFor()).as(advice).isZero();
         Path lib = launcher.resolveSibling("../lib").normalize();
         assertThat(names(lib, ".jar")).containsAll(classPath(lib, "chaos-tests-"));

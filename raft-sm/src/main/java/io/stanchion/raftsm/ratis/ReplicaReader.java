@@ -68,7 +68,7 @@ public final class ReplicaReader implements ReplicaView {
     @Override
     public long foundedNanos() {
         Replica running = replica.get();
-return running == null ? 0 : running.foundedNanos();
+        return running == null ? 0 : running.foundedNanos();
     }
 
     @Override

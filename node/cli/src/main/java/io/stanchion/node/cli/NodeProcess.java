@@ -1,6 +1,5 @@
 package io.stanchion.node.cli;
 
-import io.stanchion.node.config.NodeConfig.LogFormat;
 import io.stanchion.gateway.security.tls.NativeCryptography;
 import io.stanchion.node.cli.logging.LogSetup;
 import io.stanchion.node.cli.process.EndpointFile;
@@ -10,6 +9,7 @@ import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.NodeConfig.LogConfig;
 import io.stanchion.node.config.NodeConfig.LogFile;
+import io.stanchion.node.config.NodeConfig.LogFormat;
 import io.stanchion.node.config.NodeConfig.LogTime;
 import io.stanchion.node.config.NodeConfig.Store;
 import io.stanchion.node.config.ProgramName;
@@ -90,7 +90,8 @@ final class NodeProcess implements NodeSupervisor.Host {
     static void logStartFailure(List<String> reasons) {
         try {
             LogFile terminal = new LogFile("", 0, 0);
-            LogSetup.apply(new LogConfig(false, false, false, false, false, LogFormat.TEXT, LogTime.LOCAL, terminal, null));
+            LogSetup.apply(
+                    new LogConfig(false, false, false, false, false, LogFormat.TEXT, LogTime.LOCAL, terminal, null));
             reasons.forEach(reason -> log.error(LogSetup.fatal(), FAILED, reason));
         } catch (IOException e) {
             reasons.forEach(errors()::println);

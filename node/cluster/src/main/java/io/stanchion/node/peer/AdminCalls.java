@@ -165,7 +165,8 @@ public final class AdminCalls {
                 throw new IOException(prefix + status.getDescription(), e);
             }
             if (status.getCode() == ClusterPin.REFUSED) {
-                throw new OtherClusterException(prefix + status.getDescription() + "; see \"stanchion cluster status\"", e);
+                throw new OtherClusterException(
+                        prefix + status.getDescription() + "; see \"stanchion cluster status\"", e);
             }
             String other = otherPort(e);
             if (!other.isEmpty()) {

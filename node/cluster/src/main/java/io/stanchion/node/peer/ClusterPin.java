@@ -26,7 +26,8 @@ final class ClusterPin implements ClientInterceptor {
     /** The status of a refused call. Nothing else on the peer port uses it. */
     static final Status.Code REFUSED = Status.Code.NOT_FOUND;
 
-    private static final Metadata.Key<String> FOUNDED = Metadata.Key.of("cluster-founded-nanos", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> FOUNDED =
+            Metadata.Key.of("cluster-founded-nanos", Metadata.ASCII_STRING_MARSHALLER);
     private static final String UNKNOWN = "0";
 
     private final AtomicReference<String> founded;
@@ -63,7 +64,8 @@ final class ClusterPin implements ClientInterceptor {
     /** The side of the node. Calls between nodes have no such header, and pass unchanged. */
     record Check(LongSupplier foundedNanos) implements ServerInterceptor {
         @Override
-        public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        public <Q, A> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
             String expected = headers.get(FOUNDED);
             if (expected == null) {
                 return next.startCall(call, headers);
@@ -74,7 +76,9 @@ final class ClusterPin implements ClientInterceptor {
             if (expected.equals(UNKNOWN) || expected.equals(own) || isStatusOfNewMember) {
                 return next.startCall(reporting(call, own), headers);
             }
-            String reason = isEmpty ? "the node there has no data of this cluster yet" : "a node of another cluster answers there";
+            String reason = isEmpty
+                    ? "the node there has no data of this cluster yet"
+                    : "a node of another cluster answers there";
             call.close(REFUSED.toStatus().withDescription(reason), new Metadata());
             return new ServerCall.Listener<>() {};
         }

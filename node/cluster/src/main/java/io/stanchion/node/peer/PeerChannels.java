@@ -1,6 +1,5 @@
 package io.stanchion.node.peer;
 
-import java.util.List;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -11,6 +10,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.stanchion.gateway.net.NettySocketTransport;
 import io.stanchion.thread.Threads;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;

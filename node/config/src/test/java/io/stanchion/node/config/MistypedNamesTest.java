@@ -1,11 +1,12 @@
 package io.stanchion.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MistypedNamesTest {
     @TempDir
@@ -26,25 +27,34 @@ class MistypedNamesTest {
             streaming { dead_letters: [{ max_deliverys: 5 }] }                      | max_deliveries
             """)
     void shouldSuggestAKeyAtAnyDepth(String text, String meant) {
-        assertThat(ConfigFile.in(directory).problems(text)).anyMatch(problem -> problem.endsWith("; did you mean " + meant + "?"));
+        assertThat(ConfigFile.in(directory).problems(text))
+                .anyMatch(problem -> problem.endsWith("; did you mean " + meant + "?"));
     }
 
     @ParameterizedTest
     @CsvSource({"--log-format=json, -log_format", "-prot, -port", "--confg, -config", "-sdv, -SDV"})
     void shouldSuggestAFlag(String flag, String meant) {
-        assertThat(ConfigFile.in(directory).problems("", flag)).singleElement().asString().endsWith("; did you mean " + meant + "?");
+        assertThat(ConfigFile.in(directory).problems("", flag))
+                .singleElement()
+                .asString()
+                .endsWith("; did you mean " + meant + "?");
     }
 
     @Test
     void shouldNotRepeatWhatMayBePartOfAPassword() {
-        assertThat(ConfigFile.in(directory).problems("authorization { user: a, password: b,timeout7 c }").toString())
+        assertThat(ConfigFile.in(directory)
+                        .problems("authorization { user: a, password: b,timeout7 c }")
+                        .toString())
                 .contains("did you mean timeout?")
                 .doesNotContain("timeout7");
     }
 
     @Test
     void shouldSuggestTheKeyWithoutWhichABlockHasNoEffect() throws Exception {
-        assertThat(ConfigFile.in(directory).load("cluster { port: 6222, rotues: [a] }").report().warnings())
+        assertThat(ConfigFile.in(directory)
+                        .load("cluster { port: 6222, rotues: [a] }")
+                        .report()
+                        .warnings())
                 .anyMatch(warning -> warning.endsWith("did you mean routes?"));
     }
 }

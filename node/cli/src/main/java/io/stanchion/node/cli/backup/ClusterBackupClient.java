@@ -121,8 +121,9 @@ public final class ClusterBackupClient {
             long other = backup.source().foundedNanos();
             boolean isOfOtherLog = foundedNanos != 0 && other != 0 && other != foundedNanos;
             if (isOfOtherLog && backup.time().isAfter(Instant.EPOCH.plusNanos(foundedNanos))) {
-                throw new IOException("the backup of " + backup.time() + " in this directory is of another cluster with the ID " + clusterId
-                        + ", which ran at the same time as this one; choose another directory");
+                throw new IOException(
+                        "the backup of " + backup.time() + " in this directory is of another cluster with the ID "
+                                + clusterId + ", which ran at the same time as this one; choose another directory");
             }
         }
     }

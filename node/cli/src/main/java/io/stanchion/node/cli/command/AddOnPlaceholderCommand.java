@@ -1,7 +1,7 @@
 package io.stanchion.node.cli.command;
 
-import java.io.PrintWriter;
 import io.stanchion.node.config.ProgramName;
+import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -29,7 +29,8 @@ final class AddOnPlaceholderCommand extends BaseCommand implements Callable<Inte
         err.println("In the source tree of this version, with Maven and a JDK, run:");
         err.println();
         err.println("    mvn -DskipTests package");
-        err.println("    tar xzf chaos-tests/target/stanchion-" + ProgramName.VERSION + "-tests.tar.gz --strip-components=1 -C \"" + home + '"');
+        err.println("    tar xzf chaos-tests/target/stanchion-" + ProgramName.VERSION
+                + "-tests.tar.gz --strip-components=1 -C \"" + home + '"');
         err.println();
         err.println("If you have that archive already, you need only the second command, with its path.");
         err.println("\"deploy/bin/stanchion " + spec().name() + "\" in the source tree works without an installation.");

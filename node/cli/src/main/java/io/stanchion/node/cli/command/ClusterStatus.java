@@ -40,8 +40,13 @@ record ClusterStatus(StatusReply seen, List<Row> rows) {
             try {
                 rows.add(new Row(member, true, calls.status(member.getHost(), member.getPeerPort())));
             } catch (IOException e) {
-                String reason = e instanceof AdminCalls.OtherClusterException ? "a node of another cluster has this address" : "cannot be reached";
-                rows.add(new Row(member, false, StatusReply.newBuilder().setNotReadyReason(reason).build()));
+                String reason = e instanceof AdminCalls.OtherClusterException
+                        ? "a node of another cluster has this address"
+                        : "cannot be reached";
+                rows.add(new Row(
+                        member,
+                        false,
+                        StatusReply.newBuilder().setNotReadyReason(reason).build()));
             }
         }
         return new ClusterStatus(seen, rows);

@@ -45,7 +45,8 @@ final class CommandSuggestions {
                 .filter(option -> !option.hidden())
                 .flatMap(option -> Arrays.stream(option.names()))
                 .forEach(name -> byBareName.putIfAbsent(bare(name), name));
-        return Suggestions.intended(bare(argument), List.copyOf(byBareName.keySet())).map(byBareName::get);
+        return Suggestions.intended(bare(argument), List.copyOf(byBareName.keySet()))
+                .map(byBareName::get);
     }
 
     /** Without the leading dashes and the value. */

@@ -1,10 +1,10 @@
 package io.stanchion.node.cli.command;
 
-import java.util.Optional;
 import io.stanchion.node.config.syntax.Suggestions;
 import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -44,7 +44,8 @@ final class HelpCommand extends BaseCommand implements Callable<Integer> {
     /** Returns the exit status. */
     static int reportUnknown(CommandLine parent, String name) {
         CommandLine root = parent.getCommandSpec().root().commandLine();
-        String typed = (parent.getCommandSpec().qualifiedName() + " " + name).substring(root.getCommandName().length() + 1);
+        String typed = (parent.getCommandSpec().qualifiedName() + " " + name)
+                .substring(root.getCommandName().length() + 1);
         Optional<String> question = CommandSuggestions.command(parent, name).map(Suggestions::question);
         root.getErr().println("stanchion: there is no command \"" + typed + "\"; " + question.orElse("these exist:"));
         if (question.isEmpty()) {

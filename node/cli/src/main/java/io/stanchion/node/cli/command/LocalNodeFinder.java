@@ -1,7 +1,5 @@
 package io.stanchion.node.cli.command;
 
-import java.util.stream.Stream;
-import java.util.Comparator;
 import io.stanchion.node.cli.process.EndpointFile;
 import io.stanchion.node.cli.process.NodeEndpoint;
 import io.stanchion.node.cli.process.RuntimeDirectory;
@@ -25,6 +23,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,7 +133,9 @@ final class LocalNodeFinder {
         private Set<PeerAddress> members() {
             return contact.isStandalone()
                     ? Set.of(address)
-                    : contact.members().stream().map(member -> new PeerAddress("", member.host(), member.peerPort())).collect(Collectors.toSet());
+                    : contact.members().stream()
+                            .map(member -> new PeerAddress("", member.host(), member.peerPort()))
+                            .collect(Collectors.toSet());
         }
 
         NodeSurvey.Node toNode() {
@@ -145,8 +147,12 @@ final class LocalNodeFinder {
             NodeContact wanted = configured.contact;
             boolean hasOtherDirectory = wanted.store() == NodeConfig.Store.FILE
                     && wanted.directory().isAbsolute()
-                    && !wanted.directory().normalize().equals(contact.directory().normalize());
-            return !wanted.isStandalone() && address.equals(configured.address) && (hasOtherDirectory || !contact.clusterId().equals(wanted.clusterId()));
+                    && !wanted.directory()
+                            .normalize()
+                            .equals(contact.directory().normalize());
+            return !wanted.isStandalone()
+                    && address.equals(configured.address)
+                    && (hasOtherDirectory || !contact.clusterId().equals(wanted.clusterId()));
         }
 
         boolean couldBeStartedAs(Running configured, List<PeerAddress> seeds) {
@@ -154,7 +160,8 @@ final class LocalNodeFinder {
             if (!contact.clusterId().equals(wanted.clusterId())) {
                 return false;
             } else if (!contact.isStandalone()) {
-                return Stream.concat(configured.members().stream(), seeds.stream()).anyMatch(this::knows);
+                return Stream.concat(configured.members().stream(), seeds.stream())
+                        .anyMatch(this::knows);
             }
             return wanted.isStandalone()
                     && contact.store() == NodeConfig.Store.FILE // no other store is identified by its directory
@@ -165,7 +172,7 @@ final class LocalNodeFinder {
         /** Partitions have the same cluster ID, so only their members tell them apart. */
         boolean isInPartitionOf(Running other) {
             return (!contact.isPartition() && !other.contact.isPartition())
-|| members().stream().anyMatch(other::knows);
+                    || members().stream().anyMatch(other::knows);
         }
 
         private static String reachable(String listenHost) {
@@ -256,7 +263,8 @@ final class LocalNodeFinder {
         }
         for (Running each : all()) {
             if (each.displaces(configured) || (!started.isEmpty() && each.address.equals(configured.address))) {
-                throw new IOException(file + " leads to " + each + ", which has another configuration; if you mean that node, omit -c or use --peer HOST:PORT");
+                throw new IOException(file + " leads to " + each
+                        + ", which has another configuration; if you mean that node, omit -c or use --peer HOST:PORT");
             }
         }
     }
@@ -296,8 +304,11 @@ final class LocalNodeFinder {
     private static List<Running> describedBy(String file, List<Running> running) {
         try {
             NodeConfig config = new ConfigLoader(ProgramName.STANCHION).loadAny(file);
-            List<PeerAddress> seeds = config.cluster().discovery().seeds().stream().map(seed -> new PeerAddress("", seed.host(), seed.port())).toList();
-            return describedBy(Running.of(0, NodeContact.of(config), TrustedFileOwners.ofCommand(file)), seeds, running);
+            List<PeerAddress> seeds = config.cluster().discovery().seeds().stream()
+                    .map(seed -> new PeerAddress("", seed.host(), seed.port()))
+                    .toList();
+            return describedBy(
+                    Running.of(0, NodeContact.of(config), TrustedFileOwners.ofCommand(file)), seeds, running);
         } catch (InvalidConfigException e) {
             return List.of(); // the file does not say which nodes it is for
         }
@@ -317,7 +328,9 @@ final class LocalNodeFinder {
         if (node.contact.isStandalone() && node.address.port() > 0 && Running.isListening(node.address.port())) {
             return List.of(node);
         }
-        return running.stream().filter(each -> each.couldBeStartedAs(node, seeds)).toList();
+        return running.stream()
+                .filter(each -> each.couldBeStartedAs(node, seeds))
+                .toList();
     }
 
     /** The nodes at these addresses, with what is known about those that run on this machine. */

@@ -37,7 +37,8 @@ record NodeSurvey(List<PeerAddress> addresses, long foundedNanos) {
 
         Set<PeerAddress> members() {
             Set<PeerAddress> all = new HashSet<>(node.members());
-            status.getMembersList().forEach(member -> all.add(new PeerAddress("", member.getHost(), member.getPeerPort())));
+            status.getMembersList()
+                    .forEach(member -> all.add(new PeerAddress("", member.getHost(), member.getPeerPort())));
             return all;
         }
 
@@ -53,7 +54,8 @@ record NodeSurvey(List<PeerAddress> addresses, long foundedNanos) {
                 return status.getFoundedNanos() == other.status.getFoundedNanos();
             }
             // A local node that does not answer may have the secret of another cluster.
-            boolean isUndecided = hasAnswered() ? !claimsCluster() : node.members().isEmpty();
+            boolean isUndecided =
+                    hasAnswered() ? !claimsCluster() : node.members().isEmpty();
             return isUndecided || !other.claimsCluster() || !Collections.disjoint(members(), other.members());
         }
     }
@@ -65,14 +67,16 @@ record NodeSurvey(List<PeerAddress> addresses, long foundedNanos) {
         }
         List<Asked> asked = askAll(nodes, calls);
         asked.sort(Comparator.comparing((Asked each) -> !each.isFounded()).thenComparing(each -> !each.hasAnswered()));
-        Asked reference = asked.stream().filter(Asked::claimsCluster).findFirst().orElse(asked.get(0));
+        Asked reference =
+                asked.stream().filter(Asked::claimsCluster).findFirst().orElse(asked.get(0));
         for (Asked each : asked) {
             if (!each.mayBelongTo(reference)) {
-                throw new IOException("these nodes belong to several clusters: " + reference.node.name() + " and " + each.node.name()
-                        + "; choose one with --peer HOST:PORT");
+                throw new IOException("these nodes belong to several clusters: " + reference.node.name() + " and "
+                        + each.node.name() + "; choose one with --peer HOST:PORT");
             }
         }
-        return new NodeSurvey(asked.stream().map(each -> each.node.address()).toList(), reference.status.getFoundedNanos());
+        return new NodeSurvey(
+                asked.stream().map(each -> each.node.address()).toList(), reference.status.getFoundedNanos());
     }
 
     private static List<Asked> askAll(List<Node> nodes, AdminCalls calls) {
@@ -81,7 +85,8 @@ record NodeSurvey(List<PeerAddress> addresses, long foundedNanos) {
             PeerAddress at = node.address();
             boolean isFirst = asked.stream().noneMatch(Asked::hasAnswered);
             try {
-                asked.add(new Asked(node, isFirst ? calls.firstStatus(at.host(), at.port()) : calls.status(at.host(), at.port())));
+                asked.add(new Asked(
+                        node, isFirst ? calls.firstStatus(at.host(), at.port()) : calls.status(at.host(), at.port())));
             } catch (IOException e) {
                 asked.add(new Asked(node, StatusReply.getDefaultInstance()));
             }

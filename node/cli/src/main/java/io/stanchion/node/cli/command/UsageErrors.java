@@ -1,12 +1,11 @@
 package io.stanchion.node.cli.command;
 
-import io.stanchion.node.config.syntax.Suggestions;
 import io.stanchion.gateway.external.ServerUrl;
+import io.stanchion.node.config.syntax.Suggestions;
 import java.io.PrintWriter;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Prints usage errors with the reason in the last lines, so that the reason does not scroll away. */
 final class UsageErrors {
@@ -25,7 +24,9 @@ final class UsageErrors {
             wrong.usage(err); // lists the commands that exist
             err.println();
         }
-        String hint = CommandSuggestions.forUnmatched(wrong, arguments).map(name -> "; " + Suggestions.question(name)).orElse("");
+        String hint = CommandSuggestions.forUnmatched(wrong, arguments)
+                .map(name -> "; " + Suggestions.question(name))
+                .orElse("");
         err.println(SqlOptions.withoutPasswords(ServerUrl.withoutLogins(String.valueOf(mistake.getMessage()))) + hint);
         if (!isAnyOther) {
             err.println("\"" + wrong.getCommandSpec().qualifiedName() + " --help\" explains the options.");

@@ -9,7 +9,6 @@ import io.stanchion.node.peer.LocalIdentity;
 import io.stanchion.node.peer.PeerAddress;
 import io.stanchion.node.peer.PeerCalls;
 import io.stanchion.node.peer.PeerChannels;
-import io.stanchion.node.peer.PeerTls;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.CommandProto;

@@ -39,7 +39,8 @@ final class JsonLogLayout extends NodeLogLayout {
     private final JsonTemplateLayout shortened;
 
     JsonLogLayout(LogTime time) {
-        String template = "{" + (time == LogTime.NONE ? "" : TIME) + FIELDS + "\"pid\": " + ProcessHandle.current().pid() + "}";
+        String template = "{" + (time == LogTime.NONE ? "" : TIME) + FIELDS + "\"pid\": "
+                + ProcessHandle.current().pid() + "}";
         whole = newLayout(template, FIELD_CHARS_MAX);
         shortened = newLayout(template, SHORT_FIELD_CHARS_MAX);
     }

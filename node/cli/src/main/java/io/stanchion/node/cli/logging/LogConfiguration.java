@@ -1,7 +1,7 @@
 package io.stanchion.node.cli.logging;
 
-import io.stanchion.node.config.NodeConfig.LogFormat;
 import io.stanchion.node.config.NodeConfig.LogConfig;
+import io.stanchion.node.config.NodeConfig.LogFormat;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.core.Appender;
 import org.apache.logging.log4j.core.config.AbstractConfiguration;
@@ -60,7 +60,8 @@ final class LogConfiguration extends AbstractConfiguration {
     }
 
     private Appender newAppender() {
-        NodeLogLayout layout = log.format() == LogFormat.JSON ? new JsonLogLayout(log.time()) : new LogLineLayout(log.time());
+        NodeLogLayout layout =
+                log.format() == LogFormat.JSON ? new JsonLogLayout(log.time()) : new LogLineLayout(log.time());
         if (log.syslog() != null) {
             return new SyslogLogAppender(log.syslog(), layout, StderrAppender.stream());
         }

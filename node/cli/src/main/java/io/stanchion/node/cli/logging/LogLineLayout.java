@@ -1,14 +1,11 @@
 package io.stanchion.node.cli.logging;
 
 import io.stanchion.node.config.NodeConfig.LogTime;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
-import org.apache.logging.log4j.Marker;
 import org.apache.logging.log4j.core.LogEvent;
-import org.apache.logging.log4j.core.layout.AbstractStringLayout;
 import org.apache.logging.log4j.core.util.Throwables;
 
 /**

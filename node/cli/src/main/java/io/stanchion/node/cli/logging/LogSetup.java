@@ -1,7 +1,7 @@
 package io.stanchion.node.cli.logging;
 
-import io.stanchion.node.config.NodeConfig.LogFormat;
 import io.stanchion.node.config.NodeConfig.LogConfig;
+import io.stanchion.node.config.NodeConfig.LogFormat;
 import io.stanchion.node.config.io.IoErrors;
 import java.io.File;
 import java.io.IOException;

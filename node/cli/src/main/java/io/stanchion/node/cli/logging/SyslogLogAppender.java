@@ -1,6 +1,5 @@
 package io.stanchion.node.cli.logging;
 
-import org.apache.logging.log4j.Level;
 import io.stanchion.gateway.security.tls.TlsErrors;
 import io.stanchion.node.admin.HumanFormat;
 import io.stanchion.node.config.SyslogConfig;
@@ -19,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.core.LogEvent;
 import org.apache.logging.log4j.core.appender.AbstractAppender;
 import org.apache.logging.log4j.core.config.Property;
@@ -112,7 +112,11 @@ final class SyslogLogAppender extends AbstractAppender {
     }
 
     private Entry entryOf(LogEvent event) {
-        return new Entry(LogLineLayout.level(event), Instant.ofEpochMilli(event.getTimeMillis()), layout.syslogText(event), layout.toSerializable(event));
+        return new Entry(
+                LogLineLayout.level(event),
+                Instant.ofEpochMilli(event.getTimeMillis()),
+                layout.syslogText(event),
+                layout.toSerializable(event));
     }
 
     private Entry notice(Level level, String text) {

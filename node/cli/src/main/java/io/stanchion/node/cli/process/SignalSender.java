@@ -36,7 +36,9 @@ public final class SignalSender {
         String signal = SIGNALS.get(command);
         if (signal == null) {
             throw new IOException(
-                    "unknown signal \"" + command + "\"; there are stop, quit, term, reopen, reload and ldm" + Suggestions.hint(command, SIGNALS.keySet().stream().sorted().toList()));
+                    "unknown signal \"" + command + "\"; there are stop, quit, term, reopen, reload and ldm"
+                            + Suggestions.hint(
+                                    command, SIGNALS.keySet().stream().sorted().toList()));
         }
         long pid = equals < 0 ? onlyOne(main) : readPid(text.substring(equals + 1));
         boolean isSent = Platform.hasSignals() ? kill(signal, pid) : sendAsFile(signal, pid);

@@ -1,6 +1,5 @@
 package io.stanchion.node.cli.backup;
 
-import io.stanchion.proto.peer.StatusReply;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import io.stanchion.node.peer.AdminCalls;
@@ -14,6 +13,7 @@ import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.PublisherProto;
 import io.stanchion.proto.peer.CheckpointOrigin;
+import io.stanchion.proto.peer.StatusReply;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.model.MachineState;

@@ -1,14 +1,14 @@
 package io.stanchion.node.cli.command;
 
-import io.stanchion.node.config.ProgramName;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.node.config.ProgramName;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** The commands of an installation without add-ons. */
@@ -74,7 +74,8 @@ class CommandTreeTest {
     @Test
     void shouldSayHowToInstallAMissingAddOn() {
         assertThat(run(1, "demo", "--help")).contains("\"demo\" is in an archive of its own; add it");
-        assertThat(run(1, "bench", "workload", "fill")).contains("mvn -DskipTests package", "stanchion-" + ProgramName.VERSION + "-tests.tar.gz");
+        assertThat(run(1, "bench", "workload", "fill"))
+                .contains("mvn -DskipTests package", "stanchion-" + ProgramName.VERSION + "-tests.tar.gz");
     }
 
     private static String run(int status, String... arguments) {

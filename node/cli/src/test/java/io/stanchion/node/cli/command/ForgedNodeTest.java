@@ -55,11 +55,15 @@ class ForgedNodeTest {
     @Test
     void shouldConsultAProcessOnlyIfTheFileCannotBeLoaded() throws IOException {
         forge();
-        assertThat(LocalNodeFinder.configured(file.toString()).nodes()).extracting(NodeSurvey.Node::address).containsExactly(CONFIGURED);
+        assertThat(LocalNodeFinder.configured(file.toString()).nodes())
+                .extracting(NodeSurvey.Node::address)
+                .containsExactly(CONFIGURED);
         assertThat(LocalNodeFinder.securityOf(file.toString()).isOn()).isFalse();
 
         Files.writeString(file, "streaming { id: \"");
-        assertThat(LocalNodeFinder.configured(file.toString()).nodes()).extracting(NodeSurvey.Node::address).containsExactly(FORGED);
+        assertThat(LocalNodeFinder.configured(file.toString()).nodes())
+                .extracting(NodeSurvey.Node::address)
+                .containsExactly(FORGED);
         assertThat(LocalNodeFinder.securityOf(file.toString()).isOn()).isTrue();
     }
 
@@ -74,6 +78,8 @@ class ForgedNodeTest {
         assertThat(LocalNodeFinder.securityOf(List.of(FORGED)).isOn()).isFalse();
 
         Files.setAttribute(file, "unix:uid", 54321);
-        assertThat(LocalNodeFinder.configured(file.toString()).nodes()).extracting(NodeSurvey.Node::address).containsExactly(FORGED);
+        assertThat(LocalNodeFinder.configured(file.toString()).nodes())
+                .extracting(NodeSurvey.Node::address)
+                .containsExactly(FORGED);
     }
 }

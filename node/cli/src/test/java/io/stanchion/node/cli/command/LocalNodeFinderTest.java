@@ -16,7 +16,6 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,7 +55,8 @@ class LocalNodeFinderTest {
     void shouldAskAllNodesOfTheOneClusterThatRunsHere() throws Exception {
         LocalNodeFinder.Found found = LocalNodeFinder.choose(
                 List.of(node("orders", "a", 6222, "10.0.0.1"), single(), node("orders", "b", 7222, "0.0.0.0")));
-        assertThat(found.nodes()).extracting(NodeSurvey.Node::address)
+        assertThat(found.nodes())
+                .extracting(NodeSurvey.Node::address)
                 .containsExactly(new PeerAddress("", "10.0.0.1", 6222), new PeerAddress("", "127.0.0.1", 7222));
         assertThat(found.how()).contains("node a of orders (process 7, 10.0.0.1:6222)");
     }
@@ -138,9 +138,11 @@ class LocalNodeFinderTest {
     @Test
     void shouldTakeNodesWithoutPeersForOneClusterUnlessTheyArePartitions() throws Exception {
         assertThat(LocalNodeFinder.choose(List.of(withoutPeers(6222, false), withoutPeers(7222, false)))
-                        .nodes()).extracting(NodeSurvey.Node::address)
+                        .nodes())
+                .extracting(NodeSurvey.Node::address)
                 .hasSize(2);
-        assertThat(LocalNodeFinder.choose(List.of(withoutPeers(6222, true))).nodes()).extracting(NodeSurvey.Node::address)
+        assertThat(LocalNodeFinder.choose(List.of(withoutPeers(6222, true))).nodes())
+                .extracting(NodeSurvey.Node::address)
                 .hasSize(1);
         assertThatThrownBy(() -> LocalNodeFinder.choose(List.of(withoutPeers(6222, true), withoutPeers(7222, true))))
                 .hasMessageContaining("several clusters");
@@ -152,7 +154,9 @@ class LocalNodeFinderTest {
                 running(7, "orders", List.of(new Member("a", "10.0.0.1", 6222, 6223)), "0.0.0.0"),
                 running(8, "orders", List.of(new Member("b", "10.0.0.1", 7222, 7223)), "0.0.0.0"));
 
-        assertThat(LocalNodeFinder.choose(both).nodes()).extracting(NodeSurvey.Node::address).hasSize(2);
+        assertThat(LocalNodeFinder.choose(both).nodes())
+                .extracting(NodeSurvey.Node::address)
+                .hasSize(2);
     }
 
     @Test
@@ -170,9 +174,13 @@ class LocalNodeFinderTest {
         Running stopped = withoutPeers(6222, false);
         Running other = withoutPeers(7222, false);
 
-        assertThat(LocalNodeFinder.describedBy(stopped, List.of(), List.of(other))).isEmpty();
-        assertThat(LocalNodeFinder.describedBy(stopped, List.of(other.address()), List.of(other))).containsExactly(other);
-        assertThat(LocalNodeFinder.describedBy(single(), List.of(), List.of(node("test-cluster", "a", 6222, "0.0.0.0")))).isEmpty();
+        assertThat(LocalNodeFinder.describedBy(stopped, List.of(), List.of(other)))
+                .isEmpty();
+        assertThat(LocalNodeFinder.describedBy(stopped, List.of(other.address()), List.of(other)))
+                .containsExactly(other);
+        assertThat(LocalNodeFinder.describedBy(
+                        single(), List.of(), List.of(node("test-cluster", "a", 6222, "0.0.0.0"))))
+                .isEmpty();
     }
 
     @Test
@@ -180,6 +188,7 @@ class LocalNodeFinderTest {
         Running stopped = node("orders", "a", 6222, "0.0.0.0");
         Running other = running(9, "orders", stopped.contact().members(), "0.0.0.0", Path.of("/other/data"));
 
-        assertThat(LocalNodeFinder.describedBy(stopped, List.of(), List.of(other))).isEmpty();
+        assertThat(LocalNodeFinder.describedBy(stopped, List.of(), List.of(other)))
+                .isEmpty();
     }
 }

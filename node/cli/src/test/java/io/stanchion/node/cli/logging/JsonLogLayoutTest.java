@@ -1,10 +1,11 @@
 package io.stanchion.node.cli.logging;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.stanchion.node.config.NodeConfig.LogTime;
 import io.stanchion.node.config.NodeConfig.LogFile;
+import io.stanchion.node.config.NodeConfig.LogTime;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,9 +25,12 @@ class JsonLogLayoutTest {
     void shouldWriteTheDocumentedFields() throws IOException {
         JsonNode line = parse(layout.toSerializable(failure("failed")));
 
-        assertThat(line.fieldNames()).toIterable().containsExactly("time", "level", "message", "logger", "thread", "stack_trace", "pid");
+        assertThat(line.fieldNames())
+                .toIterable()
+                .containsExactly("time", "level", "message", "logger", "thread", "stack_trace", "pid");
         assertThat(line.get("time").asText()).isEqualTo("1970-01-01T00:00:01.234000Z");
-        assertThat(line.get("pid").longValue()).isEqualTo(ProcessHandle.current().pid());
+        assertThat(line.get("pid").longValue())
+                .isEqualTo(ProcessHandle.current().pid());
     }
 
     @Test
@@ -50,7 +54,9 @@ class JsonLogLayoutTest {
     void shouldShortenFieldsAndNotTheLine() throws IOException {
         LogEvent huge = failure("\1".repeat(100_000));
 
-        assertThat(parse(layout.toSerializable(huge)).get("message").asText()).hasSize(16_385).endsWith("…");
+        assertThat(parse(layout.toSerializable(huge)).get("message").asText())
+                .hasSize(16_385)
+                .endsWith("…");
         assertThat(layout.syslogText(huge).getBytes(StandardCharsets.UTF_8)).hasSizeLessThan(7_500);
         assertThat(parse(layout.syslogText(huge)).has("stack_trace")).isTrue();
     }

@@ -10,7 +10,8 @@ final class JsonLogProbe {
 
     public static void main(String[] arguments) throws Exception {
         for (String format : new String[] {"text", "json"}) {
-            ConfigLoader.Run run = (ConfigLoader.Run) new ConfigLoader(ProgramName.STANCHION).load("-log_format", format);
+            ConfigLoader.Run run =
+                    (ConfigLoader.Run) new ConfigLoader(ProgramName.STANCHION).load("-log_format", format);
             LogSetup.apply(run.config().log());
             LoggerFactory.getLogger("io.stanchion.raftsm.Probe").info("in {}", format);
         }

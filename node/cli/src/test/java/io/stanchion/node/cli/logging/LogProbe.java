@@ -1,8 +1,8 @@
 package io.stanchion.node.cli.logging;
 
-import io.stanchion.node.config.NodeConfig.LogFormat;
 import io.stanchion.node.config.NodeConfig.LogConfig;
 import io.stanchion.node.config.NodeConfig.LogFile;
+import io.stanchion.node.config.NodeConfig.LogFormat;
 import io.stanchion.node.config.NodeConfig.LogTime;
 import java.io.IOException;
 import org.slf4j.LoggerFactory;
@@ -20,7 +20,7 @@ final class LogProbe {
                 false,
                 false,
                 LogFormat.TEXT,
-LogTime.valueOf(arguments[0]),
+                LogTime.valueOf(arguments[0]),
                 new LogFile(arguments[1], 0, 0),
                 null));
         System.gc(); // must not discard the configuration, although no logger exists yet

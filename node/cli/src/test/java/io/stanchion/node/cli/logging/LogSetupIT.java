@@ -1,16 +1,16 @@
 package io.stanchion.node.cli.logging;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.JsonNode;
-import io.stanchion.node.config.NodeConfig.LogFormat;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.stanchion.node.cli.Main;
 import io.stanchion.node.config.NodeConfig.LogConfig;
 import io.stanchion.node.config.NodeConfig.LogFile;
+import io.stanchion.node.config.NodeConfig.LogFormat;
 import io.stanchion.node.config.NodeConfig.LogTime;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
@@ -69,8 +69,14 @@ class LogSetupIT {
         assertThat(ended.out).isEmpty();
         assertThat(ended.err.get(0)).endsWith("[INF] STREAM: in text");
         assertThat(lines)
-                .extracting(line -> line.get("level").asText() + " " + line.get("message").asText())
-                .containsExactly("INFO STREAM: in json", "WARN by a library", "WARN by the JDK's logging", "FATAL the end", "ERROR Exception in thread \"main\"");
+                .extracting(line ->
+                        line.get("level").asText() + " " + line.get("message").asText())
+                .containsExactly(
+                        "INFO STREAM: in json",
+                        "WARN by a library",
+                        "WARN by the JDK's logging",
+                        "FATAL the end",
+                        "ERROR Exception in thread \"main\"");
     }
 
     private static void assertLines(List<String> lines, String prefix) {
@@ -144,7 +150,8 @@ class LogSetupIT {
     }
 
     private static LogConfig toFile(String file) {
-        return new LogConfig(false, false, false, false, false, LogFormat.TEXT, LogTime.LOCAL, new LogFile(file, 0, 0), null);
+        return new LogConfig(
+                false, false, false, false, false, LogFormat.TEXT, LogTime.LOCAL, new LogFile(file, 0, 0), null);
     }
 
     private Ended run(Class<?> main, String... arguments) throws IOException, InterruptedException {

@@ -1,9 +1,9 @@
 package io.stanchion.node.config.settings;
 
-import io.stanchion.node.config.syntax.Suggestions;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.SourceLocation;
+import io.stanchion.node.config.syntax.Suggestions;
 import io.stanchion.node.config.type.InvalidValueException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.stanchion.node.config.settings;
 
-import io.stanchion.node.config.syntax.Suggestions;
 import io.stanchion.node.config.StreamingConfig.DeadLetterRule;
 import io.stanchion.node.config.syntax.ConfigMap.Entry;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.syntax.ConfigValue.Block;
 import io.stanchion.node.config.syntax.ConfigValue.Unreadable;
 import io.stanchion.node.config.syntax.SourceLocation;
+import io.stanchion.node.config.syntax.Suggestions;
 import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
 import io.stanchion.node.config.type.NestedType;
@@ -95,7 +95,8 @@ final class DeadLettersType extends NestedType<List<DeadLetterRule>> {
         if (!KEYS.contains(key)) {
             faults.add(new Fault(
                     entry.location(),
-                    "unknown field \"" + entry.key() + "\"; a rule can have " + String.join(", ", KEYS) + Suggestions.hint(key, KEYS)));
+                    "unknown field \"" + entry.key() + "\"; a rule can have " + String.join(", ", KEYS)
+                            + Suggestions.hint(key, KEYS)));
         } else if (!(entry.value() instanceof Unreadable)) {
             try {
                 configured.put(key, typeOf(key).read(entry.value()));

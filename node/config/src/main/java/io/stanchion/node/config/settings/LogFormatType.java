@@ -1,10 +1,8 @@
 package io.stanchion.node.config.settings;
 
 import io.stanchion.node.config.NodeConfig.LogFormat;
-import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.ValueType;
-import io.stanchion.node.config.type.ValueTypes;
 import java.util.Locale;
 
 /** The value of {@code log_format}. */

@@ -1,18 +1,17 @@
 package io.stanchion.node.config.settings;
 
-import io.stanchion.node.config.syntax.Suggestions;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.ConfigMap.Entry;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.syntax.ConfigValue.Block;
 import io.stanchion.node.config.syntax.ConfigValue.Listing;
 import io.stanchion.node.config.syntax.SourceLocation;
+import io.stanchion.node.config.syntax.Suggestions;
 import io.stanchion.node.config.type.HostPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -112,7 +111,8 @@ final class NatsClusterBlock {
                 errors.warn(
                         entry.location(),
                         "cluster." + key + ": no effect here: only the addresses of this block are used, and the nodes"
-                                + " authenticate with streaming.cluster.secret or streaming.cluster.tls" + Suggestions.hint(key, ADDRESS_KEYS));
+                                + " authenticate with streaming.cluster.secret or streaming.cluster.tls"
+                                + Suggestions.hint(key, ADDRESS_KEYS));
         }
     }
 

@@ -1,11 +1,11 @@
 package io.stanchion.node.config.settings;
 
-import io.stanchion.node.config.syntax.Suggestions;
 import io.stanchion.node.config.settings.PerChannelLimits.Section;
 import io.stanchion.node.config.syntax.ConfigMap.Entry;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.syntax.ConfigValue.Block;
 import io.stanchion.node.config.syntax.ConfigValue.Unreadable;
+import io.stanchion.node.config.syntax.Suggestions;
 import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
 import io.stanchion.node.config.type.NestedType;
@@ -73,9 +73,12 @@ final class PerChannelLimitsType extends NestedType<PerChannelLimits> {
     }
 
     private static String unknown(String key) {
-List<String> names = PerChannelLimits.LIMITS.stream().flatMap(limit -> limit.names().stream()).toList();
+        List<String> names = PerChannelLimits.LIMITS.stream()
+                .flatMap(limit -> limit.names().stream())
+                .toList();
         return "unknown field \"" + key + "\"; a channel can have "
-                + PerChannelLimits.LIMITS.stream().map(Setting::name).collect(Collectors.joining(", ")) + Suggestions.hint(key, names);
+                + PerChannelLimits.LIMITS.stream().map(Setting::name).collect(Collectors.joining(", "))
+                + Suggestions.hint(key, names);
     }
 
     private static long read(Setting<?> limit, ConfigValue value) throws InvalidValueException {

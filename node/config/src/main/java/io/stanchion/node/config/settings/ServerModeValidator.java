@@ -174,7 +174,8 @@ final class ServerModeValidator {
                                     ? "no effect here: the nodes in streaming.cluster.peers are linked automatically"
                                     : FaultToleranceSettings.hasStandbys(values)
                                             ? "no effect here: the members of the group probe each other through nats_server_url"
-                                            : "no effect here: this is a single server, which does not listen for routes without nats_routes: true") + FileSettingsReader.hintForIgnored(Section.ROUTES, value));
+                                            : "no effect here: this is a single server, which does not listen for routes without nats_routes: true")
+                            + FileSettingsReader.hintForIgnored(Section.ROUTES, value));
         }
     }
 }

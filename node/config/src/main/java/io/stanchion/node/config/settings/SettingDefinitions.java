@@ -1,8 +1,8 @@
 package io.stanchion.node.config.settings;
 
-import io.stanchion.node.config.NodeConfig.LogFormat;
 import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.node.config.NodeConfig.LogFormat;
 import io.stanchion.node.config.ReloadScope;
 import io.stanchion.node.config.StreamingConfig.DeadLetterRule;
 import io.stanchion.node.config.security.Authorization;

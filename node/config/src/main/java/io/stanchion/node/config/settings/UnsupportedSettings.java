@@ -1,6 +1,5 @@
 package io.stanchion.node.config.settings;
 
-import java.util.stream.Stream;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.ConfigValue;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Every setting of nats-server and nats-streaming-server that has no effect here, with the reason and the remedy. */
 public final class UnsupportedSettings {

@@ -1,8 +1,8 @@
 package io.stanchion.node.config.syntax;
 
-import java.util.Locale;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Suggests the intended word for a misspelled one. */

@@ -1,12 +1,12 @@
 package io.stanchion.node.config.type;
 
-import io.stanchion.node.config.syntax.Suggestions;
 import io.stanchion.node.config.syntax.ConfigMap;
 import io.stanchion.node.config.syntax.ConfigMap.Entry;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.syntax.ConfigValue.Block;
 import io.stanchion.node.config.syntax.ConfigValue.Unreadable;
 import io.stanchion.node.config.syntax.SourceLocation;
+import io.stanchion.node.config.syntax.Suggestions;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
