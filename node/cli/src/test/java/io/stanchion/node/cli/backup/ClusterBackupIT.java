@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -86,6 +87,17 @@ class ClusterBackupIT {
             }
             assertThat(dir.drop(1, null)).containsExactly(lastOfLost);
         }
+    }
+
+    @Test
+    void shouldContinueTheDirectoryOfAPredecessorButNotThatOfAContemporary() throws IOException {
+        Manifest first = replica.backUp(backups).backup();
+        long madeNanos = TimeUnit.SECONDS.toNanos(first.time().getEpochSecond());
+
+        replica.reportFounding(madeNanos - 1);
+        assertThatThrownBy(() -> replica.backUp(backups)).hasMessageContaining("another cluster with the ID orders");
+        replica.reportFounding(madeNanos + 1);
+        assertThat(replica.backUp(backups).warning()).isEmpty();
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.PublisherProto;
 import io.stanchion.proto.peer.CheckpointOrigin;
+import io.stanchion.proto.peer.StatusReply;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.model.MachineState;
@@ -100,6 +101,12 @@ final class StoredReplica implements BackupSource, AutoCloseable {
     ClusterBackupClient.Result backUp(BackupDirectory dir) throws IOException {
         return new ClusterBackupClient(dir, new AdminCalls(PeerTls.OFF), "tester", copied -> {})
                 .take(new PeerAddress("a", "127.0.0.1", node.port()), node.status);
+    }
+
+    void reportFounding(long nanos) {
+        foundedNanos = nanos;
+        StatusReply before = node.status;
+        node.status = before.toBuilder().setFoundedNanos(nanos).build();
     }
 
     int port() {

@@ -2,10 +2,13 @@ package io.stanchion.node.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.node.config.ProgramName;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** The commands of an installation without add-ons. */
@@ -24,8 +27,31 @@ class CommandTreeTest {
 
     @Test
     void shouldListTheCommandsWhenOneIsUnknown() {
-        assertThat(run(2, "status")).contains("there is no command \"status\"", "stanchion cluster status");
+        assertThat(run(2, "xyz")).contains("there is no command \"xyz\"", "stanchion cluster status");
         assertThat(run(2, "help", "cluster", "x")).contains("there is no command \"cluster x\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            chanels                        | "stanchion channels"
+            status                         | "stanchion cluster status"
+            cluster stauts                 | "stanchion cluster status"
+            cluster --peer a:1 remoev b    | "stanchion cluster remove"
+            help cluster stauts            | "stanchion cluster status"
+            backup lsit directory          | "stanchion backup list"
+            channels --jsno                | --json
+            channels -json                 | --json
+            cluster status --pere=a:1      | --peer
+            cluster remove --dryrun        | --dry-run
+            purge --conf file orders       | --config
+            """)
+    void shouldSuggestWhatWasMeant(String line, String meant) {
+        assertThat(run(2, line.split(" ", -1))).contains("; did you mean " + meant + "?");
+    }
+
+    @Test
+    void shouldSuggestNothingFarFetched() {
+        assertThat(run(2, "channels", "--pepperoni")).doesNotContain("did you mean", "--peer");
     }
 
     @Test
@@ -48,6 +74,8 @@ class CommandTreeTest {
     @Test
     void shouldSayHowToInstallAMissingAddOn() {
         assertThat(run(1, "demo", "--help")).contains("\"demo\" is in an archive of its own; add it");
+        assertThat(run(1, "bench", "workload", "fill"))
+                .contains("mvn -DskipTests package", "stanchion-" + ProgramName.VERSION + "-tests.tar.gz");
     }
 
     private static String run(int status, String... arguments) {

@@ -2,6 +2,7 @@ package io.stanchion.node.cli.logging;
 
 import io.stanchion.node.config.NodeConfig.LogConfig;
 import io.stanchion.node.config.NodeConfig.LogFile;
+import io.stanchion.node.config.NodeConfig.LogFormat;
 import io.stanchion.node.config.NodeConfig.LogTime;
 import java.io.IOException;
 import org.slf4j.LoggerFactory;
@@ -18,6 +19,7 @@ final class LogProbe {
                 true,
                 false,
                 false,
+                LogFormat.TEXT,
                 LogTime.valueOf(arguments[0]),
                 new LogFile(arguments[1], 0, 0),
                 null));

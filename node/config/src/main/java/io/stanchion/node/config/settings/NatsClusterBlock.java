@@ -6,12 +6,12 @@ import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.syntax.ConfigValue.Block;
 import io.stanchion.node.config.syntax.ConfigValue.Listing;
 import io.stanchion.node.config.syntax.SourceLocation;
+import io.stanchion.node.config.syntax.Suggestions;
 import io.stanchion.node.config.type.HostPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -26,8 +26,8 @@ final class NatsClusterBlock {
 
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9_.:%-]*");
 
-    private static final Set<String> ADDRESS_KEYS =
-            Set.of("listen", "host", "net", "port", "advertise", "cluster_advertise", "routes");
+    private static final List<String> ADDRESS_KEYS =
+            List.of("listen", "host", "net", "port", "advertise", "cluster_advertise", "routes");
 
     private static final Pattern URL = Pattern.compile("(?:\\s*[A-Za-z-]+://[^/@]*@)?[^,]+");
 
@@ -111,7 +111,8 @@ final class NatsClusterBlock {
                 errors.warn(
                         entry.location(),
                         "cluster." + key + ": no effect here: only the addresses of this block are used, and the nodes"
-                                + " authenticate with streaming.cluster.secret or streaming.cluster.tls");
+                                + " authenticate with streaming.cluster.secret or streaming.cluster.tls"
+                                + Suggestions.hint(key, ADDRESS_KEYS));
         }
     }
 

@@ -2,6 +2,7 @@ package io.stanchion.node.config.settings;
 
 import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.node.config.NodeConfig.LogFormat;
 import io.stanchion.node.config.ReloadScope;
 import io.stanchion.node.config.StreamingConfig.DeadLetterRule;
 import io.stanchion.node.config.security.Authorization;
@@ -58,6 +59,8 @@ public final class SettingDefinitions {
             0,
             "bytes of a message that a trace shows, 0 for all",
             "max_traced_msg_len");
+    static final Setting<LogFormat> LOG_FORMAT =
+            top(ReloadScope.LOG, "log_format", new LogFormatType(), LogFormat.TEXT, "text or json", "log_format");
     static final Setting<Boolean> LOG_TIME =
             top(ReloadScope.LOG, "logtime", ValueTypes.BOOL, true, "times in the log", "T", "logtime");
     static final Setting<Boolean> LOG_TIME_UTC =
@@ -418,6 +421,10 @@ public final class SettingDefinitions {
     /** Null if this is no block. */
     static @Nullable Section blockIn(Section section, String key) {
         return BLOCKS.getOrDefault(section, Map.of()).get(key);
+    }
+
+    static List<String> blockNamesIn(Section section) {
+        return BLOCKS.getOrDefault(section, Map.of()).keySet().stream().sorted().toList();
     }
 
     /** The ports of a node besides those for the other nodes, each with the words that complete "the port for". */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Every setting of nats-server and nats-streaming-server that has no effect here, with the reason and the remedy. */
 public final class UnsupportedSettings {
@@ -42,6 +43,11 @@ public final class UnsupportedSettings {
                 .filter(unsupported -> unsupported.setting().section() == section
                         && unsupported.setting().names().contains(name))
                 .findFirst();
+    }
+
+    /** Every setting that is recognized, the supported ones first. */
+    static Stream<Setting<?>> withSupported() {
+        return Stream.concat(SettingDefinitions.ALL.stream(), ALL.stream().map(UnsupportedSetting::setting));
     }
 
     static Optional<UnsupportedSetting<?>> byFlag(String flag) {

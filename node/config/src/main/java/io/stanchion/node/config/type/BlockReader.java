@@ -6,6 +6,7 @@ import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.syntax.ConfigValue.Block;
 import io.stanchion.node.config.syntax.ConfigValue.Unreadable;
 import io.stanchion.node.config.syntax.SourceLocation;
+import io.stanchion.node.config.syntax.Suggestions;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -110,6 +111,6 @@ public final class BlockReader {
                 .forEach(entry -> faults.add(new Fault(
                         entry.location(),
                         "there is an unknown field, whose name is not shown because it may be part of a password; known are "
-                                + String.join(", ", known))));
+                                + String.join(", ", known) + Suggestions.hint(entry.key(), known))));
     }
 }
