@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
-import io.nats.client.ConsumeOptions;
 import io.nats.client.ConsumerContext;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.KeyValue;
@@ -108,7 +107,7 @@ class ConsoleDataIT {
                         .durable("billing")
                         .maxAckPending(1)
                         .build());
-        billing.consume(ConsumeOptions.builder().expiresIn(1_000).build(), message -> {
+        billing.consume(message -> {
             if (message.metaData().streamSequence() == 3) {
                 message.nakWithDelay(200);
             } else {

@@ -434,19 +434,20 @@ final class WaitingPulls implements Receivers {
 
     @Override
     public void close() {
-        endAll(StatusMessage.DELETED);
-    }
-
-    void onShutdown() {
         while (!pulls.isEmpty()) {
-            Pull pull = pulls.remove();
-            end(pull, pull.withRest(StatusMessage.SHUTDOWN));
+            end(pulls.remove(), StatusMessage.DELETED);
         }
     }
 
+    void onShutdown() {
+        endAll(StatusMessage.SHUTDOWN);
+    }
+
+    /** Without the rest of each request in the status, the Java client pulls again only after it has missed its heartbeats. */
     void endAll(StatusMessage status) {
         while (!pulls.isEmpty()) {
-            end(pulls.remove(), status);
+            Pull pull = pulls.remove();
+            end(pull, pull.withRest(status));
         }
     }
 }
