@@ -142,6 +142,49 @@ class ConsoleDataIT {
     }
 
     @Test
+    void shouldNotConfuseTheMessagesOfAStreamThatIsCreatedAgain() throws Exception {
+        createStuckConsumer("former payload");
+        try (Browser browser = Browser.start()) {
+            logIn(browser, "consumer/again/worker");
+            browser.awaitText("former payload");
+            browser.click("Skip this message…");
+
+            streams.deleteStream("again");
+            createStuckConsumer("later payload");
+
+            browser.awaitText("later payload");
+            browser.click("Skip message");
+            browser.awaitText("was deleted in the meantime");
+        } finally {
+            streams.deleteStream("again");
+        }
+    }
+
+    private void createStuckConsumer(String payload) throws Exception {
+        createOrders("again", 0);
+        nats.jetStream().publish("again.a", payload.getBytes(UTF_8));
+        ConsumerContext worker = nats.getStreamContext("again")
+                .createOrUpdateConsumer(
+                        ConsumerConfiguration.builder().durable("worker").build());
+        worker.next(TIMEOUT).nak();
+        assertThat(worker.next(TIMEOUT)).isNotNull();
+    }
+
+    @Test
+    void shouldShowTheStreamsIfTheLeaderRefusesTheOverview() throws Exception {
+        // The node refuses an unknown parameter as an older leader refuses the unknown request.
+        String script =
+                "const send = fetch; fetch = (path, options) => send(path.replace('overview?', 'overview?x=1'), options);";
+        try (Browser browser = Browser.start()) {
+            browser.driver().executeCdpCommand("Page.addScriptToEvaluateOnNewDocument", Map.of("source", script));
+            browser.open(cluster.awaitFollower().url("/ui"));
+
+            browser.awaitText("the leader is busy or has an older version", "Busiest streams");
+            browser.awaitNoText("no answer");
+        }
+    }
+
+    @Test
     void shouldSkipTheMessageOfADurableOnAPhone() throws Exception {
         List<Long> received = new CopyOnWriteArrayList<>();
         StreamingConnection session = NatsStreaming.connect(

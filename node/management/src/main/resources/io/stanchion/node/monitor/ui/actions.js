@@ -194,7 +194,7 @@ export function skipMessage(consumer, sequence) {
     action: 'Skip message',
     isDanger: true,
     run: () => consumer.stream ? perform('skip-consumer', {...streamConsumer(consumer), sequence})
-      : perform('skip-durable', {channel, name: title, client_id, sequence})
+      : perform('skip-durable', {channel, channel_id: consumer.channel_id, name: title, client_id, sequence})
   });
 }
 

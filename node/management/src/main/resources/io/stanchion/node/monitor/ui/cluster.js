@@ -6,7 +6,7 @@ import {counted} from './text.js';
 
 /** The latest answers. The event `cluster` announces new ones. `links` is null if none are configured. */
 export const cluster = {id: '', isAnswered: false, server: {}, nodes: [], leader: '', totals: {}, attention: [], links: null, hasMqtt: false,
-  hasStreams: false};
+  hasStreams: false, lacksOverview: false};
 
 /** The messages that a channel or a stream gets; undefined if that is not known yet. */
 export function perSecond(store) {
@@ -22,6 +22,20 @@ export function isWell(node) {
   return node.reached && node.ready && !node.state;
 }
 
+/** A leader that is busy, or has an older version, refuses this. The other pages may work nevertheless. */
+async function tryRefreshOverview() {
+  try {
+    const {totals, consumers, stream_consumers: streamConsumers, jetstream} = await ask('overview');
+    Object.assign(cluster, {totals, attention: [...streamConsumers, ...consumers], hasStreams: jetstream});
+    return true;
+  } catch (refusal) {
+    if (!refusal.kind) {
+      throw refusal;
+    }
+    return false;
+  }
+}
+
 export async function refreshCluster() {
   try {
     cluster.server = await askServer();
@@ -31,12 +45,8 @@ export async function refreshCluster() {
     }
     const [{nodes, leader}, varz] = await Promise.all([ask('cluster'), askPage('varz')]);
     Object.assign(cluster, {nodes, leader, hasMqtt: Boolean(varz.mqtt?.port), links: await findLinks(varz)});
-    if (leader) {
-      const {totals, consumers, stream_consumers: streamConsumers, jetstream} = await ask('overview');
-      Object.assign(cluster, {totals, attention: [...streamConsumers, ...consumers], hasStreams: jetstream});
-    } else {
-      cluster.hasStreams = Boolean(varz.jetstream?.config);
-    }
+    cluster.hasStreams ||= Boolean(varz.jetstream?.config);
+    cluster.lacksOverview = Boolean(leader) && !await tryRefreshOverview();
     cluster.isAnswered = true;
   } catch (refusal) {
     cluster.isAnswered = false;
@@ -62,6 +72,7 @@ export function findings() {
     ].filter(Boolean),
     warnings: [
       isStandby() && 'standby',
+      cluster.isAnswered && cluster.lacksOverview && 'the leader is busy or has an older version',
       waiting > 0 && 'waiting for an import, no client is served',
       offline > 0 && `${counted(offline, 'offline durable')} ${offline > 1 ? 'up to ' : ''}${counted(lag, 'message')} behind`,
       slow > 0 && `${counted(slow, 'consumer')} far behind`

@@ -89,13 +89,14 @@ export function consumerTable(source) {
   });
 }
 
+/** A stream or channel that is created again has another ID, and other messages at the same sequences. */
 function storedMessage(source) {
   const element = h('div', {class: 'pad'});
   let shown;
-  return {element, refresh: sequence => sequence === shown || showingRefusal(element, async () => {
+  return {element, refresh: ({sequence, storeId}) => (sequence === shown?.sequence && storeId === shown.storeId) || showingRefusal(element, async () => {
     shown = undefined;
     element.replaceChildren(messageView(source, await readMessage(source, sequence)));
-    shown = sequence;
+    shown = {sequence, storeId};
   })};
 }
 
@@ -108,7 +109,7 @@ class ConsumerPage {
     this.resume = action('Resume', resumeConsumer, {class: 'primary'});
     this.move = action('Move', moveConsumer);
     this.remove = source.stream ? action('Delete consumer', deleteStreamConsumer) : action('Delete durable', deleteDurable);
-    this.skip = action('Skip this message', consumer => skipMessage(consumer, this.obstacle.sequence), {class: 'primary'});
+    this.skip = action('Skip this message', () => skipMessage(this.obstacle.consumer, this.obstacle.sequence), {class: 'primary'});
     [this.badge, this.facts, this.problem] = [h('span'), h('span', {class: 'name'}), h('h2')];
     this.origin = h('a', {class: 'name'});
     this.neighbours = h('a', {}, 'Browse from here');
@@ -126,7 +127,7 @@ class ConsumerPage {
 
   async refresh() {
     if (this.obstacle) {
-      await this.message.refresh(this.obstacle.sequence); // follows a logout even if the node does not answer
+      await this.message.refresh(this.obstacle); // follows a logout even if the node does not answer
     }
     const consumer = this.consumer = await this.find();
     this.body.hidden = !consumer;
@@ -160,7 +161,8 @@ class ConsumerPage {
   async showObstacle(consumer) {
     const obstacle = obstacleOf(consumer);
     if (obstacle) {
-      await this.message.refresh(obstacle.sequence); // first, so that the button never skips another message than the page shows
+      Object.assign(obstacle, {consumer, storeId: consumer.stream_id ?? consumer.channel_id});
+      await this.message.refresh(obstacle); // first, so that the button never skips another message than the page shows
       setText(this.problem, `Message ${count(obstacle.sequence)} ${obstacle.text}`);
       this.neighbours.setAttribute('href', `${originLink(consumer)}?order=oldest&start=${obstacle.sequence}`);
       this.skip.hidden = !obstacle.isPending || this.move.hidden || (!consumer.stream && consumer.progress === 'offline');
@@ -181,6 +183,8 @@ addPage('consumer', {section: 'consumers', open: (path, title) => {
 }});
 
 addPage('subscription', {section: 'consumers', open: (channel, title, owner) => new ConsumerPage(title, {channel}, async () => {
+  const {channels: [found]} = await ask('channels', {channel}); // first, so that the ID is never newer than the consumer
   const {consumers} = await ask('durables', {channel, explained: true, search: title.split(':')[0].slice(0, 200)});
-  return consumers.find(consumer => consumerName(consumer) === title && ownerOf(consumer) === owner);
+  const consumer = consumers.find(each => consumerName(each) === title && ownerOf(each) === owner);
+  return consumer && {...consumer, channel_id: found.channel_id};
 })});
