@@ -103,6 +103,23 @@ class JetStreamHttpApiIT {
     }
 
     @Test
+    void shouldEditOnlyTheNamedSettingsAndReportThoseWithoutEffect() {
+        String settings =
+                "`max_bytes`:9007199,`metadata`:{`a`:`b`},`allow_msg_ttl`:true,`republish`:{`src`:`t`,`dest`:`r`},"
+                        + "`sources`:[{`name`:`S`,`opt_start_seq`:2}],`consumer_limits`:{`max_ack_pending`:3}";
+        assertThat(post("create-stream", "'config':'{`name`:`T`,`subjects`:[`t`]," + settings + "}'"))
+                .contains("created");
+        String before =
+                follower.page("/api/stream-config?stream=T").path("config").asText();
+
+        assertThat(post("edit-stream", "'stream':'T','config':'{`max_msgs`:9,`deny_prge`:true}'"))
+                .contains("changed max_msgs of stream T; unknown, or as before: deny_prge");
+
+        assertThat(follower.page("/api/stream-config?stream=T").path("config").asText())
+                .isEqualTo(before.replace("\"max_msgs\":-1", "\"max_msgs\":9"));
+    }
+
+    @Test
     void shouldSkipOnlyTheNamedMessage() throws IOException {
         js.createConsumer("'max_ack_pending':2,'ack_wait':3600000000000");
         JetStreamInbox inbox = js.pull(5);

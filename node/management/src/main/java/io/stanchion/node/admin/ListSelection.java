@@ -9,7 +9,7 @@ import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.Refused;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The page of a list that a request asks for. {@code ListRequest} in {@code admin.proto} describes the components. */
@@ -24,7 +24,7 @@ record ListSelection(String search, String sort, boolean descending, long offset
     static ListSelection of(Message request) {
         long limit = Integer.toUnsignedLong((Integer) field(request, "limit"));
         return new ListSelection(
-                ((String) field(request, "search")).toLowerCase(Locale.ROOT),
+                (String) field(request, "search"),
                 (String) field(request, "sort"),
                 (Boolean) field(request, "descending"),
                 Integer.toUnsignedLong((Integer) field(request, "offset")),
@@ -40,24 +40,26 @@ record ListSelection(String search, String sort, boolean descending, long offset
         if (search.length() > SEARCH_LETTERS_MAX) {
             throw new AdminException(Refused.INVALID, "search takes at most " + SEARCH_LETTERS_MAX + " characters");
         }
-        List<T> found =
-                search.isEmpty() ? items : items.stream().filter(this::matches).toList();
+        Predicate<String> hasText = MessageSearch.containing(search);
+        List<T> found = search.isEmpty()
+                ? items
+                : items.stream().filter(item -> matches(item, hasText)).toList();
         List<T> page =
                 AdminQueries.fitting(sorted(found).skip(offset).limit(limit).toList());
         reply.setTotal(found.size()).setLeftOut(found.size() - page.size());
         return page;
     }
 
-    private boolean matches(Object value) {
+    private static boolean matches(Object value, Predicate<String> hasText) {
         if (value instanceof Message item) {
             return item.getDescriptorForType().getFields().stream()
                     .filter(field -> field.getJavaType() == JavaType.STRING || field.isRepeated())
                     .filter(field -> !field.getName().equals("retention")) // or "limits" would find most streams
-                    .anyMatch(field -> matches(item.getField(field)));
+                    .anyMatch(field -> matches(item.getField(field), hasText));
         } else if (value instanceof List<?> values) {
-            return values.stream().anyMatch(this::matches);
+            return values.stream().anyMatch(each -> matches(each, hasText));
         }
-        return value instanceof String text && text.toLowerCase(Locale.ROOT).contains(search);
+        return value instanceof String text && hasText.test(text);
     }
 
     private <T extends Message> Stream<T> sorted(List<T> items) throws AdminException {

@@ -2,6 +2,7 @@ package io.stanchion.node.admin;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.jetstream.JetStreamAdminClient;
@@ -85,10 +86,18 @@ final class StreamRequests {
             throw new AdminException(Refused.INVALID, "specify the settings to change");
         }
         StoredStream stream = queries.findOne(request.getStream(), request.getStreamId());
-        ObjectNode config = configOf(stream).remove(request.getRemoveList());
+        ObjectNode before = configOf(stream);
+        ObjectNode config = before.deepCopy().remove(request.getRemoveList());
         config.setAll(changes);
-        call(stream.account(), "UPDATE", stream.name(), Json.encode(config));
-        return "changed " + HumanFormat.list(fields) + " of stream " + stream.qualifiedName();
+        JsonNode after = call(stream.account(), "UPDATE", stream.name(), Json.encode(config))
+                .path("config");
+        // The API ignores a setting that it does not know.
+        List<String> same = fields.stream()
+                .filter(field -> before.path(field).equals(after.path(field)))
+                .toList();
+        fields.removeAll(same);
+        return "changed " + (fields.isEmpty() ? "no setting" : HumanFormat.list(fields)) + " of stream "
+                + stream.qualifiedName() + (same.isEmpty() ? "" : "; unknown, or as before: " + HumanFormat.list(same));
     }
 
     String publish(PublishStreamRequest request) throws AdminException, InterruptedException {

@@ -30,6 +30,11 @@ final class SurveyCache {
     private static final long KEPT_MILLIS_PER_STORE = 1;
     private static final long KEPT_MILLIS_PER_CONSUMER = 3;
 
+    /** The number of consumers does not tell what their filters cost. So a survey is followed by a pause of this many times its duration. */
+    private static final long PAUSE_FACTOR = 9;
+
+    private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
     /** Lists use a survey for this long after the next one was due. */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -114,7 +119,14 @@ final class SurveyCache {
         } catch (NotLeaderException e) {
             dueNanos = now;
             throw e;
+        } finally {
+            dueNanos = now + Math.max(dueNanos - now, intervalAfter(System.nanoTime() - now));
         }
+    }
+
+    /** The least time from the start of a survey to the start of the next one. */
+    private static long intervalAfter(long durationNanos) {
+        return durationNanos + Math.min(PAUSE_FACTOR * durationNanos, PAUSE_NANOS_MAX);
     }
 
     private List<Survey.Consumer> consumersOf(Map<String, ChannelInfo> byName)

@@ -9,6 +9,7 @@ import io.stanchion.proto.admin.StreamsRequest;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 final class ListSelectionTest {
     private static final List<StreamSummary> STREAMS =
@@ -40,6 +41,18 @@ final class ListSelectionTest {
                         .setLimit(5)))
                 .containsExactly("S11990", "S1199");
         assertThat(reply.getTotal()).isEqualTo(11);
+    }
+
+    @Test
+    @Timeout(10)
+    void shouldSearchLettersThatAreSlowToConvertToLowerCase() throws AdminException {
+        StreamSummary slow = StreamSummary.newBuilder()
+                .addSubjects("İ".repeat(1_000_000) + ".End")
+                .build();
+        ListSelection search =
+                ListSelection.of(StreamsRequest.newBuilder().setSearch(".end").build());
+
+        assertThat(search.page(List.of(slow), reply).size()).isOne();
     }
 
     @Test
