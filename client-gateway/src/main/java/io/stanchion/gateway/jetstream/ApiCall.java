@@ -62,6 +62,7 @@ final class ApiCall {
     /** Unlike {@link #permissions}, none for a client of another account. */
     private final Permissions channelPermissions;
 
+    private final boolean isInternal;
     private final long source;
     private final @Nullable LinkAsSender link;
     private final long linkEpoch;
@@ -85,6 +86,7 @@ final class ApiCall {
         this.login = sender.login();
         this.permissions = SubjectAuthorizer.permissionsOf(sender);
         this.channelPermissions = sender.permissions();
+        this.isInternal = sender instanceof InternalClient;
         this.source = sender.source();
         this.link = Caller.linkOf(request);
         this.linkEpoch = link == null ? 0 : link.epoch();
@@ -126,6 +128,11 @@ final class ApiCall {
 
     Owner user() {
         return Owner.of(service.account(), login.user(), source);
+    }
+
+    /** Whether the node itself asks, for example for an operator. */
+    boolean isInternal() {
+        return isInternal;
     }
 
     ApiContext context() {

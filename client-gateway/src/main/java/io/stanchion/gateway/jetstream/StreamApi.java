@@ -111,7 +111,10 @@ final class StreamApi {
         if (!mayRead) {
             service.requireUpgraded("a mirror or a source whose origin the user may not read");
         }
-        return service.isUpgraded().getAsBoolean() && !StreamSources.of(config).isEmpty()
+        // An operator who edits a limit must not authorize the origins that a user has chosen.
+        return !call.isInternal()
+                        && service.isUpgraded().getAsBoolean()
+                        && !StreamSources.of(config).isEmpty()
                 ? StreamCommand.newBuilder().setUnauthorizedOrigins(!mayRead)
                 : StreamCommand.newBuilder();
     }

@@ -110,6 +110,16 @@ class ApiRequestsTest {
     }
 
     @Test
+    void shouldNotAuthorizeTheOriginsOfAStreamThatAnOperatorEdits() {
+        js.service
+                .newAdminClient()
+                .request("STREAM.UPDATE.T", "{'name':'T','sources':[{'name':'S'}]}".replace('\'', '"'))
+                .cancel(false);
+
+        assertThat(js.log.commands.get(0).getStream().hasUnauthorizedOrigins()).isFalse();
+    }
+
+    @Test
     void shouldKeepTimersOutOfTheLogDuringAnUpgrade() {
         js.isUpgraded = false;
         js.ask("$JS.API.STREAM.CREATE.S", "{'name':'S','allow_msg_schedules':true}");
