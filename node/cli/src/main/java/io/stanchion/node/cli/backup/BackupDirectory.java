@@ -212,7 +212,7 @@ public final class BackupDirectory implements AutoCloseable {
         return time;
     }
 
-    private Path manifest(Instant time) {
+    Path manifest(Instant time) {
         return root.resolve(BACKUPS).resolve(time.toString().replace(":", "")); // not allowed on all file systems
     }
 

@@ -112,6 +112,8 @@ public final class ClusterBackupClient {
 
     /** Backups of two clusters in one directory would replace each other. A cluster may continue the directory of its predecessor. */
     private void refuseOtherCluster(String clusterId, long foundedNanos) throws IOException {
+        Instant founded = Instant.EPOCH.plusNanos(foundedNanos);
+        List<String> conflicting = new ArrayList<>();
         for (Manifest backup : directory.backups()) {
             if (!backup.source().clusterId().equals(clusterId)) {
                 throw new IOException("the directory holds backups of cluster "
@@ -120,11 +122,15 @@ public final class ClusterBackupClient {
             }
             long other = backup.source().foundedNanos();
             boolean isOfOtherLog = foundedNanos != 0 && other != 0 && other != foundedNanos;
-            if (isOfOtherLog && backup.time().isAfter(Instant.EPOCH.plusNanos(foundedNanos))) {
-                throw new IOException(
-                        "the backup of " + backup.time() + " in this directory is of another cluster with the ID "
-                                + clusterId + ", which ran at the same time as this one; choose another directory");
+            // The time of a backup is rounded up to a whole second.
+            if (isOfOtherLog && backup.time().minusSeconds(1).isAfter(founded)) {
+                conflicting.add(directory.manifest(backup.time()).toString());
             }
+        }
+        if (!conflicting.isEmpty()) {
+            throw new IOException("another cluster with the ID " + clusterId
+                    + " has written to this directory since this cluster was founded or restored; choose another"
+                    + " directory, or discard those backups by deleting " + String.join(", ", conflicting));
         }
     }
 

@@ -94,10 +94,25 @@ class ClusterBackupIT {
         Manifest first = replica.backUp(backups).backup();
         long madeNanos = TimeUnit.SECONDS.toNanos(first.time().getEpochSecond());
 
-        replica.reportFounding(madeNanos - 1);
+        replica.reportFounding(madeNanos - TimeUnit.SECONDS.toNanos(2));
         assertThatThrownBy(() -> replica.backUp(backups)).hasMessageContaining("another cluster with the ID orders");
-        replica.reportFounding(madeNanos + 1);
+        replica.reportFounding(madeNanos - 1); // the time of the backup was rounded up
         assertThat(replica.backUp(backups).warning()).isEmpty();
+    }
+
+    @Test
+    void shouldTellTheOriginalHowToContinueAfterARestoredCopyHasUsedItsDirectory() throws IOException {
+        replica.reportFounding(2);
+        Manifest ofCopy = replica.backUp(backups).backup();
+        replica.reportFounding(1);
+
+        try (BackupDirectory dir = BackupDirectory.openToWrite(backups)) {
+            Path manifest = dir.manifest(ofCopy.time());
+            assertThatThrownBy(() -> replica.backUp(dir)).hasMessageEndingWith("by deleting " + manifest);
+            Files.delete(manifest);
+            Manifest own = replica.backUp(dir).backup();
+            assertThat(dir.backups()).containsExactly(own);
+        }
     }
 
     @Test
