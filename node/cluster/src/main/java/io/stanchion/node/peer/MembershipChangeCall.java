@@ -106,7 +106,8 @@ public final class MembershipChangeCall {
         Member joining = request.hasReplace() ? request.getReplace().getBy() : request.getAdd();
         return new IOException(
                 reply.getError() + "; nothing was changed, correct the address, or start node " + joining.getNodeId()
-                        + " there first, with an empty data directory, and try again when it waits to be added");
+                        + " there first, with an empty data directory and any secret or certificates of this cluster,"
+                        + " and try again when it waits to be added");
     }
 
     private PeerAddress nextAddress() {
