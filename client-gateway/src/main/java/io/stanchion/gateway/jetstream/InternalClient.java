@@ -25,11 +25,6 @@ record InternalClient(String account, Permissions permissions) implements Publis
     }
 
     @Override
-    public boolean tryTakeResponsePermit(Subject subject) {
-        return false;
-    }
-
-    @Override
     public void reserve(Subject inbox) {}
 
     @Override
