@@ -121,7 +121,7 @@ export function addKey(stream) {
 /** @param message the revision to begin with */
 function editKey(stream, entry, message) {
   compose({
-    title: 'Edit a value',
+    title: message.sequence === entry.message.sequence ? 'Edit a value' : `Restore revision ${count(message.sequence)}`,
     fields: [h('p', {}, 'The key ', named(entry.key), ' gets a new revision.')],
     message,
     hint: 'Nothing is saved if somebody else changes the key meanwhile. A time to live of this one key is not kept.',

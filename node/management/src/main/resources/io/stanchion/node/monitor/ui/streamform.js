@@ -23,8 +23,9 @@ function fieldsOf(config) {
     return {key, element: h('label', {class: 'select'}, title, select), value: () => select.value};
   };
   const limit = (key, title, units) => ({key, ...amountField(key, [title], Math.max(0, config[key] ?? 0), units)});
+  const withoutComma = subject => config.subjects?.includes(subject) ? subject : subject.replace(/,$/, ''); // "a," is legal, but not meant in "a, b"
   return [
-    text('subjects', 'Subjects, separated by blanks', config.subjects?.join(' '), 'orders.>', value => value.split(' ').filter(Boolean)),
+    text('subjects', 'Subjects, separated by blanks', config.subjects?.join(' '), 'orders.>', value => value.split(' ').map(withoutComma).filter(Boolean)),
     text('description', 'Description', config.description, undefined, value => value),
     choice('retention', 'Keep messages', RETENTIONS),
     limit('max_age', 'Maximum age', NANOS),
