@@ -3,11 +3,12 @@ package io.stanchion.node.cli.logging;
 import io.stanchion.node.config.NodeConfig.LogTime;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.concurrent.ArrayBlockingQueue;
 import org.apache.logging.log4j.core.LogEvent;
 import org.apache.logging.log4j.core.config.NullConfiguration;
 import org.apache.logging.log4j.core.impl.Log4jLogEvent;
 import org.apache.logging.log4j.layout.template.json.JsonTemplateLayout;
-import org.apache.logging.log4j.layout.template.json.util.RecyclerFactories;
+import org.apache.logging.log4j.layout.template.json.util.QueueingRecyclerFactory;
 import org.apache.logging.log4j.message.SimpleMessage;
 
 /** Formats an event, with its stack trace, as one JSON object on one line. */
@@ -32,6 +33,9 @@ final class JsonLogLayout extends NodeLogLayout {
     /** Message and stack trace fit into a syslog message even if each character needs an escape of six bytes. */
     private static final int SHORT_FIELD_CHARS_MAX = 500;
 
+    /** By default, the layout would keep a buffer for each thread that has ever logged. */
+    private static final int POOLED_BUFFERS_MAX = 8;
+
     private static final char LINE_SEPARATOR = 0x2028;
     private static final char PARAGRAPH_SEPARATOR = 0x2029;
 
@@ -51,7 +55,7 @@ final class JsonLogLayout extends NodeLogLayout {
                 .setEventTemplate(template)
                 .setEventDelimiter("")
                 .setMaxStringLength(fieldCharsMax)
-                .setRecyclerFactory(RecyclerFactories.ofSpec("queue")) // the default keeps buffers for each thread
+                .setRecyclerFactory(new QueueingRecyclerFactory(() -> new ArrayBlockingQueue<>(POOLED_BUFFERS_MAX)))
                 .build();
     }
 
