@@ -82,6 +82,7 @@
     <jackson.version>2.23.1</jackson.version>
     <prometheus.version>1.10.0</prometheus.version>
     <picocli.version>4.7.7</picocli.version>
+    <awssdk.version>2.59.7</awssdk.version>
     <jctools.version>4.0.7</jctools.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <selenium.version>4.53.0</selenium.version>
@@ -299,6 +300,34 @@
         <version>${mariadb.version}</version>
         <scope>test</scope>
       </dependency>
+      <!-- Without the asynchronous HTTP client, which is built for another version of Netty. -->
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
+        <version>${awssdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>sts</artifactId>
+        <version>${awssdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>apache5-client</artifactId>
+        <version>${awssdk.version}</version>
+      </dependency>
       <dependency>
         <groupId>org.jctools</groupId>
         <artifactId>jctools-core</artifactId>
@@ -495,7 +524,7 @@
                     <version>12.2.0</version>
                   </artifactItem>
                 </artifactItems>
-                <includes>*/Apache-2.0.txt,*/BSD-2-Clause.txt,*/BSD-3-Clause.txt,*/bzip2-1.0.6.txt,*/CC0-1.0.txt,*/ISC.txt,*/MIT.txt,*/OpenSSL.txt,*/Zlib.txt</includes>
+                <includes>*/Apache-2.0.txt,*/BSD-2-Clause.txt,*/BSD-3-Clause.txt,*/bzip2-1.0.6.txt,*/CC0-1.0.txt,*/ISC.txt,*/MIT.txt,*/MIT-0.txt,*/MPL-2.0.txt,*/OpenSSL.txt,*/Zlib.txt</includes>
                 <outputDirectory>${licenses.directory}</outputDirectory>
               </configuration>
             </execution>

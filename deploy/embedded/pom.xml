@@ -172,6 +172,22 @@
                   <pattern>org.jctools</pattern>
                   <shadedPattern>io.stanchion.shaded.org.jctools</shadedPattern>
                 </relocation>
+                <relocation>
+                  <pattern>org.apache.hc</pattern>
+                  <shadedPattern>io.stanchion.shaded.org.apache.hc</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.publicsuffix</pattern>
+                  <shadedPattern>io.stanchion.shaded.org.publicsuffix</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.reactivestreams</pattern>
+                  <shadedPattern>io.stanchion.shaded.org.reactivestreams</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>software.amazon.awssdk</pattern>
+                  <shadedPattern>io.stanchion.shaded.software.amazon.awssdk</shadedPattern>
+                </relocation>
                 <!-- Netty derives the name of its native library from its package. -->
                 <relocation>
                   <pattern>META-INF/native/libnetty</pattern>
@@ -193,6 +209,10 @@
                     <exclude>META-INF/native-image/**</exclude>
                     <exclude>META-INF/proguard/**</exclude>
                     <exclude>META-INF/versions/**</exclude>
+                    <!-- The AWS SDK has these outside of its packages, and works without them. -->
+                    <exclude>META-INF/software.amazon.awssdk/**</exclude>
+                    <exclude>mime.types</exclude>
+                    <exclude>VersionInfo.java</exclude>
                     <!-- The application would load these services. -->
                     <exclude>META-INF/services/java.security.Provider</exclude>
                     <exclude>META-INF/services/reactor.*</exclude>

@@ -27,6 +27,8 @@ public enum ExternalProgram {
     OPENSSL("openssl"),
     POSTGRES("postgres"),
     PROMTOOL("promtool"),
+    /** {@code .ci/install} leaves it out for the gate. */
+    SEAWEEDFS("weed"),
     /** The programs in {@code .ci/clients}, which only {@code .ci/install -Dsuite=reference} installs. */
     MQTT_CLIENT_PYTHON("mqtt-client-python"),
     STAN_CLIENT_GO("stan-client-go"),

@@ -285,6 +285,9 @@ class ArchitectureTest {
                                                     ".*(JsonFactory|JsonFactoryBuilder|Mapper)\\.(<init>|builder|rebuild)\\(.*")));
 
     @ArchTest
+    static final ArchRule theS3ClientIsConfined = onlyIn("software.amazon.awssdk..", "io.stanchion.node.remote..");
+
+    @ArchTest
     static final ArchRule grpcIsConfined = onlyIn("io.grpc..", "io.stanchion.node.peer..");
 
     @ArchTest
