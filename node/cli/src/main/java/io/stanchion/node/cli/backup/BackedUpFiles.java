@@ -2,9 +2,6 @@ package io.stanchion.node.cli.backup;
 
 import io.stanchion.proto.peer.CheckpointFile;
 import java.io.IOException;
-import java.io.Writer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +22,7 @@ record BackedUpFiles(String nodeId, String directoryId, List<BackupFileEntry> fi
     static BackedUpFiles find(BackupDirectory directory) throws IOException {
         List<Manifest> backups = directory.backups();
         BackedUpFiles last = backups.isEmpty() ? NOTHING : of(backups.get(backups.size() - 1));
-        return Stream.of(last, read(directory.unfinished()))
+        return Stream.of(last, read(directory.store()))
                 .map(backedUpFiles -> backedUpFiles.onlyIn(directory))
                 .max(Comparator.comparingLong(BackedUpFiles::bytes))
                 .orElse(NOTHING);
@@ -36,11 +33,11 @@ record BackedUpFiles(String nodeId, String directoryId, List<BackupFileEntry> fi
     }
 
     /** Reads the list of an interrupted backup. Its last line may be cut off, and does not count then. */
-    private static BackedUpFiles read(Path list) throws IOException {
-        if (!Files.exists(list)) {
+    private static BackedUpFiles read(BackupStore store) throws IOException {
+        if (store.size(BackupStore.UNFINISHED) < 0) {
             return NOTHING;
         }
-        String text = Files.readString(list);
+        String text = store.readText(BackupStore.UNFINISHED);
         List<String> lines =
                 text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
         String[] source = lines.isEmpty() ? new String[0] : lines.get(0).split(" ", -1);
@@ -71,10 +68,10 @@ record BackedUpFiles(String nodeId, String directoryId, List<BackupFileEntry> fi
         return described;
     }
 
-    /** Begins the list of a new backup, which is to be continued with {@link BackupFileEntry#line}. */
-    static Writer beginList(Path list, String nodeId, String directoryId) throws IOException {
-        Writer out = Files.newBufferedWriter(list);
-        out.write(SOURCE + nodeId + " " + directoryId + "\n");
-        return out;
+    /** Stores this as the list of an interrupted backup. */
+    void save(BackupStore store) throws IOException {
+        StringBuilder text = new StringBuilder(SOURCE + nodeId + " " + directoryId + "\n");
+        files.forEach(file -> text.append(file.line()).append('\n'));
+        store.writeText(BackupStore.UNFINISHED, text.toString());
     }
 }

@@ -12,12 +12,8 @@ import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.StoreSettings;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
@@ -52,7 +48,8 @@ public final class BackupRestorer {
             Path database = Files.createDirectories(root.resolve("db"));
             LongConsumer onRead = progress.begin("copying the files", backup.bytes());
             for (BackupFileEntry file : backup.files()) {
-                copy(directory.file(file.sha256()), file, database, onRead);
+                directory.extract(file, database, onRead);
+                FileOperations.syncFile(database.resolve(file.name()));
             }
             FileOperations.syncDirectory(database);
             progress.begin("opening the database", 0);
@@ -118,19 +115,6 @@ public final class BackupRestorer {
 
     private PeerTls tls() throws IOException {
         return config.cluster().security().identity().map(PeerTls::with).orElse(PeerTls.OFF);
-    }
-
-    /** Verifies the checksum while copying. */
-    private static void copy(Path stored, BackupFileEntry file, Path target, LongConsumer onRead) throws IOException {
-        try (FileChannel out = FileChannel.open(
-                        target.resolve(file.name()), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-                OutputStream written = Channels.newOutputStream(out)) {
-            String checksum = Sha256.copy(stored, written, onRead);
-            out.force(true);
-            if (!checksum.equals(file.sha256())) {
-                throw new IOException(stored + " is corrupt; restore another backup, see \"stanchion backup verify\"");
-            }
-        }
     }
 
     private static OfflineDatabaseReader.Content inspect(Path database, Encryption encryption) throws IOException {

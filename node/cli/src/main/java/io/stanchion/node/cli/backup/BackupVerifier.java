@@ -5,8 +5,6 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,14 +48,16 @@ public final class BackupVerifier {
         return corrupt;
     }
 
-    private String problem(BackupFileEntry file, LongConsumer onRead) {
-        Path path = directory.file(file.sha256());
-        if (!Files.exists(path)) {
+    private String problem(BackupFileEntry file, LongConsumer onRead) throws IOException {
+        if (directory.store().size(BackupDirectory.fileName(file.sha256())) < 0) {
             return "is missing";
         }
         try {
-            return Sha256.copy(path, OutputStream.nullOutputStream(), onRead).equals(file.sha256()) ? "" : "is corrupt";
+            return directory.copy(file, OutputStream.nullOutputStream(), onRead) ? "" : "is corrupt";
         } catch (IOException e) {
+            if (!directory.store().isLocal()) {
+                throw e; // a failed request says nothing about the object, so nobody must be told to delete it
+            }
             return "cannot be read: " + e.getMessage();
         }
     }

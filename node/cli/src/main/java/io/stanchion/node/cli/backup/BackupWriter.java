@@ -3,14 +3,12 @@ package io.stanchion.node.cli.backup;
 import static io.stanchion.node.admin.HumanFormat.count;
 
 import io.stanchion.node.peer.AdminCalls;
-import io.stanchion.platform.FileOperations;
 import io.stanchion.platform.Platform;
 import io.stanchion.proto.peer.CheckpointChunk;
 import io.stanchion.proto.peer.CheckpointEnd;
 import io.stanchion.proto.peer.CheckpointFile;
 import io.stanchion.proto.peer.CheckpointOrigin;
 import java.io.IOException;
-import java.io.Writer;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -18,26 +16,32 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Stores the files of a backup as they arrive. A stream that ends before the last file is an error. */
 final class BackupWriter implements AdminCalls.ChunkReader, AutoCloseable {
-    private final BackupDirectory directory;
+    /** A killed backup loses the work of this time. */
+    private static final long SAVE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final BackupStore store;
     private final Map<CheckpointFile, BackupFileEntry> held;
     private final LongConsumer onProgress;
     private final List<BackupFileEntry> files = new ArrayList<>();
     private @Nullable CheckpointOrigin origin;
     private @Nullable CheckpointEnd end;
-    private @Nullable Writer list;
     private @Nullable Incoming incoming;
     private long copiedBytes;
+    private int savedFiles;
+    private long savedNanos = System.nanoTime();
 
     /** @param onProgress receives the number of bytes that were copied so far */
     BackupWriter(BackupDirectory dir, BackedUpFiles backedUpFiles, LongConsumer onProgress) {
-        this.directory = dir;
+        this.store = dir.store();
         this.held = backedUpFiles.byDescription();
         this.onProgress = onProgress;
     }
@@ -45,7 +49,7 @@ final class BackupWriter implements AdminCalls.ChunkReader, AutoCloseable {
     /** A partially received file. */
     private final class Incoming implements AutoCloseable {
         private final CheckpointFile announced;
-        private final Path path = directory.incoming();
+        private final Path path = store.incoming();
         private final MessageDigest digest = Platform.sha256();
         private final FileChannel out;
         private long missing;
@@ -74,8 +78,8 @@ final class BackupWriter implements AdminCalls.ChunkReader, AutoCloseable {
             }
             out.force(true);
             out.close();
-            BackupFileEntry stored = stored(announced, Sha256.hex(digest.digest()));
-            FileOperations.rename(path, directory.file(stored.sha256()));
+            BackupFileEntry stored = stored(announced, HexFormat.of().formatHex(digest.digest()));
+            store.addIncoming(BackupDirectory.fileName(stored.sha256()));
             return stored;
         }
 
@@ -96,14 +100,12 @@ final class BackupWriter implements AdminCalls.ChunkReader, AutoCloseable {
     @Override
     public void read(CheckpointChunk chunk) throws IOException {
         switch (chunk.getChunkCase()) {
-            case ORIGIN -> {
-                origin = chunk.getOrigin();
-                list = BackedUpFiles.beginList(directory.unfinished(), origin.getNodeId(), origin.getDirectoryId());
-            }
+            case ORIGIN -> origin = chunk.getOrigin();
             case FILE -> begin(chunk.getFile());
             case DATA -> write(chunk.getData().asReadOnlyByteBuffer());
             case END -> {
                 finishFile();
+                saveList();
                 end = chunk.getEnd();
             }
             default -> throw new IOException("a part of a backup that this version does not know");
@@ -141,12 +143,21 @@ final class BackupWriter implements AdminCalls.ChunkReader, AutoCloseable {
     }
 
     private void note(BackupFileEntry file) throws IOException {
-        if (list == null) {
+        if (origin == null) {
             throw new IOException("a file of unknown origin");
         }
-        list.write(file.line() + "\n");
-        list.flush();
         files.add(file);
+        if (System.nanoTime() - savedNanos > SAVE_INTERVAL_NANOS) {
+            saveList();
+        }
+    }
+
+    private void saveList() throws IOException {
+        if (files.size() > savedFiles) {
+            new BackedUpFiles(origin().getNodeId(), origin().getDirectoryId(), files).save(store);
+            savedFiles = files.size();
+            savedNanos = System.nanoTime();
+        }
     }
 
     /** Whether anything has arrived. */
@@ -179,11 +190,9 @@ final class BackupWriter implements AdminCalls.ChunkReader, AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        if (list != null) {
-            list.close();
-        }
         if (incoming != null) {
             incoming.close();
         }
+        saveList();
     }
 }

@@ -124,7 +124,7 @@ public final class ClusterBackupClient {
             boolean isOfOtherLog = foundedNanos != 0 && other != 0 && other != foundedNanos;
             // The time of a backup is rounded up to a whole second.
             if (isOfOtherLog && backup.time().minusSeconds(1).isAfter(founded)) {
-                conflicting.add(directory.manifest(backup.time()).toString());
+                conflicting.add(directory.manifest(backup.time()));
             }
         }
         if (!conflicting.isEmpty()) {
@@ -169,7 +169,8 @@ public final class ClusterBackupClient {
                         origin.getEncrypted()),
                 directory.free(Instant.ofEpochMilli(origin.getTimeMillis())),
                 position,
-                verifyCopy(writer.files(), position, origin.getEncrypted()),
+                // To open a backup in a bucket, each incremental backup would download all files.
+                directory.store().isLocal() ? verifyCopy(writer.files(), position, origin.getEncrypted()) : Manifest.Totals.UNKNOWN,
                 writer.files());
         directory.add(made);
         return made;

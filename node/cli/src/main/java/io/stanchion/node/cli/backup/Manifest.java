@@ -9,6 +9,7 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
@@ -37,7 +38,7 @@ public record Manifest(Source source, Instant time, LogPosition position, Totals
             String version,
             boolean isEncrypted) {}
 
-    /** The contents of the backup; -1 if it is encrypted and was not inspected. */
+    /** The contents of the backup; -1 if it was not inspected, because it is encrypted or in a bucket. */
     public record Totals(long channels, long messages, long streams, long streamMessages) {
         static final Totals UNKNOWN = new Totals(-1, -1, -1, -1);
 
@@ -132,6 +133,6 @@ public record Manifest(Source source, Instant time, LogPosition position, Totals
     }
 
     private static String checksum(String content) {
-        return Sha256.hex(Platform.sha256().digest(content.getBytes(StandardCharsets.UTF_8)));
+        return HexFormat.of().formatHex(Platform.sha256().digest(content.getBytes(StandardCharsets.UTF_8)));
     }
 }

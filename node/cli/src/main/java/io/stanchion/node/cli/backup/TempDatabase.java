@@ -9,17 +9,25 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A database for inspection, made of links in a temporary directory. RocksDB needs the files of a backup under their own names, and it writes
+ * A database for inspection, made of links or downloads in a temporary directory. RocksDB needs the files of a backup under their own names, and it writes
  * into the directory of a database even if it only reads.
  */
 final class TempDatabase implements AutoCloseable {
     private final Path directory;
 
     TempDatabase(BackupDirectory dir, List<BackupFileEntry> files) throws IOException {
-        directory = Files.createTempDirectory("stanchion-backup-");
-        for (BackupFileEntry file : files) {
-            FileOperations.link(
-                    directory.resolve(file.name()), dir.file(file.sha256()).toRealPath());
+        directory = dir.store().newTempDirectory();
+        try {
+            for (BackupFileEntry file : files) {
+                if (dir.store().isLocal()) {
+                    FileOperations.link(directory.resolve(file.name()), Path.of(dir.file(file.sha256())).toRealPath());
+                } else {
+                    dir.extract(file, directory, bytes -> {});
+                }
+            }
+        } catch (IOException e) {
+            close();
+            throw e;
         }
     }
 

@@ -10,7 +10,7 @@ import io.stanchion.raftsm.ratis.DryRunReplay;
 import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
+import java.time.Instant;
 
 /** Checks whether this version can continue with the data that another version has written. Does not modify the data. */
 public final class UpgradeCheck {
@@ -41,28 +41,24 @@ public final class UpgradeCheck {
      * @throws IOException with the reason, if this version can't use the data
      */
     public Result read(Path directory) throws IOException, InterruptedException {
+        if (LocalBackupStore.isBackupDirectory(directory)) {
+            try (BackupDirectory backups = BackupDirectory.openToRead(directory)) {
+                return read(backups);
+            }
+        }
         try {
-            return BackupDirectory.isBackupDirectory(directory) ? readBackup(directory) : readNode(directory);
+            return readNode(directory);
         } catch (DecryptionException e) {
             throw new IOException("the data " + e.getMessage(), e);
         }
     }
 
-    private Result readBackup(Path directory) throws IOException, InterruptedException {
-        try (BackupDirectory dir = BackupDirectory.openToRead(directory)) {
-            List<Manifest> all = dir.backups();
-            if (all.isEmpty()) {
-                throw new IOException(directory + " holds no backups");
-            }
-            Manifest latest = all.get(all.size() - 1);
-            Encryption encryption = keys.of(latest.source().clusterId());
-            Manifest.Totals totals = Manifest.Totals.of(new BackupVerifier(dir).open(latest, encryption));
-            return new Result(
-                    "the backup of " + latest.time() + ", which version "
-                            + latest.source().version() + " has written",
-                    totals,
-                    0);
-        }
+    /** Reads the latest backup. */
+    public Result read(BackupDirectory backups) throws IOException, InterruptedException {
+        Manifest latest = backups.latest(Instant.MAX);
+        Encryption encryption = keys.of(latest.source().clusterId());
+        Manifest.Totals totals = Manifest.Totals.of(new BackupVerifier(backups).open(latest, encryption));
+        return new Result("the backup of " + latest.time() + ", which version " + latest.source().version() + " has written", totals, 0);
     }
 
     private Result readNode(Path root) throws IOException, InterruptedException {

@@ -18,7 +18,6 @@ import io.stanchion.raftsm.model.StreamTotals;
 import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -35,7 +34,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "backup",
         description = {
-            "Copies the state of a running cluster or node into a directory, without an interruption.",
+            "Copies the state of a running cluster or node into a directory or a bucket, without an interruption.",
             "Later backups into the same directory copy only what is new. \"stanchion restore\" starts a new cluster from one."
         },
         mixinStandardHelpOptions = true,
@@ -44,8 +43,8 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
     private static final String DIRECTORY = "DIRECTORY";
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    @Parameters(paramLabel = DIRECTORY, arity = "0..1", description = "Where the backups of this cluster are.")
-    private @Nullable Path directory;
+    @Parameters(paramLabel = DIRECTORY, arity = "0..1", description = "Where the backups of this cluster are: a directory, or s3://bucket/prefix.")
+    private @Nullable String directory;
 
     @Option(
             names = "--keep",
@@ -55,6 +54,9 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
 
     @Mixin
     private ConnectionOptions connectionOptions = new ConnectionOptions();
+
+    @Mixin
+    private BackupLocationOptions location = new BackupLocationOptions();
 
     /** When the operator was last told how much is copied. */
     private long printedNanos;
@@ -67,13 +69,13 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
         if (kept < 1) {
             throw new ParameterException(commandLine(), "--keep must be at least 1");
         }
-        Path target = directory;
+        String target = directory;
         return run(() -> {
             AdminConnector connection = adminConnection();
             PeerAddress node = connection.findAlive();
             StatusReply seen = connection.calls().firstStatus(node.host(), node.port());
             printedNanos = System.nanoTime();
-            try (BackupDirectory dir = BackupDirectory.openToWrite(target)) {
+            try (BackupDirectory dir = location.openToWrite(target)) {
                 ClusterBackupClient.Result result = new ClusterBackupClient(
                                 dir, connection.calls(), AdminClient.caller(), this::printProgress)
                         .take(node, seen);
@@ -151,12 +153,12 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
             description = "Deletes the oldest backups in a directory, and the files that only they need.",
             mixinStandardHelpOptions = true)
     int drop(
-            @Parameters(paramLabel = DIRECTORY) Path backups,
+            @Parameters(paramLabel = DIRECTORY) String backups, @Mixin BackupLocationOptions options,
             @Option(names = "--keep", required = true, paramLabel = "COUNT", description = "How many to keep.")
                     int count,
             @Mixin ConfirmationOptions confirmation) {
         return run(() -> {
-            try (BackupDirectory dir = BackupDirectory.openToWrite(backups)) {
+            try (BackupDirectory dir = options.openToWrite(backups)) {
                 int remaining = Math.max(1, count);
                 if (confirmation.obtain(commandLine(), effectOfDrop(dir.backups(), remaining))) {
                     printDropped(dir.drop(remaining, null));
@@ -175,9 +177,9 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
     }
 
     @Command(description = "Lists the backups in a directory.", mixinStandardHelpOptions = true)
-    int list(@Parameters(paramLabel = DIRECTORY) Path backups) {
+    int list(@Parameters(paramLabel = DIRECTORY) String backups, @Mixin BackupLocationOptions options) {
         return run(() -> {
-            try (BackupDirectory dir = BackupDirectory.openToRead(backups)) {
+            try (BackupDirectory dir = options.openToRead(backups)) {
                 Table table = new Table(
                         "TIME",
                         "CLUSTER",
@@ -219,7 +221,7 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
             },
             mixinStandardHelpOptions = true)
     int verify(
-            @Parameters(paramLabel = DIRECTORY) Path backups,
+            @Parameters(paramLabel = DIRECTORY) String backups, @Mixin BackupLocationOptions options,
             @Option(
                             names = {"-c", "--config"},
                             paramLabel = "FILE",
@@ -227,7 +229,7 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
                     @Nullable
                     String file) {
         return run(() -> {
-            try (BackupDirectory dir = BackupDirectory.openToRead(backups);
+            try (BackupDirectory dir = options.openToRead(backups);
                     ProgressPrinter progress = new ProgressPrinter(err())) {
                 BackupVerifier backupVerifier = new BackupVerifier(dir);
                 List<String> corrupt = backupVerifier.compareFiles(progress);

@@ -2,6 +2,7 @@ package io.stanchion.node.cli.command;
 
 import static io.stanchion.node.admin.HumanFormat.count;
 
+import io.stanchion.node.cli.backup.BackupDirectory;
 import io.stanchion.node.cli.backup.UpgradeCheck;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.raftsm.cipher.Encryption;
@@ -12,6 +13,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -28,7 +30,7 @@ public final class CheckUpgradeCommand extends BaseCommand implements Callable<I
     @Parameters(
             paramLabel = "DIRECTORY",
             description = "Where the backups of the cluster are, or the data directory of a node that is stopped.")
-    private Path directory = Path.of("");
+    private String directory = "";
 
     @Option(
             names = {"-c", "--config"},
@@ -37,6 +39,9 @@ public final class CheckUpgradeCommand extends BaseCommand implements Callable<I
                     "The configuration file of a node, to check it, too. It is needed for the key of encrypted data.")
     private @Nullable String configFile;
 
+    @Mixin
+    private BackupLocationOptions location = new BackupLocationOptions();
+
     @Override
     public Integer call() throws InterruptedException {
         CommandLine commandLine = commandLine();
@@ -44,7 +49,7 @@ public final class CheckUpgradeCommand extends BaseCommand implements Callable<I
         String version = "version " + ProgramName.VERSION;
         try (ProgressPrinter progress = new ProgressPrinter(commandLine.getErr())) {
             progress.begin("reading " + directory, 0);
-            UpgradeCheck.Result read = new UpgradeCheck(this::encryption).read(directory);
+            UpgradeCheck.Result read = read();
             out.println(version + " can read " + read.what() + ": "
                     + BackupCommand.content(read.totals())
                     + (read.logEntries() == 0
@@ -62,6 +67,16 @@ public final class CheckUpgradeCommand extends BaseCommand implements Callable<I
             commandLine.getErr().println(version + " cannot take over: " + BackupCommand.reason(e));
             commandLine.getErr().println("Nothing was changed. Let the nodes run with their present version.");
             return STATUS_REFUSED;
+        }
+    }
+
+    private UpgradeCheck.Result read() throws IOException, InterruptedException {
+        UpgradeCheck check = new UpgradeCheck(this::encryption);
+        if (!location.resolve(directory).isS3()) {
+            return check.read(Path.of(directory));
+        }
+        try (BackupDirectory backups = location.openToRead(directory)) {
+            return check.read(backups);
         }
     }
 

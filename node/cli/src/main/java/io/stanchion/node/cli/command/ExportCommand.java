@@ -64,7 +64,7 @@ final class ExportCommand extends BaseCommand implements Callable<Integer> {
             names = "--backup",
             paramLabel = "DIRECTORY",
             description = "Exports the latest backup in this directory instead of a running cluster.")
-    private @Nullable Path backups;
+    private @Nullable String backups;
 
     @Option(
             names = "--at",
@@ -75,12 +75,8 @@ final class ExportCommand extends BaseCommand implements Callable<Integer> {
     @Mixin
     private ConnectionOptions connectionOptions = new ConnectionOptions();
 
-    @Option(
-            names = "--temp-dir",
-            paramLabel = "DIRECTORY",
-            description =
-                    "Where the copy of a running cluster is kept during the export. It needs as much space as a backup.")
-    private Path tempDirectory = Path.of(System.getProperty("java.io.tmpdir"));
+    @Mixin
+    private BackupLocationOptions location = new BackupLocationOptions();
 
     @Option(
             names = "--account",
@@ -138,12 +134,12 @@ final class ExportCommand extends BaseCommand implements Callable<Integer> {
         SqlExport export = new SqlExport(target, payloadEncryption());
         export.prepare(createsTables);
         if (backups != null) {
-            try (BackupDirectory directory = BackupDirectory.openToRead(backups)) {
+            try (BackupDirectory directory = location.openToRead(backups)) {
                 write(export, directory, directory.latest(until), progress);
             }
             return;
         }
-        Path copy = Files.createTempDirectory(tempDirectory, "stanchion-export-");
+        Path copy = Files.createTempDirectory(location.tempDirectory(), "stanchion-export-");
         try (BackupDirectory directory = BackupDirectory.openToWrite(copy)) {
             write(export, directory, copyCluster(directory, progress), progress);
         } finally {

@@ -10,7 +10,6 @@ import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -21,6 +20,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -35,8 +35,8 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 public final class RestoreCommand extends BaseCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "DIRECTORY", description = "Where the backups are.")
-    private Path directory = Path.of("");
+    @Parameters(paramLabel = "DIRECTORY", description = "Where the backups are: a directory, or s3://bucket/prefix.")
+    private String directory = "";
 
     @Option(
             names = "--at",
@@ -62,6 +62,9 @@ public final class RestoreCommand extends BaseCommand implements Callable<Intege
             description = "The name of the node, if the configuration file does not set it.")
     private @Nullable String nodeId;
 
+    @Mixin
+    private BackupLocationOptions location = new BackupLocationOptions();
+
     @Override
     public Integer call() throws InterruptedException {
         if (configFile == null && dataDirectory == null) {
@@ -69,7 +72,7 @@ public final class RestoreCommand extends BaseCommand implements Callable<Intege
                     commandLine(), "name the configuration file of the node with -c, or its data directory with -dir");
         }
         Instant until = until(commandLine(), time);
-        try (BackupDirectory dir = BackupDirectory.openToRead(directory);
+        try (BackupDirectory dir = location.openToRead(directory);
                 ProgressPrinter progress = new ProgressPrinter(err())) {
             Manifest backup = dir.latest(until);
             NodeConfig config = config(backup);

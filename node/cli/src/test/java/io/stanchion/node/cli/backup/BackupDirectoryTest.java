@@ -60,8 +60,8 @@ class BackupDirectoryTest {
     @Test
     void shouldDeleteOnlyItsOwnFiles(@TempDir Path root) throws Exception {
         try (BackupDirectory dir = BackupDirectory.openToWrite(root)) {
-            Path own = Files.createFile(dir.file("0".repeat(64)));
-            Path foreign = Files.createFile(dir.file("report.pdf"));
+            Path own = Files.createFile(Path.of(dir.file("0".repeat(64))));
+            Path foreign = Files.createFile(Path.of(dir.file("report.pdf")));
 
             dir.drop(1, null);
 

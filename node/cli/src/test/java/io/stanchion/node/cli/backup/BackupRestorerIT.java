@@ -182,7 +182,7 @@ class BackupRestorerIT {
         Path table;
         try (BackupDirectory dir = BackupDirectory.openToRead(backups)) {
             BackupFileEntry file = dir.backups().get(0).files().get(0);
-            table = dir.file(file.sha256());
+            table = Path.of(dir.file(file.sha256()));
         }
         Path kept = Files.move(table, directory.resolve("kept"));
         NodeConfig config = config(StoredReplica.CLUSTER, LoopbackPorts.free(2));

@@ -107,7 +107,7 @@ class ClusterBackupIT {
         replica.reportFounding(1);
 
         try (BackupDirectory dir = BackupDirectory.openToWrite(backups)) {
-            Path manifest = dir.manifest(ofCopy.time());
+            Path manifest = Path.of(dir.manifest(ofCopy.time()));
             assertThatThrownBy(() -> replica.backUp(dir)).hasMessageEndingWith("by deleting " + manifest);
             Files.delete(manifest);
             Manifest own = replica.backUp(dir).backup();
