@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.store;
 
 import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
+import io.stanchion.raftsm.model.row.ObjectBlock;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -83,13 +84,23 @@ final class RunCursor implements AutoCloseable {
     Run run() {
         int length = runs.value(header);
         long first = TableKeys.first(runs.key());
+        if (RunStub.isStub(header, length)) {
+            return RunStub.header(first, header);
+        }
         return length == RunBlobReference.LENGTH
                 ? RunBlobReference.read(first, header)
                 : codec.header(first, header, length);
     }
 
+    /** Where the run is in object storage; null if it is local. */
+    @Nullable
+    ObjectBlock offloaded() {
+        return RunStub.isStub(header, runs.value(header)) ? RunStub.block(channelId, runs.value()) : null;
+    }
+
     /**
-     * Reads the whole run. Returns null if its blob is missing, as it is if the run was trimmed after this cursor was opened.
+     * Reads the whole run. Returns null if it is {@link #offloaded}, or if its blob is missing, as it is if the run was trimmed or offloaded
+     * after this cursor was opened.
      *
      * @throws io.stanchion.raftsm.store.CorruptMessageException if it is corrupt
      */
@@ -97,7 +108,9 @@ final class RunCursor implements AutoCloseable {
     PutRun read() {
         byte[] key = runs.key();
         byte[] value = runs.value();
-        if (value.length == RunBlobReference.LENGTH) {
+        if (RunStub.isStub(value, value.length)) {
+            return null;
+        } else if (value.length == RunBlobReference.LENGTH) {
             value = blob(key);
         }
         return value == null ? null : codec.read(channelId, TableKeys.first(key), value);

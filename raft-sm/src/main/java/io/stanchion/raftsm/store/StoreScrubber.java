@@ -106,7 +106,7 @@ final class StoreScrubber {
             for (rows.seekToFirst(); rows.isValid(); rows.next()) {
                 byte[] key = rows.key();
                 byte[] value = rows.value();
-                if (hasRuns && value.length != RunBlobReference.LENGTH) {
+                if (hasRuns && value.length != RunBlobReference.LENGTH && !RunStub.isStub(value, value.length)) {
                     checkRun(key, value);
                 } else if (isIndex) {
                     database.codec().readIndexValue(key, value);
