@@ -31,6 +31,7 @@ public record NodeConfig(
         FaultToleranceConfig faultTolerance,
         Store store,
         SqlConfig sql,
+        TieredStorageConfig tieredStorage,
         Report report,
         MemoryPlan memory) {
 
@@ -51,6 +52,7 @@ public record NodeConfig(
                 faultTolerance,
                 store,
                 sql,
+                tieredStorage,
                 report,
                 plan);
     }

@@ -39,6 +39,7 @@ class ReferencePageTest {
             Map.entry("Top level", Section.TOP),
             Map.entry("`websocket`", Section.WEBSOCKET),
             Map.entry("Keys of `mqtt`", Section.MQTT),
+            Map.entry("Keys of `tiered_storage`", Section.TIERED_STORAGE),
             Map.entry("Keys of `jetstream`", Section.JETSTREAM),
             Map.entry("Keys of `limits` in `jetstream`", Section.JETSTREAM_LIMITS),
             Map.entry("Keys of `batch` in `limits`", Section.JETSTREAM_BATCH),

@@ -85,6 +85,7 @@ final class NodeConfigBuilder {
                 FaultToleranceSettings.build(values),
                 store(),
                 SqlSettings.build(values),
+                TieredStorageSettings.build(values),
                 report(configFiles),
                 MemoryPlan.ofWholeHeap());
     }
@@ -343,14 +344,13 @@ final class NodeConfigBuilder {
         List<String> lines = new ArrayList<>();
         addSection(Section.TOP, "", lines);
         if (MqttSettings.areOn(values)) {
-            lines.add("mqtt {");
-            addSection(Section.MQTT, "  ", lines);
-            lines.add("}");
+            addBlock(Section.MQTT, lines);
         }
         if (WebSocketSettings.areOn(values)) {
-            lines.add("websocket {");
-            addSection(Section.WEBSOCKET, "  ", lines);
-            lines.add("}");
+            addBlock(Section.WEBSOCKET, lines);
+        }
+        if (TieredStorageSettings.areOn(values)) {
+            addBlock(Section.TIERED_STORAGE, lines);
         }
         if (JetStreamBlock.isOn(values)) {
             lines.add("jetstream {");
@@ -364,9 +364,7 @@ final class NodeConfigBuilder {
             lines.add("}");
         }
         for (Section block : LinkSettings.blocksInUse(values)) {
-            lines.add(block.path() + " {");
-            addSection(block, "  ", lines);
-            lines.add("}");
+            addBlock(block, lines);
         }
         if (JetStreamClusterSettings.areOn(values)) {
             addJetStreamCluster(lines);
@@ -418,6 +416,12 @@ final class NodeConfigBuilder {
             addSection(Section.CLUSTER_TLS, indent + "  ", lines);
             lines.add(indent + "}");
         }
+    }
+
+    private void addBlock(Section block, List<String> lines) {
+        lines.add(block.path() + " {");
+        addSection(block, "  ", lines);
+        lines.add("}");
     }
 
     private void addSection(Section section, String indent, List<String> lines) {

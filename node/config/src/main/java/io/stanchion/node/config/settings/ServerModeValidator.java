@@ -104,6 +104,7 @@ final class ServerModeValidator {
         values.check(this::checkStore);
         values.check(this::checkServedLinks);
         values.check(() -> SqlSettings.check(values, errors));
+        values.check(() -> TieredStorageSettings.check(values, errors));
         values.check(() -> checkRoutes(NATS_CLUSTER, "cluster: ", "routes"));
         values.check(() -> checkRoutes(ROUTES, ""));
         values.check(() -> checkListener(NATS_CLUSTER, "cluster: "));

@@ -28,6 +28,7 @@ public record Setting<T>(
         TOP(""),
         WEBSOCKET("websocket"),
         MQTT("mqtt"),
+        TIERED_STORAGE("tiered_storage"),
         JETSTREAM("jetstream"),
         JETSTREAM_LIMITS("jetstream.limits"),
         JETSTREAM_BATCH("jetstream.limits.batch"),

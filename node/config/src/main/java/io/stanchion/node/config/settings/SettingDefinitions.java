@@ -337,6 +337,7 @@ public final class SettingDefinitions {
         TABLE.add(PartitionSettings.PARTITIONING);
         TABLE.addAll(StoreLimitSettings.ALL);
         TABLE.addAll(SqlSettings.ALL);
+        TABLE.addAll(TieredStorageSettings.ALL);
     }
 
     /** Only for tests, which cannot wait for seconds. Not documented. */
@@ -361,6 +362,8 @@ public final class SettingDefinitions {
                     Section.WEBSOCKET,
                     "mqtt",
                     Section.MQTT,
+                    "tiered_storage",
+                    Section.TIERED_STORAGE,
                     "ws",
                     Section.WEBSOCKET,
                     "jetstream",
