@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.testkit.Documents;
 import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.S3Server;
 import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.Timeouts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
@@ -19,6 +21,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
 
 /** The jar and the pom that applications get. */
 @InSuite(Suite.EMBEDDING)
@@ -83,6 +87,25 @@ class EmbeddedJarIT {
                     .getMethod("ensureAvailability")
                     .invoke(null);
         }
+    }
+
+    /** The AWS SDK finds classes and resources by their names. */
+    @Test
+    void shouldReachS3(@TempDir Path directory) throws Exception {
+        URL[] jars = {JAR.toUri().toURL(), Logger.class.getProtectionDomain().getCodeSource().getLocation()};
+        try (S3Server server = S3Server.start(directory);
+                var loader = new URLClassLoader(jars, ClassLoader.getPlatformClassLoader())) {
+            Object id = create(loader, "config.type.Secret", S3Server.ACCESS_KEY_ID);
+            Object secret = create(loader, "config.type.Secret", S3Server.SECRET_ACCESS_KEY);
+            Object config = create(loader, "config.RemoteStorageConfig", "s3://" + S3Server.BUCKET, "http://127.0.0.1:" + server.port(), "", true, "", id, secret, Timeouts.TIMEOUT);
+            try (var storage = (AutoCloseable) create(loader, "remote.S3RemoteStorage", config)) {
+                storage.getClass().getMethod("put", String.class, byte[].class).invoke(storage, "a", new byte[1]);
+            }
+        }
+    }
+
+    private static Object create(ClassLoader loader, String name, Object... arguments) throws Exception {
+        return loader.loadClass("io.stanchion.node." + name).getConstructors()[0].newInstance(arguments);
     }
 
     @Test
