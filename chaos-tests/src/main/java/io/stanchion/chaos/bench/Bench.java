@@ -2,6 +2,7 @@ package io.stanchion.chaos.bench;
 
 import io.stanchion.chaos.bench.load.ResidentMemory;
 import io.stanchion.chaos.bench.sizing.SizingCommand;
+import io.stanchion.chaos.bench.sizing.TieredCommand;
 import io.stanchion.chaos.cluster.ClusterException;
 import io.stanchion.chaos.cluster.ClusterPlan;
 import io.stanchion.chaos.cluster.NodeProcess;
@@ -31,7 +32,7 @@ import picocli.CommandLine.Spec;
                 + " memory and start-up.",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        subcommands = {WorkloadCommand.class, SizingCommand.class})
+        subcommands = {WorkloadCommand.class, SizingCommand.class, TieredCommand.class})
 public final class Bench implements Callable<Integer> {
     /** What can be measured. */
     enum Part {

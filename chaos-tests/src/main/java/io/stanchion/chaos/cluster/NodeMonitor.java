@@ -8,6 +8,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Queries one node through its monitoring port. No response means that the node is down or paused. */
@@ -86,6 +87,15 @@ public final class NodeMonitor {
     public int mqttPort() {
         JsonNode server = tryPage("/varz");
         return server == null ? 0 : server.path("mqtt").path("port").asInt();
+    }
+
+    /** A metric without labels; empty if the node does not answer, or does not have it. */
+    public OptionalLong metric(String name) {
+        HttpResponse<String> answer = tryGet("/metrics");
+        return (answer == null ? "" : answer.body()).lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToLong(line -> (long) Double.parseDouble(line.substring(name.length())))
+                .findFirst();
     }
 
     /** The streaming server page, or null when there is no answer. */

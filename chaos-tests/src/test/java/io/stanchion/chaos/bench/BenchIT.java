@@ -60,6 +60,14 @@ class BenchIT {
     }
 
     @Test
+    void shouldReplayEveryMessageAfterATieredRun(@TempDir Path objects) {
+        String output = bench("tiered", "--stored=40MB", "--local=4MB", "--baseline=4MB", "--rest=0", "--url=" + objects);
+
+        assertThat(output).contains("replayed every message").doesNotContain("NaN", "Infinity");
+        assertThat(objects).isNotEmptyDirectory();
+    }
+
+    @Test
     void shouldFindEveryAcknowledgedMessageAfterASizingRun(@TempDir Path report) {
         String output = bench(
                 "sizing",

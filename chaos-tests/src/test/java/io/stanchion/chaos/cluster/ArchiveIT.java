@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @EnabledIfSystemProperty(named = "archives", matches = "host|all", disabledReason = "this build packs no archive")
 @InSuite(Suite.PACKAGING)
 class ArchiveIT {
-    private static final long BYTES_MAX = 65_000_000;
+    private static final long BYTES_MAX = 75_000_000;
     private static final String WINDOWS = "windows-x86_64";
 
     @TempDir

@@ -14,7 +14,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Samples the resources of one node, across its restarts. Thread-safe. */
-final class NodeSampler {
+public final class NodeSampler {
     private final NodeProcess node;
     private final Path logs;
     private long pid;
@@ -84,7 +84,7 @@ final class NodeSampler {
     }
 
     /** Checkpoints are hard links to the files of the database, so each file counts once. */
-    private static long diskBytes(Path directory) {
+    public static long diskBytes(Path directory) {
         Map<Object, Long> sizes = new HashMap<>();
         try {
             Files.walkFileTree(directory, new SimpleFileVisitor<>() {

@@ -11,8 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -34,7 +32,6 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 public final class SizingCommand implements Callable<Integer> {
-    private static final Pattern SIZE = Pattern.compile("(\\d{1,6}) ?([MG])B?", Pattern.CASE_INSENSITIVE);
     private static final int NODES = 3;
 
     @Spec
@@ -42,9 +39,9 @@ public final class SizingCommand implements Callable<Integer> {
 
     @Option(
             names = "--stored",
-            paramLabel = "SIZE",
+            paramLabel = "SIZE", defaultValue = "10GB", converter = SizeConverter.class,
             description = "Messages on each node, in MB or GB (${DEFAULT-VALUE}).")
-    private String stored = "10GB";
+    private long storedBytes;
 
     @Option(names = "--channels", paramLabel = "N", description = "Channels (${DEFAULT-VALUE}).")
     private int channels = 1000;
@@ -117,9 +114,6 @@ public final class SizingCommand implements Callable<Integer> {
     }
 
     private SizingSettings settings() {
-        Matcher size = SIZE.matcher(stored);
-        require(size.matches(), "--stored is \"" + stored + "\"; write a size such as 500MB or 10GB");
-        long bytes = Long.parseLong(size.group(1)) * (size.group(2).equalsIgnoreCase("G") ? 1_000_000_000 : 1_000_000);
         require(
                 channels > 0 && seconds > 0 && intervalSeconds > 0,
                 "--channels, --seconds and --interval must be at least 1");
@@ -128,7 +122,7 @@ public final class SizingCommand implements Callable<Integer> {
                 payloadBytes >= RandomPayloads.BYTES_MIN && payloadBytes <= RandomPayloads.BYTES_MAX,
                 "--size must be from " + RandomPayloads.BYTES_MIN + " to " + RandomPayloads.BYTES_MAX);
         SizingSettings settings = new SizingSettings(
-                bytes,
+                storedBytes,
                 channels,
                 payloadBytes,
                 Duration.ofSeconds(seconds),

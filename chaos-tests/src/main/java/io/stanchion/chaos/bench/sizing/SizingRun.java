@@ -7,7 +7,6 @@ import io.stanchion.chaos.bench.load.Bystander;
 import io.stanchion.chaos.bench.load.ClientLoop;
 import io.stanchion.chaos.bench.load.LiveSubscriber;
 import io.stanchion.chaos.bench.load.LoadCluster;
-import io.stanchion.chaos.cluster.ClusterException;
 import io.stanchion.chaos.cluster.Directories;
 import io.stanchion.chaos.cluster.NodeProcess;
 import java.io.IOException;
@@ -186,7 +185,7 @@ final class SizingRun {
             fail("the nodes differ, or one is not ready: " + cluster.sample());
         }
         // Deliveries come from the database of the leader, so the final read checks the rebuilt node only if it leads.
-        if (!await(SETTLE_LIMIT, this::tryTransferLeadership)) {
+        if (!await(SETTLE_LIMIT, () -> cluster.tryTransferLeadership(rebuilt, this::print))) {
             fail("node " + rebuilt.id() + " did not become the leader, so its messages are not checked");
         }
         String leader = cluster.processes().awaitLeader(SETTLE_LIMIT).id();
@@ -203,18 +202,6 @@ final class SizingRun {
             result(counts);
         } else {
             fail(counts + ", " + (channels.size() - finalRead.channelsRead()) + " channels not read");
-        }
-    }
-
-    private boolean tryTransferLeadership() {
-        try {
-            if (!rebuilt.monitor().isLeader()) {
-                cluster.processes().runAdminCommand(rebuilt, "transfer", rebuilt.id());
-            }
-            return true;
-        } catch (ClusterException e) {
-            print(String.valueOf(e.getMessage()));
-            return false;
         }
     }
 
