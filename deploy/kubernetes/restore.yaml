@@ -2,6 +2,8 @@
 # and the size of the volume into this file. If the chart has users, the volume "auth" must name their secret (auth.secret.name).
 # With store.sqlMirror.secret, add the variable SQL_MIRROR_SOURCE from that secret. Do the same for each existing secret with the URLs or the
 # password of a link: the stateful set shows the names of their variables.
+# With store.backup.s3Path, remove the volume "backups" and its mount. Replace /backup with the URL and the options --s3-* of the cron job, and
+# copy its variables AWS_*, its service account and its volume "s3-ca".
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

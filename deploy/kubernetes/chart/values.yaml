@@ -1,6 +1,6 @@
 # The names are those of the chart "stan" for nats-streaming-server. Helm refuses values that this chart does not have.
-# These have no effect, because nothing needs them here: cluster.enabled, store.cluster.logPath, store.sql.initdb, exporter.image and
-# exporter.pullPolicy.
+# These have no effect, because nothing needs them here: cluster.enabled, store.cluster.logPath, store.sql.initdb, store.backup.image,
+# exporter.image and exporter.pullPolicy.
 
 stan:
   image: stanchion:0.1.0 # build it as docker/Dockerfile says, and push it to your registry
@@ -100,15 +100,31 @@ store:
     jar: "" # its path in that image
     volume: {} # as in a pod: {persistentVolumeClaim: {claimName: jdbc-drivers}}
 
-  # Backups of a cluster, into a volume of their own.
+  # Old messages in S3-compatible storage, as docs/reference/tiered-storage.md says. It is on if it has a url.
+  tieredStorage:
+    url: "" # s3://bucket/prefix
+    localAge: "" # like 24h: older messages move
+    localBytes: "" # like 1GB, for each channel and stream
+    gracePeriod: "" # how long a backup stays complete; 168h if empty
+    config: "" # more lines for the block "tiered_storage"
+    endpoint: "" # like https://s3.example.com, unless it is Amazon S3
+    region: ""
+    pathStyle: null # true with an endpoint, unless set
+    credentialsSecretName: "" # with awsAccessKeyId, awsSecretKeyId and optionally awsDefaultRegion; not needed if serviceAccountName has a role
+    caSecretName: "" # with ca.crt, for a private authority
+
+  # Backups of a cluster, into a volume of their own or into a bucket.
   backup:
     enabled: false
     schedule: "0 * * * *"
     keep: 48
     storageSize: 20Gi
-    s3Path: "" # s3://bucket/path: also copy them there, below the name of the release
-    credentialsSecretName: "" # with awsAccessKeyId, awsSecretKeyId and awsDefaultRegion; not needed with a role
-    image: amazon/aws-cli:2.17.0
+    s3Path: "" # s3://bucket/path: keep them there instead, below the name of the release
+    endpoint: "" # this and the next four are as in tieredStorage
+    region: ""
+    pathStyle: null
+    credentialsSecretName: ""
+    caSecretName: ""
     resources: {}
 
   cluster:
@@ -228,7 +244,7 @@ networkPolicy:
   gateway: []
   routes: []
   ingress: [] # more rules
-  egress: [] # if there are rules, the nodes reach only what these allow, each other, and the DNS. Think of NATS, links, database and account server
+  egress: [] # if there are rules, the nodes reach only what these allow, each other, and the DNS. Think of NATS, links, S3, database and account server
 
 # Each node has the metrics itself. No other container is needed.
 exporter:

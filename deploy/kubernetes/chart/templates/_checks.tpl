@@ -19,6 +19,8 @@
 {{- fail "store.ft.group needs a shared store; name a ReadWriteMany claim in store.volume.persistentVolumeClaim.claimName, or set store.type to sql" -}}
 {{- else if and $store.partitioning.enabled (not $store.limits.channels) -}}
 {{- fail "a partition needs channels; list them in store.limits.channels" -}}
+{{- else if and $store.tieredStorage.url (ne $store.type "file") -}}
+{{- fail "store.tieredStorage needs store.type file" -}}
 {{- else if and $store.backup.enabled (not (include "stan.clustered" .)) -}}
 {{- fail "store.backup needs a cluster; otherwise run \"stanchion backup\" in the active pod" -}}
 {{- else if and .Values.stan.nats.url (or .Values.loadBalancer.enabled .Values.certManager.enabled) -}}

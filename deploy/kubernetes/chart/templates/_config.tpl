@@ -33,6 +33,29 @@ jetstream {
   {{- end }}
 }
 {{- end }}
+{{- with .Values.store.tieredStorage }}
+{{- if .url }}
+tiered_storage {
+  {{- range $name, $value := pick . "url" "endpoint" "region" "localAge" "gracePeriod" }}
+  {{- if $value }}
+  {{ snakecase $name }}: {{ $value | quote }}
+  {{- end }}
+  {{- end }}
+  {{- with .localBytes }}
+  local_bytes: {{ . }}
+  {{- end }}
+  {{- if kindIs "bool" .pathStyle }}
+  path_style: {{ .pathStyle }}
+  {{- end }}
+  {{- if .caSecretName }}
+  ca_file: "/etc/stanchion/s3-ca/ca.crt"
+  {{- end }}
+  {{- with .config }}
+  {{- . | trim | nindent 2 }}
+  {{- end }}
+}
+{{- end }}
+{{- end }}
 {{- with .Values.nats.config }}
 {{ . | trim }}
 {{- end }}

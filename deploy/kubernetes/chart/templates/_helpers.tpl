@@ -96,6 +96,9 @@ down. If none is ready, there is nothing to lose.
 
 {{/* Secrets that are mounted below /etc/stanchion, by the name of their directory. */}}
 {{- define "stan.secrets" -}}
+{{- with .Values.store.tieredStorage.caSecretName }}
+s3-ca: {{ . }}
+{{- end }}
 {{- if .Values.stan.nats.url }}
 {{- with .Values.stan.credentials }}
 credentials: {{ .secret.name }}

@@ -7,6 +7,14 @@
       key: {{ index . 2 }}
 {{- end -}}
 
+{{/* Takes the name of a secret with the login for S3. */}}
+{{- define "stan.s3Env" }}
+{{- include "stan.fromSecret" (list "AWS_ACCESS_KEY_ID" . "awsAccessKeyId") }}
+{{- include "stan.fromSecret" (list "AWS_SECRET_ACCESS_KEY" . "awsSecretKeyId") }}
+{{- include "stan.fromSecret" (list "AWS_DEFAULT_REGION" . "awsDefaultRegion") }}
+      optional: true
+{{- end -}}
+
 {{/* The environment variables that the configuration refers to. */}}
 {{- define "stan.secretEnv" }}
 {{- if include "stan.hasPeers" . }}
@@ -14,6 +22,9 @@
 {{- end }}
 {{- range $variable, $_ := include "stan.secretVariables" . | fromYaml }}
 {{- include "stan.fromSecret" (list $variable (printf "%s-variables" (include "stan.name" $)) $variable) }}
+{{- end }}
+{{- with .Values.store.tieredStorage.credentialsSecretName }}
+{{- include "stan.s3Env" . }}
 {{- end }}
 {{- with .Values.store.sql.secret }}
 {{- if .name }}

@@ -5,6 +5,7 @@
 {{- range $i := until (int $.Values.stan.replicas) }}
 {{- $peers = append $peers (printf "%s-%d.%s:6222" $name $i (include "stan.nodes" $)) }}
 {{- end }}
+{{- if not .s3Path }}
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -37,6 +38,7 @@ spec:
   template:
     {{- $pod | nindent 4 }}
 ---
+{{- end }}
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -51,58 +53,63 @@ spec:
       backoffLimit: 2
       template:
         {{- include "stan.backupPod" $ | nindent 8 }}
-          {{ if .s3Path }}initContainers{{ else }}containers{{ end }}:
+          containers:
             - name: backup
               image: {{ $.Values.stan.image }}
               imagePullPolicy: {{ $.Values.stan.pullPolicy }}
               args:
                 - backup
+                {{- if .s3Path }}
+                - {{ printf "%s/%s" (trimSuffix "/" .s3Path) $name | quote }}
+                {{- with .endpoint }}
+                - --s3-endpoint={{ . }}
+                {{- end }}
+                {{- with .region }}
+                - --s3-region={{ . }}
+                {{- end }}
+                {{- if kindIs "bool" .pathStyle }}
+                - --s3-path-style={{ .pathStyle }}
+                {{- end }}
+                {{- if .caSecretName }}
+                - --s3-ca-file=/etc/stanchion/s3-ca/ca.crt
+                {{- end }}
+                {{- else }}
                 - /backup
+                {{- end }}
                 - --keep={{ .keep }}
                 - --peer={{ join "," $peers }}
                 - --config=/etc/stanchion/config/stanchion.conf
               env:
                 {{- include "stan.fromSecret" (list "CLUSTER_SECRET" (include "stan.clusterSecret" $) "secret") | trim | nindent 16 }}
+                {{- with .credentialsSecretName }}
+                {{- include "stan.s3Env" . | trim | nindent 16 }}
+                {{- end }}
               resources:
                 {{- toYaml .resources | nindent 16 }}
               securityContext:
                 {{- include "stan.containerSecurity" $ | nindent 16 }}
-              volumeMounts: &mounts
+              volumeMounts:
+                {{- if not .s3Path }}
                 - name: backups
                   mountPath: /backup
+                {{- else if .caSecretName }}
+                - name: s3-ca
+                  mountPath: /etc/stanchion/s3-ca
+                {{- end }}
                 - name: config
                   mountPath: /etc/stanchion/config
                 - name: tmp
                   mountPath: /tmp
-          {{- if .s3Path }}
-          containers:
-            - name: upload
-              image: {{ .image }}
-              # The files go first, so that no manifest in the bucket names a missing one. Nothing is deleted there.
-              command:
-                - sh
-                - -c
-                - aws s3 sync /backup/files "$TARGET/files" && aws s3 sync /backup/backups "$TARGET/backups"
-              env:
-                - name: TARGET
-                  value: {{ printf "%s/%s" (trimSuffix "/" .s3Path) $name | quote }}
-                - name: HOME
-                  value: /tmp
-                {{- with $secret := .credentialsSecretName }}
-                {{- range $variable, $key := dict "AWS_ACCESS_KEY_ID" "awsAccessKeyId" "AWS_SECRET_ACCESS_KEY" "awsSecretKeyId" "AWS_DEFAULT_REGION" "awsDefaultRegion" }}
-                {{- include "stan.fromSecret" (list $variable $secret $key) | trim | nindent 16 }}
-                {{- end }}
-                {{- end }}
-              resources:
-                {{- toYaml .resources | nindent 16 }}
-              securityContext:
-                {{- include "stan.containerSecurity" $ | nindent 16 }}
-              volumeMounts: *mounts
-          {{- end }}
           volumes:
+            {{- if not .s3Path }}
             - name: backups
               persistentVolumeClaim:
                 claimName: {{ $name }}-backups
+            {{- else if .caSecretName }}
+            - name: s3-ca
+              secret:
+                secretName: {{ .caSecretName }}
+            {{- end }}
             - name: config
               configMap:
                 name: {{ $name }}-config

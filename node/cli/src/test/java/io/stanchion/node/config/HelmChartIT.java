@@ -237,9 +237,27 @@ class HelmChartIT {
                 .contains(ADMIN_LABEL, "[Ingress, Egress]", "port: 53", "port: 5432")
                 .doesNotContain("4222");
         String job = chart.only("CronJob");
-        assertThat(job).contains(ADMIN_LABEL, "s3://bucket/backups/orders", "key: awsSecretKeyId");
+        assertThat(job).contains(ADMIN_LABEL, "s3://bucket/backups/orders", "key: awsSecretKeyId").doesNotContain("claimName");
         assertThat(chart.loader(job).loadPeerSecurity(chart.createFiles(job)).isOn())
                 .isTrue();
+    }
+
+    @Test
+    void shouldConfigureTieredStorageSoThatARestoreNeedsNoneOfItsSecrets() throws Exception {
+        RenderedChart chart = render("""
+                store:
+                  tieredStorage:
+                    {url: "s3://bucket/old", localAge: 1s, localBytes: 1KB, pathStyle: false, credentialsSecretName: aws, caSecretName: ca}
+                """);
+        String pod = Files.readString(RenderedChart.KUBERNETES.resolve("restore.yaml"));
+
+        var run = (ConfigLoader.Run) chart.loader(pod).load("-c", chart.createFiles(pod), "-cluster_node_id", "orders-0");
+
+        TieredStorageConfig tiers = run.config().tieredStorage();
+        assertThat(tiers.policy().defaults().ageNanos()).isEqualTo(1_000_000_000);
+        assertThat(tiers.policy().defaults().bytes()).isEqualTo(1024);
+        assertThat(tiers.storage().pathStyle()).isFalse();
+        assertThat(chart.only("StatefulSet")).contains("AWS_SECRET_ACCESS_KEY", "mountPath: /etc/stanchion/s3-ca");
     }
 
     @Test
