@@ -2,6 +2,7 @@ package io.stanchion.chaos.bench.sizing;
 
 import com.google.protobuf.ByteString;
 import io.nats.streaming.protobuf.StartPosition;
+import io.nats.streaming.protobuf.SubscriptionRequest;
 import io.stanchion.chaos.bench.load.AckLedger;
 import io.stanchion.chaos.bench.load.AsyncPublisher;
 import io.stanchion.chaos.bench.load.ClientLoop;
@@ -16,7 +17,6 @@ import io.stanchion.chaos.cluster.Directories;
 import io.stanchion.chaos.cluster.NodeMonitor;
 import io.stanchion.chaos.cluster.NodeProcess;
 import io.stanchion.chaos.cluster.ProcessCluster;
-import io.stanchion.proto.stan.SubscriptionRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
