@@ -427,3 +427,29 @@ groups:
           summary: >-
             The SQL mirror of {{ $labels.job }} is {{ $value | humanizeDuration }} behind.
             If stanchion_sql_up is 1, the database is slower than the publishers: give it faster disks, or move it closer to the nodes.
+
+      - alert: StanchionTierUploadsFailing
+        expr: sum by (job) (increase(stanchion_tier_upload_failures_total[5m])) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ $labels.job }} cannot move messages to its tiered storage, so the disks of the nodes fill up. The log of the leader has the reason.
+
+      - alert: StanchionTierReadsStalled
+        expr: max by (job) (stanchion_tier_fetch_wait_seconds) > 60
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            A reader of {{ $labels.job }} has waited {{ $value | humanizeDuration }} for tiered storage. The log of the leader has the reason.
+
+      - alert: StanchionTierObjectsMissing
+        expr: max by (job) (stanchion_tier_missing_objects) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            The tiered storage of {{ $labels.job }} lacks {{ $value }} objects with stored messages.
+            Check tiered_storage.url and the lifecycle rules of the bucket, and restore the objects from its versions or its replica.
