@@ -19,6 +19,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -110,7 +111,7 @@ class S3BackupIT {
     @Test
     void shouldNoticeWrongBytes() throws IOException {
         try (StoredReplica replica = newReplica()) {
-            BackupFileEntry file = backUp(replica).backup().files().get(0);
+            BackupFileEntry file = backUp(replica).backup().files().stream().max(Comparator.comparingLong(BackupFileEntry::size)).orElseThrow();
             String key = BackupDirectory.fileName(file.sha256());
             bucket.put(key, new byte[(int) file.size()]);
 
@@ -123,7 +124,8 @@ class S3BackupIT {
     @Test
     void shouldContinueAnInterruptedFirstBackup() throws IOException {
         try (StoredReplica replica = newReplica()) {
-            replica.partsLeft.set(4);
+            int files = replica.backUp(directory.resolve("count")).backup().files().size();
+            replica.partsLeft.set(files - 1);
             assertThatThrownBy(() -> backUp(replica)).hasMessageContaining("nearly full");
             assertThat(run(1, new BackupCommand(), "list")).contains("holds no backups");
 
