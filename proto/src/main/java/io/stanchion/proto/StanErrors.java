@@ -40,6 +40,7 @@ public final class StanErrors {
             case IMPORT_AWAITED -> "stan: the server is waiting for an import, and serves no client until it has ended";
             case UNKNOWN_PUBLISHER -> INVALID_PUBLISH;
             case OVERTAKEN -> OVERTAKEN;
+            case OFFLOAD_OUTDATED -> "stan: the offloaded block is outdated";
             case LINK_REASSIGNED -> "stan: another node serves this link now";
             case INVALID_CHANNEL -> "stan: invalid subject";
             case UNKNOWN_CHANNEL -> "stan: unknown channel";

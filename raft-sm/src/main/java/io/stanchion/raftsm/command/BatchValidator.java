@@ -62,6 +62,8 @@ final class BatchValidator {
             case PROGRESS -> ReportProgress.check(command.getProgress());
             case DEAD_LETTERS -> DeadLetter.check(command.getDeadLetters());
             case CONFIGURE -> validate(command.getConfigure().getSettings());
+            case OFFLOAD -> Offload.check(command.getOffload());
+            case RELEASE_OBJECTS -> ReleaseObjects.check(command.getReleaseObjects());
             case ASSIGN_LINKS -> AssignLinks.check(command.getAssignLinks());
             case MOVE_DURABLE -> MoveDurable.check(command.getMoveDurable());
             case CREATE_CHANNEL -> command.getCreateChannel().getChannel().isEmpty() ? "a channel without a name" : "";

@@ -32,6 +32,8 @@ public sealed interface Command
                 Configure,
                 Tick,
                 AssignLinks,
+                Offload,
+                ReleaseObjects,
                 ExpireChannel,
                 DeleteChannel,
                 PublishToNewChannel,

@@ -57,6 +57,8 @@ final class CommandCodec {
                         ReplicatedSettings.from(proto.getConfigure().getSettings()),
                         proto.getConfigure().getTerm());
             case TICK -> new Tick();
+            case OFFLOAD -> Offload.from(proto.getOffload());
+            case RELEASE_OBJECTS -> ReleaseObjects.from(proto.getReleaseObjects());
             case ASSIGN_LINKS -> AssignLinks.from(proto.getAssignLinks());
             case EXPIRE_CHANNEL ->
                 new ExpireChannel(

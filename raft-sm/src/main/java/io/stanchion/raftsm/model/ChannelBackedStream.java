@@ -72,6 +72,12 @@ public final class ChannelBackedStream extends Stream {
         return conversion;
     }
 
+    @Override
+    @Nullable
+    StreamContent indexed() {
+        return conversion;
+    }
+
     /** Gives up the finished index. */
     StreamContent takeConversion() {
         StreamContent finished = Objects.requireNonNull(conversion);

@@ -50,6 +50,10 @@ public final class Channels {
         return byId.get(id);
     }
 
+    Collection<Channel> afterId(long id) {
+        return byId.tailMap(id, false).values();
+    }
+
     Collection<Channel> all() {
         return byId.values();
     }

@@ -26,6 +26,7 @@ final class MachineHeader extends StoredRow {
     ReplicatedSettings settings = ReplicatedSettings.NONE;
     PatternLimits patternLimits = PatternLimits.NONE;
     final ServingNodeAssignments linkAssignments = new ServingNodeAssignments(this::changed);
+    final ObjectCatalog objects;
 
     /** Term of the last entry. */
     long lastTerm;
@@ -52,6 +53,7 @@ final class MachineHeader extends StoredRow {
 
     MachineHeader(DirtyRows changeLog) {
         super(changeLog);
+        objects = new ObjectCatalog(changeLog.index(), this::newChannelId, this::changed);
     }
 
     void restore(MachineRecord stored) {
@@ -65,6 +67,7 @@ final class MachineHeader extends StoredRow {
         memoryBytes = stored.getMemoryBytes();
         patternLimits = PatternLimits.from(stored.getPatternLimitsList());
         linkAssignments.restore(stored.getLinkAssignmentsList());
+        objects.restore(stored.getObjects());
         lastTerm = stored.getLastTerm();
         leaderlessNanos = stored.getLeaderlessNanos();
         deliveredUntilNanos = stored.getDeliveredUntilNanos();
@@ -168,7 +171,7 @@ final class MachineHeader extends StoredRow {
     }
 
     private MachineRecord.Builder record() {
-        return MachineRecord.newBuilder()
+        return objects.addTo(MachineRecord.newBuilder())
                 .setClockNanos(clockNanos)
                 .setNextChannel(nextChannel)
                 .setNextSubscription(nextSubscription)

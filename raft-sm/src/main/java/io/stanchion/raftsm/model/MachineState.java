@@ -156,6 +156,16 @@ public final class MachineState {
                 storeTotals.bytes());
     }
 
+    /** The size of the messages of all channels and streams that are on the disk of each node. */
+    public long localBytes() {
+        return storeTotals.bytes() + streams.bytes() - offloadedBytes();
+    }
+
+    /** The size of the other messages, which are in object storage. */
+    long offloadedBytes() {
+        return storeTotals.offloadedBytes() + streams.offloadedBytes();
+    }
+
     // The log
 
     /**

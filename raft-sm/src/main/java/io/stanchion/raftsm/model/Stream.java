@@ -162,6 +162,12 @@ public sealed class Stream permits ChannelBackedStream {
         return content;
     }
 
+    /** The content that has a {@link RunManifest} for each of its runs; null if there is none. */
+    @Nullable
+    StreamContent indexed() {
+        return content;
+    }
+
     public StreamConsumers consumers() {
         return consumers;
     }
@@ -514,7 +520,7 @@ public sealed class Stream permits ChannelBackedStream {
         former.fastBatches = noBatches;
         former.delete();
         content = indexed;
-        channel.messages().keep(content.first, content.bytes);
+        channel.messages().keep(content.first, content.bytes, content.offloadedBytes);
         count();
     }
 
@@ -549,7 +555,7 @@ public sealed class Stream permits ChannelBackedStream {
     }
 
     void onChanged(StreamChange change, EffectCollector out) {
-        channel.messages().keep(content.first, content.bytes);
+        channel.messages().keep(content.first, content.bytes, content.offloadedBytes);
         count();
         consumers.onChanged(change, out);
         if (!change.stored().isEmpty()) {

@@ -44,6 +44,7 @@ public sealed class StreamContent permits ChannelContent {
     long last;
     long messages;
     long bytes;
+    long offloadedBytes;
     long subjects;
 
     /** The run that holds the first message, and its timestamp; 0 without messages. */
@@ -61,6 +62,7 @@ public sealed class StreamContent permits ChannelContent {
         last = stored.getLast();
         messages = stored.getMessages();
         bytes = stored.getBytes();
+        offloadedBytes = stored.getOffloadedBytes();
         subjects = stored.getSubjects();
         firstRun = stored.getFirstRun();
         firstTimeNanos = stored.getFirstTimeNanos();
@@ -84,6 +86,7 @@ public sealed class StreamContent permits ChannelContent {
                 .setLast(last)
                 .setMessages(messages)
                 .setBytes(bytes)
+                .setOffloadedBytes(offloadedBytes)
                 .setSubjects(subjects)
                 .setFirstRun(firstRun)
                 .setFirstTimeNanos(firstTimeNanos)

@@ -227,6 +227,9 @@ final class StreamContentEditor {
         content.last = run.last();
         content.messages += run.length();
         content.bytes += run.bytes();
+        if (run.first() <= stream.channel().messages().offloadedLast()) {
+            content.offloadedBytes += run.bytes();
+        }
         row.messages += run.length();
         row.last = run.last();
         index.changed(row);
@@ -269,6 +272,9 @@ final class StreamContentEditor {
         }
         content.messages--;
         content.bytes -= run.sizeAt(sequence);
+        if (sequence <= stream.channel().messages().offloadedLast()) {
+            content.offloadedBytes -= run.sizeAt(sequence);
+        }
         if (hasCounters) {
             CounterRow counter = CounterRow.of(content, sequence);
             work.spend(counter.removalCost());

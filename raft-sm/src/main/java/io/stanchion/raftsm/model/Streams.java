@@ -189,6 +189,15 @@ public final class Streams {
         return quota.usage(account, consumers);
     }
 
+    /** The active streams with a greater ID, the oldest first. */
+    Collection<Stream> afterId(long id) {
+        return byId.tailMap(id, false).values();
+    }
+
+    long offloadedBytes() {
+        return totals.offloadedBytes();
+    }
+
     /** The size of the messages of all streams. */
     public long bytes() {
         return totals.bytes();

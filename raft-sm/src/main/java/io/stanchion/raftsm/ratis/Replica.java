@@ -20,6 +20,7 @@ import io.stanchion.raftsm.store.RunStore;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.StreamReader;
 import io.stanchion.raftsm.store.Throttle;
+import io.stanchion.raftsm.store.TierReader;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -284,6 +285,10 @@ final class Replica {
 
     ChangeFeed feed() {
         return feed;
+    }
+
+    TierReader tiers() {
+        return store.tiers();
     }
 
     StreamReader streams() {

@@ -15,6 +15,7 @@ import io.stanchion.raftsm.store.MessageReader;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.StreamReader;
 import io.stanchion.raftsm.store.Throttle;
+import io.stanchion.raftsm.store.TierReader;
 import io.stanchion.thread.ThreadOwner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -461,6 +462,12 @@ public final class StanchionStateMachine extends BaseStateMachine {
     /** The streams of the database that is open now. */
     public StreamReader streams() {
         return running().streams();
+    }
+
+    /** The tiers of the database that is open now; null while none is. */
+    public @Nullable TierReader tiers() {
+        Replica running = replica;
+        return running == null ? null : running.tiers();
     }
 
     /** The changes of the database that is open now. A leader keeps its database for the whole term. */

@@ -6,6 +6,7 @@ import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.row.ChangeSet;
+import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
 import io.stanchion.raftsm.store.SpaceReclaimer.BlobFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -310,8 +311,8 @@ final class Database implements AutoCloseable {
         return new RunCursor(rocks, messages, blobs, codec, channelId, readaheadBytes, rocks.getSnapshot());
     }
 
-    /** Reads a run that must be written. Only for the writer, because nobody else changes both tables meanwhile. */
-    ChangeSet.PutRun readRun(long channelId, long first) throws RocksDBException {
+    /** Reads a run that must be written; null if it is offloaded. Only for the writer, because nobody else changes both tables meanwhile. */
+    ChangeSet.@Nullable PutRun readRun(long channelId, long first) throws RocksDBException {
         byte[] key = TableKeys.run(channelId, first);
         Lock lock = use();
         try {
@@ -322,7 +323,7 @@ final class Database implements AutoCloseable {
             if (value == null) {
                 throw new CorruptMessageException("the run of channel " + channelId + " at " + first + " is missing");
             }
-            return codec.read(channelId, first, value);
+            return RunStub.isStub(value, value.length) ? null : codec.read(channelId, first, value);
         } finally {
             lock.unlock();
         }

@@ -92,6 +92,10 @@ final class RunCursor implements AutoCloseable {
                 : codec.header(first, header, length);
     }
 
+    boolean hasBlob() {
+        return runs.value(header) == RunBlobReference.LENGTH;
+    }
+
     /** Where the run is in object storage; null if it is local. */
     @Nullable
     ObjectBlock offloaded() {

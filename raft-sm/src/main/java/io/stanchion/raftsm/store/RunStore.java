@@ -114,6 +114,13 @@ public final class RunStore implements RunIndex, MessageReader {
         }
     }
 
+    /** The run with this sequence if it is among the newest, which may not be written yet. */
+    @Nullable
+    PutRun recentAt(long channelId, long sequence) {
+        StoredChannel channel = channels.get(channelId);
+        return channel == null ? null : channel.recentAt(sequence);
+    }
+
     boolean isKnown(long channelId) {
         return channels.containsKey(channelId);
     }
@@ -241,7 +248,7 @@ public final class RunStore implements RunIndex, MessageReader {
         }
     }
 
-    private static Run summary(PutRun run) {
+    static Run summary(PutRun run) {
         return new Run(
                 run.first(), run.count(), run.timestampNanos(), run.records().size());
     }

@@ -148,9 +148,9 @@ public final class Store implements AutoCloseable {
         return channels;
     }
 
-    /** The size of the messages of all channels and streams. */
+    /** The size of the local messages of all channels and streams. To the disk, an offloaded message is like a trimmed one. */
     public static long storedBytes(MachineState state) {
-        return state.totals().bytes() + state.streams().bytes();
+        return state.localBytes();
     }
 
     /** Must be held while the machine is changed, and while another thread reads it. */
@@ -171,6 +171,11 @@ public final class Store implements AutoCloseable {
     /** The last entry that was {@link #applied}, or found in the database when it was opened. */
     public LogPosition position() {
         return position;
+    }
+
+    /** What the leader needs to offload messages. Any thread. */
+    public TierReader tiers() {
+        return new TierReader(machine, changing, database, runs);
     }
 
     /** The stored messages. Any thread. */
@@ -250,7 +255,7 @@ public final class Store implements AutoCloseable {
         changes.runs().forEach(run -> keep(run, state));
         changes.trims().forEach(runs::trim);
         writer.write(
-                new ApplyBatch(waiting, changes.holes(), changes.trims(), changes.rows(), changes.index(), position));
+                new ApplyBatch(waiting, changes.offloaded(), changes.holes(), changes.trims(), changes.rows(), changes.index(), position));
         reclaimer.onSubmitted(usage(state));
         waiting = new ArrayList<>();
         writingBytes = waitingBytes;

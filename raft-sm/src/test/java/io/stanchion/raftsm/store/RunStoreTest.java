@@ -76,7 +76,7 @@ class RunStoreTest {
         trims.forEach(runs::trim);
         try (WriteBatch batch = new WriteBatch()) {
             new ApplyBatch(
-                            written,
+                            written, List.of(),
                             List.of(),
                             trims,
                             List.of(),

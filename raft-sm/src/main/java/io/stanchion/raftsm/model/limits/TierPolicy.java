@@ -51,6 +51,9 @@ public record TierPolicy(
     }
 
     private static Local find(Map<QualifiedPattern, Local> entries, String qualifiedName, Local otherwise) {
+        if (entries.isEmpty()) {
+            return otherwise;
+        }
         QualifiedPattern name = QualifiedPattern.of(qualifiedName);
         for (Map.Entry<QualifiedPattern, Local> entry : entries.entrySet()) {
             if (entry.getKey().covers(name)) {

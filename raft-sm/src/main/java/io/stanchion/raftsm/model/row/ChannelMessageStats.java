@@ -24,6 +24,8 @@ public final class ChannelMessageStats {
     private long first = 1;
     private long last;
     private long bytes;
+    private long offloadedLast;
+    private long offloadedBytes;
     private long lastTimestampNanos;
 
     /** Chained fingerprint of all runs since the chains began, including runs that were deleted since. */
@@ -47,6 +49,8 @@ public final class ChannelMessageStats {
         first = stored.getFirstSequence();
         last = stored.getLastSequence();
         bytes = stored.getBytes();
+        offloadedLast = stored.getOffloadedLast();
+        addOffloaded(stored.getOffloadedBytes());
         lastTimestampNanos = stored.getLastTimestampNanos();
         chain = stored.getChain();
         firstDrained = first;
@@ -60,6 +64,8 @@ public final class ChannelMessageStats {
                 .setFirstSequence(first)
                 .setLastSequence(last)
                 .setBytes(bytes)
+                .setOffloadedLast(offloadedLast)
+                .setOffloadedBytes(offloadedBytes)
                 .addAllDeleted(deleted.toPairs())
                 .setLastTimestampNanos(lastTimestampNanos)
                 .setChain(chain);
@@ -99,6 +105,27 @@ public final class ChannelMessageStats {
 
     public long bytes() {
         return bytes;
+    }
+
+    /** The messages up to this sequence are in object storage. */
+    public long offloadedLast() {
+        return offloadedLast;
+    }
+
+    /** The part of {@link #bytes} that is not in object storage. */
+    public long localBytes() {
+        return bytes - offloadedBytes;
+    }
+
+    public void onOffloaded(long sequence, long moreBytes) {
+        offloadedLast = sequence;
+        addOffloaded(moreBytes);
+        row.changed();
+    }
+
+    private void addOffloaded(long moreBytes) {
+        offloadedBytes += moreBytes;
+        totals.addOffloaded(moreBytes);
     }
 
     public long lastTimestampNanos() {
@@ -145,6 +172,7 @@ public final class ChannelMessageStats {
 
     /** Deletes all messages, as part of deleting the channel. */
     public void clear() {
+        addOffloaded(-offloadedBytes);
         totals.add(-count(), -bytes);
         runs.onTrimmed(last + 1);
     }
@@ -155,13 +183,16 @@ public final class ChannelMessageStats {
         deleted = SequenceRanges.EMPTY;
         deletedCount = 0;
         runs.onDeleted(deleted);
+        totals.addOffloaded(-offloadedBytes);
         totals = ofStreams;
+        totals.addOffloaded(offloadedBytes);
         totals.add(count(), bytes);
         row.changed();
     }
 
     /** Adopts the first sequence and the size from a stream, which decides itself what it keeps, and knows the exact sizes. */
-    public void keep(long newFirst, long newBytes) {
+    public void keep(long newFirst, long newBytes, long newOffloadedBytes) {
+        addOffloaded(newOffloadedBytes - offloadedBytes);
         totals.add(first - newFirst, newBytes - bytes);
         bytes = newBytes;
         if (newFirst > first) {
@@ -187,6 +218,9 @@ public final class ChannelMessageStats {
             long next = Math.min(end, run.last() + 1);
             long countBefore = count();
             long dropped = run.bytesBefore(next) - run.bytesBefore(first);
+            if (first <= offloadedLast) {
+                addOffloaded(-dropped);
+            }
             bytes -= dropped;
             first = next;
             deleted = deleted.from(first);

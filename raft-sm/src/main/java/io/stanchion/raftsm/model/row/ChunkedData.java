@@ -26,6 +26,7 @@ public final class ChunkedData extends StoredRow {
     private int bytes;
     private long chain;
     private long writtenNanos;
+    private long offloadedLast;
 
     ChunkedData(DirtyRows changeLog, long id, ChunkedDataRecord stored) {
         super(changeLog);
@@ -35,6 +36,7 @@ public final class ChunkedData extends StoredRow {
         chunks = stored.getChunks();
         bytes = stored.getBytes();
         chain = stored.getChain();
+        offloadedLast = stored.getOffloadedLast();
         writtenNanos = stored.getWrittenNanos();
         charge = budget().newCharge(new BudgetOwner(stored.getAccount(), stored.getUser(), stored.getSource()));
         for (int i = 0; i + 1 < stored.getMessagesCount(); i += 2) {
@@ -63,6 +65,21 @@ public final class ChunkedData extends StoredRow {
     /** The size of all chunks together. */
     public int bytes() {
         return bytes;
+    }
+
+    /** The chunks up to this one are in object storage. */
+    public long offloadedLast() {
+        return offloadedLast;
+    }
+
+    /** Returns false unless the block has the next chunks. */
+    public boolean tryOffload(ObjectBlock block) {
+        if (block.first() != offloadedLast + 1 || block.last() > chunks) {
+            return false;
+        }
+        offloadedLast = block.last();
+        changed();
+        return true;
     }
 
     long upload() {
@@ -141,6 +158,7 @@ public final class ChunkedData extends StoredRow {
                 .setChunks(chunks)
                 .setBytes(bytes)
                 .setChain(chain)
+                .setOffloadedLast(offloadedLast)
                 .setUpload(upload)
                 .setWrittenNanos(writtenNanos)
                 .setAccount(owner().account())

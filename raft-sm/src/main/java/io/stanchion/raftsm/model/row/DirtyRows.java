@@ -23,6 +23,7 @@ public final class DirtyRows {
     private final LargeMessages largeMessages = new LargeMessages(this);
     private final List<ChangeSet.PutRun> chunks = new ArrayList<>();
 
+    private final List<ObjectBlock> offloaded = new ArrayList<>();
     private final StreamRowCache index;
     private final TreeMap<Long, SequenceRanges> deleted = new TreeMap<>();
     private Consumer<StoredRow> observer = row -> {};
@@ -56,6 +57,11 @@ public final class DirtyRows {
 
     void list(ChangeSet.PutRun chunk) {
         chunks.add(chunk);
+    }
+
+    /** Tells the store to drop its copy of the runs of this block. */
+    public void listOffloaded(ObjectBlock block) {
+        offloaded.add(block);
     }
 
     void listDeleted(long channelId, SequenceRanges all) {
@@ -109,7 +115,9 @@ public final class DirtyRows {
             row.drainTo(trims, rows);
         }
         listed.clear();
-        return new ChangeSet(runs, holes, trims, rows, indexWrites);
+        List<ObjectBlock> blocks = List.copyOf(offloaded);
+        offloaded.clear();
+        return new ChangeSet(runs, blocks, holes, trims, rows, indexWrites);
     }
 
     /** Only the messages; their channels' rows stay listed. */

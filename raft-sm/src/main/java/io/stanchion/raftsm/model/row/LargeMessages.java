@@ -58,6 +58,16 @@ public final class LargeMessages {
         return byId.get(record.dataId());
     }
 
+    public @Nullable ChunkedData byId(long id) {
+        return byId.get(id);
+    }
+
+    /** Whether a large message of this block has chunks that are not in object storage. */
+    public boolean hasLocalChunks(ObjectBlock block) {
+        return byMessage.subMap(new Place(block.channelId(), block.first()), new Place(block.channelId(), block.last() + 1))
+                .values().stream().anyMatch(data -> data.offloadedLast() < data.chunks());
+    }
+
     // Uploads
 
     /**

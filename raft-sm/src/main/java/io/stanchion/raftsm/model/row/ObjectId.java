@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.model.row;
 
+import io.stanchion.proto.command.ObjectIdProto;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,6 +19,14 @@ public record ObjectId(long owner, long term, long number) {
     private static final String PART = "([0-9a-f]{16})";
     private static final Pattern KEY = Pattern.compile(PART + "/" + PART + "-" + PART);
     private static final HexFormat HEX = HexFormat.of();
+
+    public static ObjectId from(ObjectIdProto proto) {
+        return new ObjectId(proto.getOwner(), proto.getTerm(), proto.getNumber());
+    }
+
+    public ObjectIdProto toProto() {
+        return ObjectIdProto.newBuilder().setOwner(owner).setTerm(term).setNumber(number).build();
+    }
 
     /** Returns null for a key that {@link #key} has not made. */
     public static @Nullable ObjectId tryParse(String key) {

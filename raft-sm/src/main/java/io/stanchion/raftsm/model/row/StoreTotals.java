@@ -4,6 +4,7 @@ package io.stanchion.raftsm.model.row;
 public final class StoreTotals {
     private long messages;
     private long bytes;
+    private long offloadedBytes;
 
     void add(long moreMessages, long moreBytes) {
         messages += moreMessages;
@@ -16,5 +17,14 @@ public final class StoreTotals {
 
     public long bytes() {
         return bytes;
+    }
+
+    void addOffloaded(long moreBytes) {
+        offloadedBytes += moreBytes;
+    }
+
+    /** The part of {@link #bytes} that is in object storage. */
+    public long offloadedBytes() {
+        return offloadedBytes;
     }
 }

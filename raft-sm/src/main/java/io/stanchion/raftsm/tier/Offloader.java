@@ -1,0 +1,156 @@
+package io.stanchion.raftsm.tier;
+
+import io.stanchion.proto.LargeMessageReference;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.raftsm.command.Offload;
+import io.stanchion.raftsm.model.Tiers;
+import io.stanchion.raftsm.model.limits.TierPolicy;
+import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
+import io.stanchion.raftsm.store.ObjectPacker;
+import io.stanchion.raftsm.store.TierReader;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/** Moves old messages to object storage, for one term. It keeps no position: each pass begins at the applied state. Owned by one thread. */
+public final class Offloader {
+    /** How many objects are uploaded at once. */
+    public static final int UPLOADS_MAX = 3;
+
+    /** After about this many objects, the next channel has its turn. */
+    private static final int TURN_OBJECTS = 16;
+
+    private static final int CHANNELS_PER_QUERY = 256;
+
+    /** Messages may stay this much longer than their age limit, so that a slow channel does not write an object for each. */
+    private static final long GATHER_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
+
+    private final TierContext context;
+    private final TierReader store;
+    private final long term;
+    private final ObjectUploads uploads;
+
+    /** By channel ID, the time before which the age of its messages needs no check. */
+    private Map<Long, Long> nextAgeChecks = Map.of();
+
+    /** The oldest runs move until they have {@code bytesMin} and the next is newer than {@code untilNanos}, or until they have {@code bytesMax}. */
+    private record Goal(long bytesMin, long untilNanos, long bytesMax, int messageOverheadBytes) {
+        static final Goal ALL = new Goal(0, Long.MAX_VALUE, Long.MAX_VALUE, 0);
+
+        boolean includes(PutRun run, long movedBytes) {
+            return movedBytes < bytesMax && (movedBytes < bytesMin || run.timestampNanos() <= untilNanos);
+        }
+    }
+
+    /** @param uploaders runs blocking uploads */
+    public Offloader(TierContext context, TierReader store, long term, Executor uploaders) {
+        this.context = context;
+        this.store = store;
+        this.term = term;
+        uploads = new ObjectUploads(context, store, term, uploaders);
+    }
+
+    public long term() {
+        return term;
+    }
+
+    /** Gives each channel and stream a turn, and blocks meanwhile. Returns whether messages have moved, so that more may be due. */
+    public boolean runPass() throws IOException, InterruptedException {
+        Map<Long, Long> ageChecks = new HashMap<>();
+        try {
+            List<Tiers.LocalPart> page = partsAfter(0);
+            while (!page.isEmpty()) {
+                for (Tiers.LocalPart part : page) {
+                    if (part.bytes() > 0) {
+                        takeTurn(part, ageChecks);
+                    } else if (nextAgeChecks.containsKey(part.channelId())) {
+                        ageChecks.put(part.channelId(), nextAgeChecks.get(part.channelId()));
+                    }
+                }
+                page = partsAfter(page.get(page.size() - 1).channelId());
+            }
+            boolean hasMoved = uploads.finish();
+            nextAgeChecks = ageChecks;
+            return hasMoved;
+        } finally {
+            uploads.cancel();
+        }
+    }
+
+    private List<Tiers.LocalPart> partsAfter(long channelId) {
+        return store.query(tiers -> tiers.localPartsAfter(channelId, CHANNELS_PER_QUERY));
+    }
+
+    private void takeTurn(Tiers.LocalPart part, Map<Long, Long> ageChecks) throws IOException, InterruptedException {
+        TierPolicy policy = context.policy();
+        StreamConfig stream = part.stream();
+        TierPolicy.Local limits = stream == null ? policy.ofChannel(part.name()) : policy.ofStream(part.name(), stream);
+        long id = part.channelId();
+        long untilNanos = limits.ageNanos() == 0 ? Long.MIN_VALUE : checkAge(id, limits.ageNanos(), ageChecks);
+        long bytesMin = 0;
+        if (limits.bytes() > 0 && part.bytes() > limits.bytes()) {
+            long objects = (part.bytes() - limits.bytes()) / policy.objectBytes() + 1;
+            bytesMin = Math.min(objects * policy.objectBytes(), part.bytes() - limits.bytes() / 2);
+        }
+        if (bytesMin > 0 || untilNanos != Long.MIN_VALUE) {
+            Goal goal = new Goal(bytesMin, untilNanos, (long) TURN_OBJECTS * policy.objectBytes(), part.messageOverheadBytes());
+            if (move(id, goal) >= goal.bytesMax) {
+                ageChecks.remove(id);
+            }
+        }
+    }
+
+    /** Returns the time up to which messages move now; {@code Long.MIN_VALUE} if none is due. Notes the time of the next check. */
+    private long checkAge(long channelId, long ageNanos, Map<Long, Long> ageChecks) {
+        long now = context.clockNanos().getAsLong();
+        long nextCheck = nextAgeChecks.getOrDefault(channelId, now);
+        if (nextCheck > now) {
+            ageChecks.put(channelId, nextCheck);
+            return Long.MIN_VALUE;
+        }
+        long gatherNanos = Math.min(ageNanos, GATHER_NANOS_MAX);
+        long untilNanos = now - ageNanos;
+        long oldest = store.timestampNanos(channelId, firstLocal(channelId)).orElse(now);
+        boolean isDue = oldest <= untilNanos - gatherNanos;
+        ageChecks.put(channelId, now + gatherNanos - (isDue || oldest > untilNanos ? 0 : untilNanos - oldest));
+        return isDue ? untilNanos : Long.MIN_VALUE;
+    }
+
+    private long firstLocal(long channelId) {
+        return store.query(tiers -> tiers.firstLocal(channelId));
+    }
+
+    /** Starts the uploads, and returns about the size of their messages. */
+    private long move(long channelId, Goal goal) throws IOException, InterruptedException {
+        ObjectPacker packer = store.newPacker(Offload.RUNS_MAX);
+        long first = firstLocal(channelId);
+        Deque<PutRun> page = new ArrayDeque<>(first == 0 ? List.of() : store.localRuns(channelId, first));
+        long movedBytes = 0;
+        while (!page.isEmpty() && goal.includes(page.element(), movedBytes)) {
+            PutRun run = page.remove();
+            LargeMessageReference large = run.count() == 1 && channelId < LargeMessageReference.DATA_ID_MIN
+                    ? LargeMessageReference.tryParseRun(run.records())
+                    : null;
+            if (large != null) {
+                move(large.dataId(), Goal.ALL);
+                movedBytes += large.dataBytes();
+            }
+            movedBytes += packer.add(run) + (long) goal.messageOverheadBytes * run.count();
+            if (packer.bytes() >= context.policy().objectBytes()) {
+                uploads.start(packer);
+            }
+            if (page.isEmpty()) {
+                page.addAll(store.localRuns(channelId, run.first() + run.count()));
+            }
+        }
+        if (packer.bytes() > 0) {
+            uploads.start(packer);
+        }
+        return movedBytes;
+    }
+}
