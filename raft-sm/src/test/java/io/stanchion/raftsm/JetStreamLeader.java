@@ -2,6 +2,7 @@ package io.stanchion.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.command.BeginTermProto;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ReplyProto;
@@ -391,13 +392,20 @@ public final class JetStreamLeader implements JetStreamSink {
 
     /** Like the store, it leaves out what is before the first message, and may return other deleted messages. */
     @Override
-    public void read(long channelId, long first, long last, RecordVisitor visitor) {
+    public long read(long channelId, long first, long last, RecordVisitor visitor) {
         long firstStored = log.content().first();
-        log.published.subMap(first, true, last, true).forEach((sequence, stored) -> {
+        long end = Math.max(first - 1, Math.min(last, firstUnfetched - 1));
+        log.published.subMap(first, true, end + 1, false).forEach((sequence, stored) -> {
             if (sequence >= firstStored) {
                 visitor.onRecord(sequence, stored.timestampNanos(), stored.record(), null);
             }
         });
+        return end;
+    }
+
+    @Override
+    public boolean tryOpenData(long member, LargeMessageReference message) {
+        return true;
     }
 
     @Override

@@ -8,8 +8,10 @@ import io.stanchion.raftsm.model.row.Digest;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.model.version.NewerVersionException;
 import io.stanchion.raftsm.model.view.ReplicaView;
+import io.stanchion.raftsm.remote.RemoteStorage;
 import io.stanchion.raftsm.store.Checkpoint;
 import io.stanchion.raftsm.store.CheckpointStaging;
+import io.stanchion.raftsm.store.FetchStats;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.MessageReader;
 import io.stanchion.raftsm.store.Store;
@@ -85,6 +87,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
     private volatile boolean isAnotherLeading;
 
     private volatile boolean isStopping;
+    private volatile @Nullable RemoteStorage tieredStorage;
 
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
@@ -128,6 +131,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
         }
         setLastAppliedTermIndex(TermIndex.valueOf(position.term(), position.index()));
         latestSnapshot = DatabaseSnapshot.at(position);
+        opened.runs().fetchFrom(tieredStorage);
         replica = opened;
         setup.role().onReplicaEvent(new ReplicaEvent.Opened());
         setup.role().onApplied();
@@ -458,6 +462,16 @@ public final class StanchionStateMachine extends BaseStateMachine {
         return new ReplicaMessages();
     }
 
+    /** Sets where offloaded messages are read from. Call it before the start, and close the storage after the end. */
+    public void fetchFrom(RemoteStorage storage) {
+        tieredStorage = storage;
+    }
+
+    public FetchStats fetchStats() {
+        Replica open = replica;
+        return open == null ? FetchStats.NONE : open.runs().fetchStats();
+    }
+
     /** The streams of the database that is open now. */
     public StreamReader streams() {
         return running().streams();
@@ -565,6 +579,20 @@ public final class StanchionStateMachine extends BaseStateMachine {
         @Override
         public void preload(long channelId, long first, long last) {
             running().runs().preload(channelId, first, last);
+        }
+
+        /** Without tiered storage, the delivery thread does not pay for this lookup. */
+        @Override
+        public void requireFetched(long channelId, long sequence) {
+            if (tieredStorage != null) {
+                running().runs().requireFetched(channelId, sequence);
+            }
+        }
+
+        @Override
+        public long fetchWaitMillis(long channelId, long first, long last) {
+            Replica open = replica;
+            return open == null ? 0 : open.runs().fetchWaitMillis(channelId, first, last);
         }
     }
 }

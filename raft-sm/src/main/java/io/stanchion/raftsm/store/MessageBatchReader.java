@@ -142,7 +142,18 @@ final class MessageBatchReader {
                 continue;
             }
             work.checkInterrupted();
-            StoredMessage message = loaded.containsKey(sequence) ? loaded.get(sequence) : reader.load(id, sequence);
+            // A page that waited for many objects would time out, so it ends early if it can.
+            boolean mayEnd = !isMultiLast && page.getMessagesCount() > 0;
+            StreamReader source = mayEnd ? reader.waiting(WaitingReader.Policy.NEVER) : reader;
+            StoredMessage message;
+            try {
+                message = loaded.containsKey(sequence) ? loaded.get(sequence) : source.load(id, sequence);
+            } catch (NotFetchedException miss) {
+                if (mayEnd) {
+                    return true;
+                }
+                throw miss;
+            }
             if (message == null) {
                 reader.requireDeleted(id, sequence, sequence);
                 isComplete = false;

@@ -34,9 +34,9 @@ final class MessagePageExporter implements MessageReader.ReferenceSink {
     private record Listed(FilterMatches matches, long last) {}
 
     /** @param defaultSubject for the messages that NATS Streaming has stored */
-    MessagePageExporter(StreamReader streams, MessageReader messages, ExportQuery query, ByteString defaultSubject) {
+    MessagePageExporter(StreamReader streams, MessageReader messages, WaitingReader.Policy fetching, ExportQuery query, ByteString defaultSubject) {
         this.streams = streams;
-        this.messages = messages;
+        this.messages = new WaitingReader(messages, miss -> page.getMessagesCount() == 0 && fetching.tryAwait(miss));
         this.query = query;
         this.defaultSubject = defaultSubject;
     }
@@ -59,8 +59,16 @@ final class MessagePageExporter implements MessageReader.ReferenceSink {
         }
         page.setNextSequence(listed.matches.scannedUntil() + 1);
         SequenceRanges ranges = listed.matches.ranges();
-        for (int i = 0; i < ranges.ranges() && !isFull; i++) {
-            read(ranges.first(i), ranges.last(i));
+        try {
+            for (int i = 0; i < ranges.ranges() && !isFull; i++) {
+                read(ranges.first(i), ranges.last(i));
+            }
+        } catch (NotFetchedException miss) {
+            if (page.getMessagesCount() == 0) {
+                throw miss;
+            } else if (!isFull) {
+                endBefore(expected); // a page that waited for many objects would time out
+            }
         }
         return (page.getNextSequence() > listed.last ? page.clearNextSequence() : page).build();
     }

@@ -3,9 +3,14 @@ package io.stanchion.raftsm.store;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.LargeMessageReference;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** Reads stored messages, from memory when they are recent. Thread-safe. */
+/**
+ * Reads stored messages, from memory when they are recent. Thread-safe.
+ *
+ * <p>A read may wait for the disk, but not for object storage: it throws a {@link NotFetchedException}, which every caller must expect.
+ */
 public interface MessageReader {
     /**
      * Reads {@code first..last} in order, skipping what was trimmed meanwhile. In a stream, it skips a removed message only
@@ -26,6 +31,35 @@ public interface MessageReader {
      * @throws CorruptMessageException if a stored run fails its checksum
      */
     default void preload(long channelId, long first, long last) {}
+
+    /** Throws the {@link NotFetchedException} that a read of this message would throw. It reads no payload, but may wait for the disk. */
+    default void requireFetched(long channelId, long sequence) {}
+
+    /** For how long readers have been waiting for object storage to return a part of {@code first..last}; 0 below a second. */
+    default long fetchWaitMillis(long channelId, long first, long last) {
+        return 0;
+    }
+
+    /** When a message was stored; 0 if it was deleted. It needs no object storage. */
+    default long timestampOf(long channelId, long sequence) {
+        AtomicLong found = new AtomicLong();
+        try {
+            read(channelId, sequence, sequence, new ReferenceSink() {
+                @Override
+                public void onMessage(long same, long timestampNanos, ByteString record) {
+                    found.set(timestampNanos);
+                }
+
+                @Override
+                public void onLargeMessage(long same, long timestampNanos, LargeMessageReference record) {
+                    found.set(timestampNanos);
+                }
+            });
+            return found.get();
+        } catch (NotFetchedException miss) {
+            return miss.timestampNanos();
+        }
+    }
 
     /**
      * Reads the data of a large message from the disk, chunk by chunk.

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe. The oldest run is evicted first.
  */
 final class ReadCache {
-    private record Key(long channelId, long first) implements Comparable<Key> {
+    record Key(long channelId, long first) implements Comparable<Key> {
         private static final Comparator<Key> ORDER =
                 Comparator.comparingLong(Key::channelId).thenComparingLong(Key::first);
 

@@ -5,8 +5,10 @@ import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
 import io.stanchion.raftsm.model.row.ChangeSet.Trim;
+import io.stanchion.raftsm.model.row.ObjectBlock;
 import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
+import io.stanchion.raftsm.remote.RemoteStorage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +43,7 @@ public final class RunStore implements RunIndex, MessageReader {
     private final Database database;
     private final long recentBytesMax;
     private final ReadCache readCache;
+    private final BlockFetcher fetcher;
     private final ConcurrentHashMap<Long, StoredChannel> channels = new ConcurrentHashMap<>();
 
     /** Runs that are written and still in memory, oldest first. Owned by the writer. */
@@ -53,6 +56,7 @@ public final class RunStore implements RunIndex, MessageReader {
         this.database = database;
         recentBytesMax = settings.recentBytes();
         readCache = new ReadCache(settings.readCacheBytes());
+        fetcher = new BlockFetcher(database);
     }
 
     /** A channel found in the database. */
@@ -248,6 +252,44 @@ public final class RunStore implements RunIndex, MessageReader {
 
     // Reading
 
+    /** Sets where offloaded messages are read from; null for nowhere. The caller closes the storage. */
+    public void fetchFrom(@Nullable RemoteStorage storage) {
+        fetcher.use(storage);
+    }
+
+    public FetchStats fetchStats() {
+        return fetcher.stats();
+    }
+
+    @Override
+    public long fetchWaitMillis(long channelId, long first, long last) {
+        return fetcher.waitMillis(
+                block -> block.channelId() == channelId && block.first() <= last && block.last() >= first);
+    }
+
+    @Override
+    public void requireFetched(long channelId, long sequence) {
+        if (lastInMemory(channelId, sequence, sequence) < sequence) {
+            Lock open = database.use();
+            try (RunCursor cursor = database.cursor(channelId, 0)) {
+                if (cursor.seek(sequence)) {
+                    requireLocal(cursor, sequence);
+                }
+            } finally {
+                open.unlock();
+            }
+        }
+    }
+
+    /** @throws NotFetchedException if the cursor is at an offloaded run with this message */
+    private void requireLocal(RunCursor cursor, long sequence) {
+        ObjectBlock block = cursor.offloaded();
+        Run run = cursor.run();
+        if (block != null && run.first() <= sequence) {
+            throw new NotFetchedException(fetcher, block, sequence, run.timestampNanos());
+        }
+    }
+
     @Override
     public void read(long channelId, long first, long last, Sink sink) {
         StoredChannel channel = channels.get(channelId);
@@ -284,7 +326,12 @@ public final class RunStore implements RunIndex, MessageReader {
 
     private @Nullable PutRun cachedAt(StoredChannel channel, long channelId, long sequence) {
         PutRun recent = channel.recentAt(sequence);
-        return recent != null ? recent : readCache.at(channelId, sequence);
+        return recent != null ? recent : loadedAt(channelId, sequence);
+    }
+
+    private @Nullable PutRun loadedAt(long channelId, long sequence) {
+        PutRun local = readCache.at(channelId, sequence);
+        return local != null ? local : fetcher.at(channelId, sequence);
     }
 
     private static Sink withoutRemoved(Sink sink) {
@@ -307,12 +354,14 @@ public final class RunStore implements RunIndex, MessageReader {
             references.onLargeMessage(run.first(), run.timestampNanos(), large);
             return;
         }
+        readWhole(this, run.first(), run.timestampNanos(), large, sink);
+    }
+
+    static void readWhole(
+            MessageReader reader, long sequence, long timestampNanos, LargeMessageReference large, Sink sink) {
         List<ByteString> parts = new ArrayList<>(List.of(large.prefix()));
-        if (readData(large, parts::add)) {
-            sink.onMessage(
-                    run.first(),
-                    run.timestampNanos(),
-                    ByteString.copyFrom(parts).concat(large.suffix()));
+        if (reader.readData(large, parts::add)) {
+            sink.onMessage(sequence, timestampNanos, ByteString.copyFrom(parts).concat(large.suffix()));
         }
     }
 
@@ -324,7 +373,7 @@ public final class RunStore implements RunIndex, MessageReader {
         }
         long next = Math.max(first, channel.first());
         while (next <= Math.min(last, channel.last()) && channel.recentAt(next) == null) {
-            PutRun cached = readCache.at(channelId, next);
+            PutRun cached = loadedAt(channelId, next);
             if (cached == null) {
                 return next - 1;
             }
@@ -368,11 +417,14 @@ public final class RunStore implements RunIndex, MessageReader {
         long bytes = 0;
         long expected = next;
         Lock open = database.use();
-        try (RunCursor cursor = database.cursor(channelId, readaheadBytes(next, end))) {
+        try (RunCursor cursor = database.consistentCursor(channelId, readaheadBytes(next, end))) {
             for (boolean more = cursor.seek(next);
                     more && expected <= end && bytes < PAGE_BYTES;
                     more = cursor.next()) {
                 PutRun run = cursor.read();
+                if (run == null && page.isEmpty()) {
+                    requireLocal(cursor, next);
+                }
                 if (run == null || (!page.isEmpty() && run.first() != expected)) {
                     break; // the next round finds out whether this is a hole
                 }
@@ -406,7 +458,10 @@ public final class RunStore implements RunIndex, MessageReader {
             while (expected <= end && bytes < PAGE_BYTES) {
                 long holeEnd = more ? Math.min(end + 1, cursor.run().first()) : end + 1;
                 PutRun run = holeEnd > expected ? hole(channelId, expected, holeEnd) : cursor.read();
-                if (run == null) {
+                if (run == null && !page.isEmpty()) {
+                    break; // the next round finds out whether it is offloaded
+                } else if (run == null) {
+                    requireLocal(cursor, next);
                     throw new CorruptMessageException(
                             "the blob of message " + expected + " of channel " + channelId + " is missing");
                 }
@@ -423,7 +478,7 @@ public final class RunStore implements RunIndex, MessageReader {
         }
     }
 
-    private static PutRun hole(long channelId, long first, long end) {
+    static PutRun hole(long channelId, long first, long end) {
         return new PutRun(channelId, first, (int) Math.min(Integer.MAX_VALUE, end - first), 0, ByteString.EMPTY);
     }
 

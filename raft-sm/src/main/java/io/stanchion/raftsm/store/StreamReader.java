@@ -66,13 +66,14 @@ public final class StreamReader {
     private final IndexTable table;
     private final RunStore messages;
     private final BooleanSupplier isInterrupted;
+    private final WaitingReader.Policy fetching;
 
     /** @param total the subjects that match the filter, on all pages */
     public record Details(StreamInfo info, long total) {}
 
     /** @param changing held while the state changes, and until the messages of an entry can be read */
     StreamReader(MachineState state, ReentrantLock changing, IndexTable table, RunStore messages) {
-        this(state, changing, new ReentrantLock(true), table, messages, () -> false);
+        this(state, changing, new ReentrantLock(true), table, messages, () -> false, WaitingReader.Policy.NEVER);
     }
 
     private StreamReader(
@@ -81,18 +82,25 @@ public final class StreamReader {
             ReentrantLock turnstile,
             IndexTable table,
             RunStore messages,
-            BooleanSupplier isInterrupted) {
+            BooleanSupplier isInterrupted,
+            WaitingReader.Policy fetching) {
         this.state = state;
         this.changing = changing;
         this.turnstile = turnstile;
         this.table = table;
         this.messages = messages;
         this.isInterrupted = isInterrupted;
+        this.fetching = fetching;
     }
 
     /** A reader whose lists, details and searches for a message are {@link WorkBudget#until interrupted} by this condition. */
     public StreamReader until(BooleanSupplier condition) {
-        return new StreamReader(state, changing, turnstile, table, messages, condition);
+        return new StreamReader(state, changing, turnstile, table, messages, condition, fetching);
+    }
+
+    /** A reader that waits for offloaded messages. Other readers throw a {@link NotFetchedException} at once. */
+    public StreamReader waiting(WaitingReader.Policy policy) {
+        return new StreamReader(state, changing, turnstile, table, messages, isInterrupted, policy);
     }
 
     /** The streams of all accounts. */
@@ -128,7 +136,7 @@ public final class StreamReader {
                         () -> state.streams().byId(id),
                         stream -> page.addAllConsumers(ExportedConsumers.page(stream, query.getConsumersAfter()))
                                 .build());
-            case MESSAGES_FROM -> new MessagePageExporter(this, messages, query, subjectOfChannel(id)).read();
+            case MESSAGES_FROM -> new MessagePageExporter(this, messages, fetching, query, subjectOfChannel(id)).read();
             case STAGED_AFTER ->
                 page.addAllStaged(locked(() -> state.streams()
                                 .staged()
@@ -414,7 +422,7 @@ public final class StreamReader {
     @Nullable
     StoredMessage load(long id, long wanted) {
         List<StoredMessage> found = new ArrayList<>(1);
-        messages.read(id, wanted, wanted, collector(found, () -> subjectOfChannel(id)));
+        new WaitingReader(messages, fetching).read(id, wanted, wanted, collector(found, () -> subjectOfChannel(id)));
         return found.isEmpty() ? null : found.get(0);
     }
 

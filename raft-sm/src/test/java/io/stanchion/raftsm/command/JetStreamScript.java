@@ -2,6 +2,7 @@ package io.stanchion.raftsm.command;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.SubjectFilter;
@@ -378,8 +379,14 @@ final class JetStreamScript implements JetStreamSink {
     }
 
     @Override
-    public void read(long channelId, long first, long last, RecordVisitor visitor) {
+    public long read(long channelId, long first, long last, RecordVisitor visitor) {
         LongStream.rangeClosed(first, last).forEach(sequence -> visitor.onRecord(sequence, 0, ByteString.EMPTY, null));
+        return last;
+    }
+
+    @Override
+    public boolean tryOpenData(long member, LargeMessageReference message) {
+        return true;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.stanchion.proto.jetstream.LeaderRequest;
 import io.stanchion.proto.jetstream.NumberedReply;
 import io.stanchion.proto.jetstream.NumberedRequest;
 import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.raftsm.store.WaitingReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -143,10 +144,10 @@ public final class LeaderCallServer implements AutoCloseable {
         return reply != null;
     }
 
-    private void read(ReceivedCall call, BooleanSupplier isInterrupted) {
+    private void read(ReceivedCall call, BooleanSupplier isInterrupted, WaitingReader.Policy fetching) {
         onRead(
                 call,
-                jetStream().read(call.request().getAccount(), call.request().getRead(), isInterrupted));
+                jetStream().read(call.request().getAccount(), call.request().getRead(), isInterrupted, fetching));
     }
 
     /** A former leader may replace its database at any time, and finds nothing meanwhile. */

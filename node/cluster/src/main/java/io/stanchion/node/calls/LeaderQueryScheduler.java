@@ -2,12 +2,13 @@ package io.stanchion.node.calls;
 
 import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
+import io.stanchion.raftsm.store.NotFetchedException;
+import io.stanchion.raftsm.store.WaitingReader;
 import io.stanchion.thread.Threads;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -17,6 +18,8 @@ import org.slf4j.LoggerFactory;
  * Runs queries that may read the disk, on the threads {@code leader-read}. Accounts and their users take turns. A query that exceeds its turn is
  * interrupted, and starts again on the threads for long queries. The queries of a gateway wait while it does not take its replies. Each gateway
  * bounds its requests, and expired ones are dropped. Thread-safe.
+ *
+ * <p>A query that needs object storage starts again on a third set of threads, so a hanging store delays no other query.
  *
  * <p>Waking a thread costs more than a read from the caches, so the calling thread tries that first. It serves all accounts, so such reads get only
  * half of each slice of time. The rest of a burst takes turns.
@@ -30,10 +33,11 @@ final class LeaderQueryScheduler implements AutoCloseable {
 
     private final LeaderCallContext context;
     private final Predicate<ReceivedCall> cachedReader;
-    private final BiConsumer<ReceivedCall, BooleanSupplier> reader;
+    private final QueryReader reader;
     private final ThreadFactory threads = Threads.numberedDaemons("leader-read");
     private final FairExecutor shortReads = new FairExecutor(threads, new ConcurrencyLimits(4, 3, 2));
     private final FairExecutor longReads = new FairExecutor(threads, new ConcurrencyLimits(6, 4, 2));
+    private final FairExecutor offloadedReads = new FairExecutor(threads, new ConcurrencyLimits(8, 6, 4));
     private final AtomicBoolean isPolling = new AtomicBoolean();
 
     private volatile boolean isClosed;
@@ -42,6 +46,11 @@ final class LeaderQueryScheduler implements AutoCloseable {
     private long sliceStartNanos;
     private long sliceUsedNanos;
 
+    @FunctionalInterface
+    interface QueryReader {
+        void answer(ReceivedCall call, BooleanSupplier isInterrupted, WaitingReader.Policy fetching);
+    }
+
     /**
      * @param cachedReader returns whether it has answered a query, see {@link LeaderRequestHandler#readIfCached}
      * @param reader answers a query, as {@link LeaderRequestHandler#read} does
@@ -49,7 +58,7 @@ final class LeaderQueryScheduler implements AutoCloseable {
     LeaderQueryScheduler(
             LeaderCallContext context,
             Predicate<ReceivedCall> cachedReader,
-            BiConsumer<ReceivedCall, BooleanSupplier> reader) {
+            QueryReader reader) {
         this.context = context;
         this.sliceStartNanos = context.nanos();
         this.cachedReader = cachedReader;
@@ -58,7 +67,7 @@ final class LeaderQueryScheduler implements AutoCloseable {
 
     void add(ReceivedCall call) {
         if (!tryAnswerAtOnce(call)) {
-            new Read(call, TURN_NANOS).submitTo(shortReads);
+            new Read(call, shortReads).submit();
         }
     }
 
@@ -91,15 +100,15 @@ final class LeaderQueryScheduler implements AutoCloseable {
 
     private final class Read implements FairExecutor.ConditionalTask {
         private final ReceivedCall call;
-        private final long nanosMax;
+        private final FairExecutor executor;
 
-        Read(ReceivedCall call, long nanosMax) {
+        Read(ReceivedCall call, FairExecutor executor) {
             this.call = call;
-            this.nanosMax = nanosMax;
+            this.executor = executor;
         }
 
         /** The gateway is part of the user, so that a congested gateway holds up only its own queries. */
-        void submitTo(FairExecutor executor) {
+        void submit() {
             executor.execute(
                     call.request().getAccount(),
                     List.of(call.gateway(), call.request().getUser()),
@@ -109,6 +118,12 @@ final class LeaderQueryScheduler implements AutoCloseable {
         /** Whether nobody waits for the answer any more. */
         private boolean isExpired() {
             return isClosed || context.nanos() - call.sinceNanos() > PendingCall.WAIT_NANOS;
+        }
+
+        private boolean tryAwait(NotFetchedException miss) {
+            return executor == offloadedReads
+                    && !isExpired()
+                    && miss.awaitUnlessFailing(call.request().getAccount(), call.request().getUser());
         }
 
         @Override
@@ -126,10 +141,17 @@ final class LeaderQueryScheduler implements AutoCloseable {
                 return;
             }
             long start = context.nanos();
+            long nanosMax = executor == shortReads ? TURN_NANOS : Long.MAX_VALUE;
             try {
-                reader.accept(call, () -> context.nanos() - start > nanosMax || isExpired());
+                reader.answer(call, () -> context.nanos() - start > nanosMax || isExpired(), this::tryAwait);
             } catch (CancellationException e) {
-                new Read(call, Long.MAX_VALUE).submitTo(longReads);
+                new Read(call, longReads).submit();
+            } catch (NotFetchedException miss) {
+                if (executor == offloadedReads) {
+                    call.reply(LeaderCallForwarder.UNAVAILABLE);
+                } else {
+                    new Read(call, offloadedReads).submit();
+                }
             } catch (RuntimeException e) {
                 log.warn("a JetStream query has failed", e);
                 call.reply(LeaderCallForwarder.UNAVAILABLE);
@@ -141,6 +163,7 @@ final class LeaderQueryScheduler implements AutoCloseable {
         isPolling.set(false);
         shortReads.startReady();
         longReads.startReady();
+        offloadedReads.startReady();
     }
 
     @Override
@@ -148,5 +171,6 @@ final class LeaderQueryScheduler implements AutoCloseable {
         isClosed = true;
         shortReads.close();
         longReads.close();
+        offloadedReads.close();
     }
 }

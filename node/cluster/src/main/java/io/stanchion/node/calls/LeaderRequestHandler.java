@@ -4,6 +4,7 @@ import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.raftsm.store.WaitingReader;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,10 @@ public interface LeaderRequestHandler {
     @Nullable
     QueryReply readIfCached(String account, Query query);
 
-    /** Answers a query. May block. A long query polls the condition, and throws a {@link java.util.concurrent.CancellationException} when it holds. */
-    QueryReply read(String account, Query query, BooleanSupplier isInterrupted);
+    /**
+     * Answers a query. May block. A long query polls the condition, and throws a {@link java.util.concurrent.CancellationException} when it holds.
+     *
+     * @param fetching how long the query waits for offloaded messages
+     */
+    QueryReply read(String account, Query query, BooleanSupplier isInterrupted, WaitingReader.Policy fetching);
 }

@@ -14,6 +14,7 @@ import io.stanchion.proto.Varints;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import io.stanchion.raftsm.store.MessageReader;
+import io.stanchion.raftsm.store.NotFetchedException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +78,12 @@ final class DeliveryPage implements MessageReader.ReferenceSink {
         channelField = channelField(channel);
         int likely = sizeBefore + sizeBefore / 8; // pages of one subscription are alike
         bytes = new byte[Math.max(BYTES_MIN, Math.min(likely, 2 * StanDeliveries.PAGE_BYTES))];
-        reader.read(channelId, first, last, this);
+        try {
+            reader.read(channelId, first, last, this);
+        } catch (NotFetchedException miss) {
+            clear(); // otherwise the rest would look deleted to the next caller
+            throw miss;
+        }
         if (bytes(count) < bytes.length / 2) {
             // A queued message retains the whole array.
             bytes = Arrays.copyOf(bytes, Math.max(1, bytes(count)));

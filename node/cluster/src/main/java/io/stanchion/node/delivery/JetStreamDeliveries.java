@@ -20,6 +20,7 @@ import io.stanchion.raftsm.delivery.jetstream.StatusMessage;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.model.ConsumerScan;
 import io.stanchion.raftsm.store.MessageReader;
+import io.stanchion.raftsm.store.NotFetchedException;
 import io.stanchion.thread.Threads;
 import java.util.HashMap;
 import java.util.Map;
@@ -252,8 +253,28 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
     }
 
     @Override
-    public void read(long channelId, long first, long last, RecordVisitor visitor) {
-        reader.read(channelId, first, last, new MessageReader.ReferenceSink() {
+    public boolean tryOpenData(long member, LargeMessageReference message) {
+        try {
+            reader.requireFetched(message.dataId(), 1);
+            return true;
+        } catch (NotFetchedException miss) {
+            loop.fetch(this, Objects.requireNonNull(accountOf(member)), member, miss);
+            return false;
+        }
+    }
+
+    @Override
+    public long read(long channelId, long first, long last, RecordVisitor visitor) {
+        try {
+            reader.read(channelId, first, last, sinkOf(visitor));
+            return last;
+        } catch (NotFetchedException miss) {
+            return miss.sequence() - 1;
+        }
+    }
+
+    private static MessageReader.Sink sinkOf(RecordVisitor visitor) {
+        return new MessageReader.ReferenceSink() {
             @Override
             public void onMessage(long sequence, long timestampNanos, ByteString record) {
                 visitor.onRecord(sequence, timestampNanos, record, null);
@@ -263,7 +284,7 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
             public void onLargeMessage(long sequence, long timestampNanos, LargeMessageReference record) {
                 visitor.onRecord(sequence, timestampNanos, record.reply(), record);
             }
-        });
+        };
     }
 
     @Override

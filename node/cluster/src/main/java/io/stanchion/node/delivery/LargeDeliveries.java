@@ -7,6 +7,7 @@ import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.raftsm.store.MessageReader;
+import io.stanchion.raftsm.store.NotFetchedException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -22,6 +23,9 @@ import org.slf4j.LoggerFactory;
 final class LargeDeliveries {
     private static final RateLimitedLogger errors =
             new RateLimitedLogger(LoggerFactory.getLogger(LargeDeliveries.class)::error);
+
+    /** A transfer keeps its memory while it waits this many times for one offloaded chunk, a second each. */
+    private static final int WAITS_WITH_MEMORY_MAX = 3;
 
     private final MessageReader reader;
     private final FairExecutor loaders;
@@ -82,12 +86,14 @@ final class LargeDeliveries {
         transfer.waiting = memory.reserve(owner, bytes, granted -> leader.execute(() -> transfer.load(granted)));
     }
 
-    /** Drops a delivery that still waits for memory. */
+    /** Drops a delivery that still waits for memory, or for object storage. */
     void cancel(Object target) {
         Transfer transfer = byTarget.get(target);
         if (transfer != null && transfer.waiting != null) {
             byTarget.remove(target);
             transfer.waiting.release();
+        } else if (transfer != null && transfer.isSuspended) {
+            byTarget.remove(target);
         }
     }
 
@@ -97,6 +103,9 @@ final class LargeDeliveries {
         private final LargeMessage message;
         private final Receiver receiver;
         private LargeMessageMemory.@Nullable Reservation waiting;
+
+        /** Whether the transfer has given up its memory, and waits for object storage. The receiver starts again afterwards. */
+        private boolean isSuspended;
 
         Transfer(Object target, Owner owner, LargeMessage message, Receiver receiver) {
             this.target = target;
@@ -112,21 +121,61 @@ final class LargeDeliveries {
                 leader.execute(this::end);
             });
             if (byTarget.get(target) == this && receiver.isReady()) {
-                loaders.execute(owner.account(), owner, () -> read(content));
+                loaders.execute(owner.account(), owner, () -> read(content, 1, WAITS_WITH_MEMORY_MAX));
             } else {
                 content.release();
             }
         }
 
         /** Runs on a loader thread. The leader's thread reports a failure, as it does for any message that cannot be read. */
-        private void read(ChunkedBuffer content) {
+        private void read(ChunkedBuffer content, long firstChunk, int waits) {
             try {
-                boolean isStored = message.tryWrite(reader, content);
+                boolean isStored = message.tryWrite(reader, firstChunk, content);
                 leader.execute(() -> send(isStored, content));
+            } catch (NotFetchedException miss) {
+                leader.execute(() -> onMiss(miss, content, miss.sequence() == firstChunk ? waits : 0));
             } catch (RuntimeException e) {
                 leader.execute(() -> {
                     throw e;
                 });
+            }
+        }
+
+        /** Local messages need the same memory, so a transfer keeps it only while chunks arrive. */
+        private void onMiss(NotFetchedException miss, ChunkedBuffer content, int waits) {
+            if (waits < WAITS_WITH_MEMORY_MAX) {
+                afterFetch(miss, () -> read(content, miss.sequence(), waits + 1));
+            } else {
+                isSuspended = true;
+                content.release();
+                awaitChunk(miss);
+            }
+        }
+
+        private void afterFetch(NotFetchedException miss, Runnable task) {
+            miss.fetch(owner.account(), owner.account(), () -> loaders.execute(owner.account(), owner, task));
+        }
+
+        private void awaitChunk(NotFetchedException miss) {
+            if (byTarget.get(target) == this) {
+                afterFetch(miss, () -> leader.execute(probe(miss.sequence())));
+            }
+        }
+
+        /** Runs on a loader thread. Returns the next step for the leader's thread. */
+        private Runnable probe(long chunk) {
+            try {
+                reader.preload(message.record().dataId(), chunk, chunk);
+                return () -> {
+                    isSuspended = false;
+                    end();
+                };
+            } catch (NotFetchedException miss) {
+                return () -> awaitChunk(miss);
+            } catch (RuntimeException e) {
+                return () -> {
+                    throw e;
+                };
             }
         }
 
@@ -146,7 +195,7 @@ final class LargeDeliveries {
         }
 
         private void end() {
-            if (byTarget.remove(target, this)) {
+            if (!isSuspended && byTarget.remove(target, this)) {
                 receiver.onIdle();
             }
         }

@@ -31,10 +31,17 @@ record LargeMessage(String channel, long sequence, ByteString head, LargeMessage
         return new LargeMessage(channel, sequence, head.concat(record.prefix()), record, tail);
     }
 
-    /** Reads the data, and writes the whole message. Blocks. Returns false if the message was deleted meanwhile. */
-    boolean tryWrite(MessageReader reader, ChunkedBuffer target) {
-        append(head, target);
-        boolean isComplete = reader.readData(record, chunk -> append(chunk, target));
+    /**
+     * Reads the data, and writes the whole message. Blocks. Returns false if the message was deleted meanwhile.
+     *
+     * @param firstChunk 1, or the chunk at which an earlier call has stopped
+     */
+    boolean tryWrite(MessageReader reader, long firstChunk, ChunkedBuffer target) {
+        if (!target.isReadable()) {
+            append(head, target);
+        }
+        reader.read(record.dataId(), firstChunk, Long.MAX_VALUE, (number, nanos, chunk) -> append(chunk, target));
+        boolean isComplete = target.readableBytes() == head.size() + record.dataBytes();
         append(tail, target);
         return isComplete;
     }

@@ -4,6 +4,7 @@ import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.fair.FairQueue;
 import io.stanchion.raftsm.store.MessageReader;
+import io.stanchion.raftsm.store.NotFetchedException;
 import io.stanchion.thread.Threads;
 import java.util.HashMap;
 import java.util.Map;
@@ -43,6 +44,11 @@ final class PageLoader {
         startNext();
     }
 
+    /** Waits for object storage without a thread. The callback also runs if the message has not arrived after a second. */
+    void fetch(String account, NotFetchedException miss, Runnable onEnded) {
+        miss.fetch(account, account, () -> mailbox.post(onEnded));
+    }
+
     /** The threads, for other reads from the disk. */
     FairExecutor threads() {
         return threads;
@@ -72,16 +78,20 @@ final class PageLoader {
     /** Runs on a loader thread. After a failure, the leader's thread reads the page itself, and reports the error if it recurs. */
     private void preload(Page page, Runnable onEnded, FairQueue<Long>.Turn turn) {
         long start = System.nanoTime();
+        Runnable next = onEnded;
         try {
             reader.preload(page.channelId, page.first, page.last);
+        } catch (NotFetchedException miss) {
+            next = () -> fetch(page.account, miss, onEnded);
         } catch (RuntimeException e) {
             log.debug("could not load {}", page, e);
         } finally {
             long usedNanos = System.nanoTime() - start;
+            Runnable afterTurn = next;
             mailbox.post(() -> {
                 turn.end(usedNanos);
                 startNext();
-                onEnded.run();
+                afterTurn.run();
             });
         }
     }

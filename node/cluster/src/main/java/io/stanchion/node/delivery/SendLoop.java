@@ -5,6 +5,7 @@ import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.store.NotFetchedException;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -27,7 +28,7 @@ final class SendLoop {
     /** It may have turns of members that are gone. They do nothing. */
     private final TimeSlicedQueue<Runnable> turns;
 
-    /** The members that wait for the disk. Both protocols take their IDs from one counter. */
+    /** The members that wait for the disk or for object storage. Both protocols take their IDs from one counter. */
     private final Set<Long> loading = new HashSet<>();
 
     /** What a protocol supplies. */
@@ -99,11 +100,19 @@ final class SendLoop {
 
     /** Like {@link #load}, but the member keeps its turns. */
     void loadAhead(Sender sender, PageLoader.Page page) {
-        loader.load(page, () -> {
-            if (loading.remove(page.member())) {
-                schedule(sender, page.member());
-            }
-        });
+        loader.load(page, () -> resume(sender, page.member()));
+    }
+
+    /** Like {@link #load}, for a message that a read on this thread has found to be offloaded. */
+    void fetch(Sender sender, String account, long member, NotFetchedException miss) {
+        loading.add(member);
+        loader.fetch(account, miss, () -> resume(sender, member));
+    }
+
+    private void resume(Sender sender, long member) {
+        if (loading.remove(member)) {
+            schedule(sender, member);
+        }
     }
 
     void cancelLoad(long member) {

@@ -12,6 +12,7 @@ import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.PrefetchProgressHandler;
 import io.stanchion.raftsm.store.MessageReader;
+import io.stanchion.raftsm.store.NotFetchedException;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -105,7 +106,11 @@ final class StanDeliveries implements SendLoop.Sender {
             return;
         }
         if (inboxes.hasCredit(subscription)) {
-            deliverPage(backlog, bus);
+            try {
+                deliverPage(backlog, bus);
+            } catch (NotFetchedException miss) {
+                loop.fetch(this, backlog.first().account(), subscription, miss); // nothing was sent
+            }
             removeIfEmpty(subscription, backlog);
             schedule(subscription);
         } else {

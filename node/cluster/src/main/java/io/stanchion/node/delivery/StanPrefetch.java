@@ -12,6 +12,7 @@ import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.MemberPrefetch;
 import io.stanchion.raftsm.delivery.MemberPrefetchHandle;
 import io.stanchion.raftsm.delivery.PrefetchProgressHandler;
+import io.stanchion.raftsm.store.NotFetchedException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -270,7 +271,11 @@ final class StanPrefetch {
             if (inMemory < first) {
                 return first - 1;
             }
-            page.load(member, first, Math.min(inMemory, first + pageMessages - 1));
+            try {
+                page.load(member, first, Math.min(inMemory, first + pageMessages - 1));
+            } catch (NotFetchedException miss) {
+                return first - 1; // evicted just now
+            }
             // Another node may have been elected while the page was read.
             if (page.count() == 0 || page.sequence(0) != first || page.bytes(1) > FRAME_BYTES_MAX || !maySend()) {
                 pageMessages = 1;

@@ -18,6 +18,7 @@ import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.proto.jetstream.RecallBarrier;
 import io.stanchion.proto.jetstream.StanAcks;
+import io.stanchion.raftsm.store.WaitingReader;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -170,7 +171,7 @@ class CallsTest {
         }
 
         @Override
-        public QueryReply read(String account, Query query, BooleanSupplier isInterrupted) {
+        public QueryReply read(String account, Query query, BooleanSupplier isInterrupted, WaitingReader.Policy fetching) {
             return content;
         }
 
@@ -440,7 +441,7 @@ class CallsTest {
     void shouldAnswerAShortQueryWhileEndlessQueriesOfManyAccountsRun() {
         CountDownLatch answered = new CountDownLatch(1);
         ReceivedCall.Replies path = new ReceivedCall.Replies((request, reply) -> {}, account -> true);
-        try (LeaderQueryScheduler reads = new LeaderQueryScheduler(a.context, call -> false, (call, isInterrupted) -> {
+        try (LeaderQueryScheduler reads = new LeaderQueryScheduler(a.context, call -> false, (call, isInterrupted, fetching) -> {
             if (call.number() > 0) {
                 await().pollInterval(Duration.ofMillis(1)).until(isInterrupted::getAsBoolean);
                 throw new CancellationException();
@@ -469,7 +470,7 @@ class CallsTest {
             return atOnce.add(call.number());
         };
         try (LeaderQueryScheduler reads =
-                new LeaderQueryScheduler(a.context, cached, (call, isInterrupted) -> later.add(call.number()))) {
+                new LeaderQueryScheduler(a.context, cached, (call, isInterrupted, fetching) -> later.add(call.number()))) {
             for (int i = 1; i <= 3; i++) {
                 reads.add(new ReceivedCall("a", i, QUERY, 0, path));
             }

@@ -6,6 +6,7 @@ import io.stanchion.node.raft.RaftNode;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.Refused;
+import io.stanchion.raftsm.store.NotFetchedException;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
@@ -72,6 +73,8 @@ public final class AdminService {
             String reason = String.valueOf(e.getMessage());
             return refusal(
                     e.kind(), e.kind() == Refused.UNKNOWN ? adminQueries.withStreamHint(request, reason) : reason);
+        } catch (NotFetchedException miss) {
+            return refusal(Refused.UNAVAILABLE, miss.getMessage() + ". Try again, or ask for fewer or newer messages");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return refusal(Refused.UNAVAILABLE, "node " + nodeId + " is stopping; ask another one");

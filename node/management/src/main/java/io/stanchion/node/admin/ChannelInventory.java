@@ -43,6 +43,7 @@ public final class ChannelInventory {
     private static final long READ_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final ReplicaView replica;
+    private final MessageReader messages;
     private final TimestampCache storedTimes;
     private final LeaderTermLifecycle leadership;
     private final ClientLocator clientLocator;
@@ -56,6 +57,7 @@ public final class ChannelInventory {
             ClientLocator clientLocator,
             LongSupplier logNanos) {
         this.replica = replica;
+        this.messages = messages;
         this.storedTimes = new TimestampCache(messages);
         this.leadership = leadership;
         this.clientLocator = clientLocator;
@@ -209,6 +211,10 @@ public final class ChannelInventory {
         if (consumer.unsettled() > 0) {
             long oldest = storedTimes.nanosOf(channel.id(), consumer.oldestUnsettled(), mayRead);
             info.setLagMillis(oldest == 0 ? 0 : Math.max(1, millisSince(oldest)));
+            if (mayRead.getAsBoolean()) {
+                info.setFetchWaitMillis(
+                    messages.fetchWaitMillis(channel.id(), consumer.oldestUnsettled(), consumer.lastSent() + 1));
+            }
         }
         for (MemberStatus member : consumer.members()) {
             SubscriptionStatus named = replicated.subscriptions.get(member.subscription());

@@ -47,6 +47,12 @@ final class ConsumerDiagnosis {
                 + "; \"stanchion clients\" shows who is connected.";
     }
 
+    static String ofFetchWait(long millis) {
+        return "It needs old messages from tiered storage, and the object store has not returned them for "
+                + duration(millis) + ". The log of the leader says why. No message is skipped:"
+                + " delivery continues when the object store works again.";
+    }
+
     static String of(ChannelInfo channel, ConsumerInfo consumer) {
         ConsumerDiagnosis consumerDiagnosis = new ConsumerDiagnosis(channel, consumer);
         consumerDiagnosis.explain();
@@ -96,6 +102,10 @@ final class ConsumerDiagnosis {
                             count(consumer.getLag(), "message"),
                             consumer.getLagMillis() == 0 ? "" : "; the oldest of them is " + lagAge() + " old"));
         }
+        if (consumer.getFetchWaitMillis() > 0) {
+            say(ofFetchWait(consumer.getFetchWaitMillis()));
+            return;
+        }
         consumer.getMembersList().forEach(this::explain);
         if (consumer.getLag() > 0) {
             explainRest();
@@ -108,6 +118,8 @@ final class ConsumerDiagnosis {
             return Progress.OFFLINE;
         } else if (consumer.getLag() == 0) {
             return Progress.CAUGHT_UP;
+        } else if (consumer.getFetchWaitMillis() > 0) {
+            return Progress.STUCK;
         }
         boolean isHeard = consumer.getMembersList().stream()
                 .anyMatch(member -> !member.getStarted() || !member.getNode().isEmpty());

@@ -1,12 +1,9 @@
 package io.stanchion.node.admin;
 
 import io.stanchion.proto.SubjectFilter;
-import io.stanchion.proto.admin.StoredMessage;
 import io.stanchion.raftsm.model.FilterMatches;
 import io.stanchion.raftsm.model.view.ChannelStatus;
 import io.stanchion.raftsm.store.MessageReader;
-import java.util.ArrayList;
-import java.util.List;
 
 /** Which messages a channel or a stream has. Each call takes a short time. */
 sealed interface MessageSource {
@@ -78,20 +75,13 @@ sealed interface MessageSource {
             while (low < high) {
                 long middle = low + (high - low) / 2;
                 long stored = channel.deleted().nextAbsent(middle);
-                if (stored <= last() && nanosOf(stored) < timestampNanos) {
+                if (stored <= last() && reader.timestampOf(id(), stored) < timestampNanos) {
                     low = middle + 1;
                 } else {
                     high = middle;
                 }
             }
             return low;
-        }
-
-        /** 0 if the message was trimmed meanwhile. */
-        private long nanosOf(long sequence) {
-            List<StoredMessage> found = new ArrayList<>();
-            reader.read(id(), sequence, sequence, new StoredMessageDecoder(reader, 0, 1, found::add));
-            return found.isEmpty() ? 0 : found.get(0).getTimeNanos();
         }
     }
 }

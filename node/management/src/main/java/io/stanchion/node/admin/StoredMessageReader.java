@@ -10,7 +10,9 @@ import io.stanchion.proto.admin.SearchRequest;
 import io.stanchion.raftsm.model.view.ChannelStatus;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import io.stanchion.raftsm.store.MessageReader;
+import io.stanchion.raftsm.store.WaitingReader;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -24,17 +26,36 @@ public final class StoredMessageReader {
     private static final long KEYS_MILLIS_MAX = 2_000;
     private static final long WAIT_MILLIS_MAX = 5_000;
     private static final long POLL_MILLIS = 50;
+    private static final long FETCH_MILLIS_MAX = 3_000;
 
     private final ReplicaView replica;
     private final StreamQueries streams;
     private final JetStreamView jetStream;
-    private final MessageReader reader;
+    private final MessageReader stored;
+
+    /** Two requests may wait for object storage. The other threads for operators stay free. */
+    private final Semaphore fetches = new Semaphore(2);
 
     public StoredMessageReader(ReplicaView replica, StreamInventory streams, MessageReader reader) {
         this.replica = replica;
         this.streams = new StreamQueries(streams);
         this.jetStream = streams.view();
-        this.reader = reader;
+        this.stored = reader;
+    }
+
+    /** A reader for one request. */
+    private MessageReader newReader() {
+        BooleanSupplier isTimeOver = timeLimit(FETCH_MILLIS_MAX);
+        return new WaitingReader(stored, miss -> {
+            if (isTimeOver.getAsBoolean() || !fetches.tryAcquire()) {
+                return false;
+            }
+            try {
+                return miss.awaitUnlessFailing("", this);
+            } finally {
+                fetches.release();
+            }
+        });
     }
 
     /** Adds the messages that are asked for to a reply. Waits for the first one if the request says so. */
@@ -50,6 +71,7 @@ public final class StoredMessageReader {
     private boolean tryRead(PeekRequest request, AdminReply.Builder reply) throws AdminException {
         int count = request.hasCount() ? Math.min(request.getCount(), COUNT_MAX) : COUNT;
         ChannelStatus channel = replica.channel(request.getChannel());
+        MessageReader reader = newReader();
         StoredMessageDecoder page =
                 new StoredMessageDecoder(reader, request.getOffset(), request.getBytes(), reply::addMessages);
         if (channel != null) {
@@ -58,7 +80,7 @@ public final class StoredMessageReader {
             long from = request.getFrom() == 0
                     ? channel.deleted().firstOfLastAbsent(channel.last(), count)
                     : request.getFrom();
-            read(channel.id(), Math.max(from, channel.first()), channel.last(), count, page);
+            read(reader, channel.id(), Math.max(from, channel.first()), channel.last(), count, page);
             return channel.last() >= channel.deleted().nextAbsent(request.getFrom());
         } else if (!streams.exists(request.getChannel())) {
             return false;
@@ -69,7 +91,7 @@ public final class StoredMessageReader {
         // The store may still have deleted messages, so only consecutive sequences are read together.
         for (int start = 0, end = 1; end <= sequences.size(); end++) {
             if (end == sequences.size() || sequences.get(end) > sequences.get(end - 1) + 1) {
-                read(stream.id(), sequences.get(start), sequences.get(end - 1), count, page);
+                read(reader, stream.id(), sequences.get(start), sequences.get(end - 1), count, page);
                 start = end;
             }
         }
@@ -77,7 +99,7 @@ public final class StoredMessageReader {
     }
 
     /** A seek for each message would be slow. The ranges grow, so that little is read needlessly if the messages are large. */
-    private void read(long channelId, long first, long last, int count, StoredMessageDecoder page) {
+    private static void read(MessageReader reader, long channelId, long first, long last, int count, StoredMessageDecoder page) {
         long next = first;
         for (int range = 1;
                 next <= last && page.messages() < count && !page.isFull();
@@ -90,14 +112,14 @@ public final class StoredMessageReader {
 
     void search(SearchRequest request, AdminReply.Builder reply) throws AdminException {
         checkText(request.getText());
-        new MessageSearch(request, sourceOf(request), reader)
+        new MessageSearch(request, sourceOf(request), newReader())
                 .run(countOf(request.getCount()), timeLimit(SEARCH_MILLIS_MAX), reply);
     }
 
     void listKeys(KeysRequest request, AdminReply.Builder reply) throws AdminException {
         checkText(request.getText());
         new BucketListing(request, streams.findOne(request.getStream()))
-                .run(jetStream, reader, countOf(request.getCount()), timeLimit(KEYS_MILLIS_MAX), reply);
+                .run(jetStream, newReader(), countOf(request.getCount()), timeLimit(KEYS_MILLIS_MAX), reply);
     }
 
     private MessageSource sourceOf(SearchRequest request) throws AdminException {
@@ -112,7 +134,7 @@ public final class StoredMessageReader {
             throw NameSuggestions.unknownChannel(replica, request.getChannel());
         }
         refuseView(channel);
-        return new MessageSource.OfChannel(channel, reader);
+        return new MessageSource.OfChannel(channel, stored);
     }
 
     private static void refuseView(ChannelStatus channel) throws AdminException {

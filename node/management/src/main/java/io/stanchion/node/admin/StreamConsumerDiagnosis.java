@@ -79,8 +79,12 @@ final class StreamConsumerDiagnosis {
         } else {
             diagnosis.explainLag();
         }
-        diagnosis.explainClients();
-        diagnosis.explainPending();
+        if (summary.getFetchWaitMillis() > 0) {
+            diagnosis.say(ConsumerDiagnosis.ofFetchWait(summary.getFetchWaitMillis()));
+        } else {
+            diagnosis.explainClients();
+            diagnosis.explainPending();
+        }
         diagnosis.explainExhausted();
         diagnosis.explainChannel();
         return String.join(" ", diagnosis.sentences);

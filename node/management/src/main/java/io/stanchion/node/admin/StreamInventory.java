@@ -1,6 +1,7 @@
 package io.stanchion.node.admin;
 
 import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.admin.Progress;
 import io.stanchion.proto.admin.StreamConsumerSummary;
 import io.stanchion.proto.admin.StreamSummary;
 import io.stanchion.proto.jetstream.ConsumerInfo;
@@ -27,12 +28,14 @@ public final class StreamInventory {
     private static final long READ_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final JetStreamView view;
+    private final MessageReader messages;
     private final TimestampCache storedTimes;
     private final LongSupplier logNanos;
 
     /** @param logNanos the log's clock, Unix nanoseconds */
     public StreamInventory(JetStreamView view, MessageReader messages, LongSupplier logNanos) {
         this.view = view;
+        this.messages = messages;
         this.storedTimes = new TimestampCache(messages);
         this.logNanos = logNanos;
     }
@@ -158,8 +161,22 @@ public final class StreamInventory {
         if (info.getNumAckPending() > 0 && sinceNanos > 0) {
             summary.setUnacknowledgedMillis(millisSince(sinceNanos));
         }
-        return summary.setProgress(StreamConsumerDiagnosis.progressOf(consumer, logNanos.getAsLong()))
+        Progress progress = StreamConsumerDiagnosis.progressOf(consumer, logNanos.getAsLong());
+        long fetchWaitMillis = progress == Progress.OFFLINE ? 0 : fetchWaitMillis(consumer, oldest, mayRead);
+        return summary.setFetchWaitMillis(fetchWaitMillis)
+                .setProgress(fetchWaitMillis > 0 ? Progress.STUCK : progress)
                 .build();
+    }
+
+    /** The wait for a pending message, or for the next one. The index is read only if the stream has a wait at all. */
+    private long fetchWaitMillis(StreamConsumerSnapshot consumer, long oldest, BooleanSupplier mayRead) {
+        long id = consumer.stream().id();
+        if (oldest == 0 || messages.fetchWaitMillis(id, oldest, Long.MAX_VALUE) == 0) {
+            return 0;
+        }
+        long delivered = consumer.info().getDelivered().getStreamSeq();
+        long next = firstMatch(consumer, delivered + 1, mayRead).orElse(0);
+        return messages.fetchWaitMillis(id, oldest, Math.max(delivered, next));
     }
 
     /** 0 if it is unknown. */

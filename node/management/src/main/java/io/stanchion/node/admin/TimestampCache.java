@@ -1,11 +1,8 @@
 package io.stanchion.node.admin;
 
-import com.google.protobuf.ByteString;
-import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.raftsm.store.MessageReader;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,24 +52,13 @@ final class TimestampCache {
     }
 
     private long read(Key key) {
-        AtomicLong found = new AtomicLong();
         try {
-            messages.read(key.channelId, key.sequence, key.sequence, new MessageReader.ReferenceSink() {
-                @Override
-                public void onMessage(long sequence, long nanos, ByteString record) {
-                    found.set(nanos);
-                }
-
-                @Override
-                public void onLargeMessage(long sequence, long nanos, LargeMessageReference record) {
-                    found.set(nanos);
-                }
-            });
+            return messages.timestampOf(key.channelId, key.sequence);
         } catch (RuntimeException e) {
             // A corrupt message must not hide the rest of the list. The fault is reported when the message is
             // delivered.
             log.debug("it is not known when {} was stored", key, e);
+            return 0;
         }
-        return found.get();
     }
 }

@@ -28,6 +28,7 @@ final class MetricsPage {
         FaultToleranceStatus.State state = node.faultTolerance().state();
         if (state != FaultToleranceStatus.State.STANDBY || nodeInfo.isClustered()) {
             replica(node); // the zeros of a standby without a replica would set off alerts
+            fetches(node);
             gateway(node);
             mqtt(node);
             streaming(node);
@@ -93,6 +94,14 @@ final class MetricsPage {
         gauge("stanchion_jvm_heap_max_bytes", "Size that the Java heap may have", ProcessStats::heapBytesMax);
         counter("stanchion_jvm_gc_collections", "Garbage collections", ProcessStats::collections);
         counter("stanchion_jvm_gc_seconds", "Time that they took", ProcessStats::collectionSeconds);
+    }
+
+    private void fetches(NodeView node) {
+        counter("stanchion_tier_fetched_blocks", "Blocks read from tiered storage", () -> node.fetches().blocks());
+        counter("stanchion_tier_fetched_bytes", "Bytes of these blocks", () -> node.fetches().bytes());
+        counter("stanchion_tier_fetch_failures", "Reads from tiered storage that failed or returned wrong bytes", () -> node.fetches().failures());
+        gauge("stanchion_tier_cache_bytes", "Memory of the cache of fetched blocks", () -> node.fetches().cachedBytes());
+        gauge("stanchion_tier_fetch_wait_seconds", "The longest present wait of a reader for tiered storage; 0 below a second", () -> node.fetches().waitMillis() / 1e3);
     }
 
     private void comparison(NodeView node) {

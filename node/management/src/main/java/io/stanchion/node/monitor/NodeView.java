@@ -21,6 +21,7 @@ import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.raftsm.model.view.ReplicaView;
+import io.stanchion.raftsm.store.FetchStats;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +75,9 @@ public interface NodeView {
 
     /** Empty unless this node leads and has an SQL database. */
     Optional<SqlStatus> sql();
+
+    /** The reads of offloaded messages. */
+    FetchStats fetches();
 
     /** The result of comparing this replica with the others. */
     ComparisonStatus comparison();

@@ -18,6 +18,7 @@ import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.raftsm.model.view.ReplicaView;
+import io.stanchion.raftsm.store.FetchStats;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -79,6 +80,11 @@ public final class PopulatedNode implements NodeView {
     @Override
     public FaultToleranceStatus faultTolerance() {
         return FaultToleranceStatus.OFF;
+    }
+
+    @Override
+    public FetchStats fetches() {
+        return FetchStats.NONE;
     }
 
     @Override

@@ -28,6 +28,7 @@ import io.stanchion.node.monitor.SqlStatus;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.node.storage.DirectorySize;
 import io.stanchion.raftsm.model.view.ReplicaView;
+import io.stanchion.raftsm.store.FetchStats;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +76,11 @@ record RunningNodeView(
     @Override
     public FaultToleranceStatus faultTolerance() {
         return group.status(local.raft().isLeader());
+    }
+
+    @Override
+    public FetchStats fetches() {
+        return local.machine().fetchStats();
     }
 
     @Override

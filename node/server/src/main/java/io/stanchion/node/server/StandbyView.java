@@ -20,6 +20,7 @@ import io.stanchion.node.monitor.SqlStatus;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import io.stanchion.raftsm.ratis.ReplicaReader;
+import io.stanchion.raftsm.store.FetchStats;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -60,6 +61,11 @@ record StandbyView(StandbyActivation activation, NatsServer server, AdminConfig 
     @Override
     public FaultToleranceStatus faultTolerance() {
         return activation.status();
+    }
+
+    @Override
+    public FetchStats fetches() {
+        return FetchStats.NONE;
     }
 
     @Override

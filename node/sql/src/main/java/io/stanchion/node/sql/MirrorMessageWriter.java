@@ -3,6 +3,8 @@ package io.stanchion.node.sql;
 import com.google.protobuf.ByteString;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.store.MessageReader;
+import io.stanchion.raftsm.store.NotFetchedException;
+import io.stanchion.raftsm.store.WaitingReader;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,11 +20,15 @@ final class MirrorMessageWriter {
     /** What a row costs besides its payload. */
     private static final int ROW_BYTES = 256;
 
+    /** What a wait for object storage costs. */
+    private static final int FETCH_BYTES = 128 << 10;
+
     private final SqlConnection connection;
     private final SqlRowWriter rows;
     private final MessageReader messages;
     private long bytesLeft;
     private long deletionsLeft;
+    private boolean mayFetch;
 
     private record Message(long sequence, long timestampNanos, ByteString record) {}
 
@@ -36,12 +42,22 @@ final class MirrorMessageWriter {
     MirrorMessageWriter(SqlConnection connection, SqlRowWriter rows, MessageReader messages) {
         this.connection = connection;
         this.rows = rows;
-        this.messages = messages;
+        this.messages = new WaitingReader(messages, this::tryAwait);
+    }
+
+    /** A transaction waits in vain only once, for a second. Then it continues with the channels that need no object storage. */
+    private boolean tryAwait(NotFetchedException miss) {
+        if (mayFetch) {
+            bytesLeft -= FETCH_BYTES;
+            mayFetch = miss.await("", MirrorMessageWriter.class);
+        }
+        return mayFetch;
     }
 
     void beginTransaction() {
         bytesLeft = ADDED_BYTES_MAX;
         deletionsLeft = DELETED_ROWS_MAX;
+        mayFetch = true;
     }
 
     /**
@@ -103,7 +119,7 @@ final class MirrorMessageWriter {
         return true;
     }
 
-    /** Returns consecutive messages from this one on; none if the budget is used up, or that message was trimmed. */
+    /** Returns consecutive messages from this one on; none if the budget is used up, or that message was trimmed or cannot be fetched. */
     private List<Message> read(ChannelChange channel, long first) {
         List<Message> page = new ArrayList<>();
         if (bytesLeft > 0) {
@@ -119,7 +135,7 @@ final class MirrorMessageWriter {
                         throw new EndOfPage();
                     }
                 });
-            } catch (EndOfPage e) {
+            } catch (EndOfPage | NotFetchedException e) {
                 return page;
             }
         }

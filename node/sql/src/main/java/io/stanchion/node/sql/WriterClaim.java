@@ -1,8 +1,6 @@
 package io.stanchion.node.sql;
 
-import com.google.protobuf.ByteString;
 import io.stanchion.node.sql.MirrorTables.State;
-import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.raftsm.store.MessageReader;
 import java.security.SecureRandom;
 import java.sql.SQLException;
@@ -105,20 +103,10 @@ final class WriterClaim {
         if (!stored.name.equals(channel.name()) || stored.last > channel.last()) {
             return false;
         }
-        boolean[] isSame = {true};
-        if (!target.isStore() && !stored.isEmpty()) { // a cache may have adjusted the timestamps that it has loaded
-            messages.read(channel.id(), stored.last, stored.last, new MessageReader.ReferenceSink() {
-                @Override
-                public void onMessage(long sequence, long timestampNanos, ByteString record) {
-                    isSame[0] = timestampNanos == stored.scannedTimestampNanos;
-                }
-
-                @Override
-                public void onLargeMessage(long sequence, long timestampNanos, LargeMessageReference record) {
-                    onMessage(sequence, timestampNanos, ByteString.EMPTY);
-                }
-            });
+        if (target.isStore() || stored.isEmpty()) {
+            return true; // a cache may have adjusted the timestamps that it has loaded
         }
-        return isSame[0];
+        long timestampNanos = messages.timestampOf(channel.id(), stored.last);
+        return timestampNanos == 0 || timestampNanos == stored.scannedTimestampNanos;
     }
 }

@@ -59,8 +59,18 @@ public interface JetStreamSink {
     /** Loads the beginning of {@code first..last} into memory on another thread. The member has no turn until then, and one afterwards. */
     void load(long member, long channelId, long first, long last);
 
-    /** Reads {@code first..last} in order. Deleted messages may be left out. */
-    void read(long channelId, long first, long last, RecordVisitor visitor);
+    /**
+     * Reads {@code first..last} in order. Deleted messages may be left out.
+     *
+     * @return how far the read has come; less than {@code last} if the next message is offloaded, and needs a {@link #load}
+     */
+    long read(long channelId, long first, long last, RecordVisitor visitor);
+
+    /**
+     * Returns false if the data of a large message must first come from object storage. Then the member waits, as after a {@link #load}. With
+     * tiered storage, this call may wait for the disk.
+     */
+    boolean tryOpenData(long member, LargeMessageReference message);
 
     /**
      * Checks that the stream has deleted all of {@code first..last}, which a read has left out. This rare call may wait for the disk.

@@ -234,11 +234,10 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
             return;
         }
         isLoaded = false;
-        long end = readable < first ? last : readable;
         long sequenceBefore = parts.sequences.last();
         int bytesBefore = bytesLeft;
         lastRead = first - 1;
-        sink.read(member.channelId(), first, end, this);
+        long end = sink.read(member.channelId(), first, readable < first ? last : readable, this);
         if (!isStopped) {
             checkLeftOut(end);
             lastDone = end;
@@ -273,6 +272,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         long paced = due == null ? sequence : Long.MAX_VALUE;
         isStopped = bytesLeft <= 0
                 || !parts.pacer.allows(paced, timestampNanos, message.size(), nowNanos)
+                || !isDataAvailable()
                 || !parts.receivers.trySend(message, nowNanos);
         if (isStopped) {
             return;
@@ -286,6 +286,12 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
             redelivered.addAfterSettled(parts.redeliveries.outstanding(
                     SequenceSpan.of(sequence, sequence), deliveries, due.failures(), nowNanos));
         }
+    }
+
+    /** A large message counts as delivered before its data is read. An outage of object storage must not use up its deliveries. */
+    private boolean isDataAvailable() {
+        LargeMessageReference large = message.large();
+        return large == null || sink.tryOpenData(member.id(), large);
     }
 
     private boolean isWanted(long sequence) {

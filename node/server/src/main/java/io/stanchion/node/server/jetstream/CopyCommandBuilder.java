@@ -23,6 +23,7 @@ import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.CopyStep;
 import io.stanchion.raftsm.store.MessageReader;
+import io.stanchion.raftsm.store.NotFetchedException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -59,8 +60,21 @@ final class CopyCommandBuilder implements MessageReader.ReferenceSink {
         copy = step.command().toBuilder();
     }
 
-    /** Reads the disk one page at a time, so it reads little more than the batch can take. */
+    /** @throws NotFetchedException for the first message. The batch ends before a later one that must be fetched */
     void read() {
+        try {
+            readPages();
+        } catch (NotFetchedException miss) {
+            if (records.isEmpty()) {
+                throw miss;
+            } else if (!isFull) {
+                endAt(copy.getSequences(records.size() - 1));
+            }
+        }
+    }
+
+    /** Reads the disk one page at a time, so it reads little more than the batch can take. */
+    private void readPages() {
         long origin = copy.getOriginId();
         SequenceRanges ranges = step.ranges();
         for (int i = 0; i < ranges.ranges() && !isFull; i++) {

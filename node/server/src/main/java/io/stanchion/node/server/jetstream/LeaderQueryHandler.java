@@ -23,6 +23,7 @@ import io.stanchion.raftsm.model.view.ListPage;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
 import io.stanchion.raftsm.store.StreamDescriptor;
 import io.stanchion.raftsm.store.StreamReader;
+import io.stanchion.raftsm.store.WaitingReader;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -134,9 +135,9 @@ final class LeaderQueryHandler implements LeaderRequestHandler {
     }
 
     @Override
-    public QueryReply read(String account, Query query, BooleanSupplier isInterrupted) {
+    public QueryReply read(String account, Query query, BooleanSupplier isInterrupted, WaitingReader.Policy fetching) {
         try {
-            return answer(machine.streams().until(isInterrupted), account, query);
+            return answer(machine.streams().until(isInterrupted).waiting(fetching), account, query);
         } catch (RuntimeException e) {
             if (!CorruptDataException.reasonIn(e).isEmpty()) {
                 onFault.accept("a JetStream query has failed", e);

@@ -18,6 +18,7 @@ import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.model.ScheduleStep;
 import io.stanchion.raftsm.model.WorkBudget;
 import io.stanchion.raftsm.store.MessageReader;
+import io.stanchion.raftsm.store.NotFetchedException;
 import io.stanchion.raftsm.store.StreamReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,9 +62,16 @@ final class ScheduleCommandBuilder {
     CommandProto.Builder build() {
         long begunNanos = System.nanoTime();
         for (ScheduleStep.Due due : step.schedules()) {
-            Content stored = read(due.sequence());
-            if (stored != null) {
-                evaluate(due, stored);
+            try {
+                Content stored = read(due.sequence());
+                if (stored != null) {
+                    evaluate(due, stored);
+                }
+            } catch (NotFetchedException miss) {
+                if (advances.getAdvancesCount() == 0) {
+                    throw miss;
+                }
+                break; // the next step waits for it
             }
             if (isFull || System.nanoTime() - begunNanos > NANOS_MAX) {
                 break;

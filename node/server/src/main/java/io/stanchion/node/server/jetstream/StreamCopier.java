@@ -16,6 +16,7 @@ import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.raftsm.model.CopyStep;
 import io.stanchion.raftsm.model.ScheduleStep;
+import io.stanchion.raftsm.store.NotFetchedException;
 import io.stanchion.raftsm.store.StreamDescriptor;
 import io.stanchion.thread.ThreadOwner;
 import io.stanchion.thread.Threads;
@@ -141,6 +142,7 @@ final class StreamCopier implements AutoCloseable {
         private final long id;
         private final long delayMillis;
         private Runnable endTurn = () -> {};
+        private Runnable nextPart = this::plan;
 
         Step(String account, long id, long delayMillis) {
             this.account = account;
@@ -161,13 +163,15 @@ final class StreamCopier implements AutoCloseable {
         void start(FairQueue<Step>.Turn turn) {
             long begunNanos = System.nanoTime();
             endTurn = () -> turn.end(System.nanoTime() - begunNanos);
-            attempt(this::plan);
+            attempt(isLeading ? nextPart : this::plan);
         }
 
         private void attempt(Runnable part) {
             assert owner.isCurrent();
             try {
                 part.run();
+            } catch (NotFetchedException miss) {
+                continueAfter(miss, this::plan);
             } catch (RuntimeException e) {
                 if (!CorruptDataException.reasonIn(e).isEmpty()) {
                     parts.onLeaderFault().accept("a stream cannot be copied", e);
@@ -242,7 +246,14 @@ final class StreamCopier implements AutoCloseable {
             int chunks = Math.max(1, OPEN_CHUNKS / active.size());
             int end = (int) Math.min(upload.bytes(), offset + (long) chunks * LargeMessageUpload.CHUNK_BYTES);
             for (int next = offset; next < end; next += LargeMessageUpload.CHUNK_BYTES) {
-                ByteString chunk = large.chunkAt().apply(next);
+                ByteString chunk;
+                try {
+                    chunk = large.chunkAt().apply(next);
+                } catch (NotFetchedException miss) {
+                    int missing = next;
+                    continueAfter(miss, () -> upload(large, upload, missing, command));
+                    return;
+                }
                 if (chunk == null) {
                     retry(); // the message was deleted meanwhile
                     return;
@@ -269,6 +280,14 @@ final class StreamCopier implements AutoCloseable {
 
         private void retry() {
             continueIn(Math.min(RETRY_MILLIS_MAX, Math.max(RETRY_MILLIS_MIN, 2 * delayMillis)));
+        }
+
+        /** Waits for object storage without a turn, so that other streams go on. */
+        private void continueAfter(NotFetchedException miss, Runnable part) {
+            endTurn.run();
+            nextPart = part;
+            miss.fetch(account, account, () -> thread.execute(this::enqueue));
+            thread.execute(StreamCopier.this::startNext);
         }
 
         private void continueIn(long millis) {
