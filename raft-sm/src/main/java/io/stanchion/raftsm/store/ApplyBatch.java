@@ -64,7 +64,9 @@ record ApplyBatch(
                 batch.put(database.messages(), key, RunStub.of(run, block));
                 if (cursor.hasBlob()) {
                     batch.delete(database.blobs(), key);
-                }
+                } else {
+ database.replacedBytes().addAndGet(run.bytes());
+ }
             }
         } finally {
             open.unlock();

@@ -19,6 +19,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,7 @@ final class Database implements AutoCloseable {
     private final IndexTable index;
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
     private final ReentrantReadWriteLock lifetime = new ReentrantReadWriteLock();
+    private final AtomicLong replacedBytes = new AtomicLong();
     private boolean closed;
 
     private Database(
@@ -363,6 +365,11 @@ final class Database implements AutoCloseable {
 
     ColumnFamilyHandle blobs() {
         return blobs;
+    }
+
+    /** The size of the small runs that stubs have replaced in the messages table, since {@link SpaceReclaimer} last compacted it. */
+    AtomicLong replacedBytes() {
+        return replacedBytes;
     }
 
     BlobFiles blobFiles() throws RocksDBException {

@@ -6,6 +6,7 @@ import io.stanchion.raftsm.model.row.ObjectId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 
 /** Packs the runs of one channel into objects, see {@link ObjectFormat}. Not thread-safe. */
 public final class ObjectPacker {

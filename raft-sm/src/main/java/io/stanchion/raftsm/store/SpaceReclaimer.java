@@ -167,6 +167,7 @@ final class SpaceReclaimer implements AutoCloseable {
             dropTrimmed(trimmedBytes, now.storedBytes);
             compactedBytes = now.trimmedBytes;
         }
+        dropReplaced();
         collectGarbage();
     }
 
@@ -179,6 +180,19 @@ final class SpaceReclaimer implements AutoCloseable {
             long tableBytes = database.tableBytes(family);
             if (tableBytes <= 2 * trimmedBytes && hasRoomToRewrite(Math.min(tableBytes, storedBytes))) {
                 database.compact(family, compaction);
+            }
+        }
+    }
+
+    /** Stubs are too small to make RocksDB compact the runs that they have replaced. */
+    private void dropReplaced() throws RocksDBException {
+        long replacedBytes = database.replacedBytes().get();
+        if (replacedBytes >= settings.reclaimBytesMin()) {
+            long tableBytes = database.tableBytes(database.messages());
+            if (tableBytes <= 2 * replacedBytes && hasRoomToRewrite(tableBytes)) {
+                writer.deleteTrimmed().join(); // also waits for the batch with the last stubs
+                database.compact(database.messages(), compaction);
+                database.replacedBytes().addAndGet(-replacedBytes);
             }
         }
     }

@@ -64,8 +64,8 @@ final class ObjectUploads {
             upload(id.key(), content, blocks);
             return blocks;
         });
-        running.add(upload);
         uploaders.execute(upload);
+        running.add(upload);
     }
 
     /** A leader with another location would put messages where the other nodes cannot find them. */

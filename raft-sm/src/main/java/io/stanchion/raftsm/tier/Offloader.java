@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 /** Moves old messages to object storage, for one term. It keeps no position: each pass begins at the applied state. Owned by one thread. */
 public final class Offloader {
     /** How many objects are uploaded at once. */
-    public static final int UPLOADS_MAX = 3;
+    static final int UPLOADS_MAX = 3;
 
     /** After about this many objects, the next channel has its turn. */
     private static final int TURN_OBJECTS = 16;
@@ -47,7 +47,7 @@ public final class Offloader {
         }
     }
 
-    /** @param uploaders runs blocking uploads */
+    /** @param uploaders starts each blocking upload at once */
     public Offloader(TierContext context, TierReader store, long term, Executor uploaders) {
         this.context = context;
         this.store = store;

@@ -29,7 +29,7 @@ public record TierContext(
         try {
             return result.get();
         } catch (ExecutionException e) {
-            throw new IOException(e.getMessage(), e);
+            throw e.getCause() instanceof IOException cause ? cause : new IOException(e);
         }
     }
 }

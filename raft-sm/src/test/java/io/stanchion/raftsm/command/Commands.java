@@ -40,6 +40,10 @@ final class Commands {
         CommandProto.Builder proto = CommandProto.newBuilder();
         if (command instanceof ChannelAppend append) {
             proto.setAppend(encode(append));
+        } else if (command instanceof Offload offload) {
+            return offload.toProto();
+        } else if (command instanceof ReleaseObjects release) {
+            return release.toProto();
         } else if (command instanceof Ack ack) {
             proto.setAck(AckProto.newBuilder()
                     .setAckInbox(ack.ackInbox())

@@ -24,7 +24,9 @@ import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.Consumer;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.Subscription;
+import io.stanchion.raftsm.model.Tiers;
 import io.stanchion.raftsm.model.row.Digest;
+import io.stanchion.raftsm.model.row.ObjectId;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -50,6 +52,7 @@ import java.util.stream.Collectors;
  * wait 30s                                   moves the clock
  * term 2                                     a new leader, which has not taken over yet
  * show orders
+ * tiers                                      the bytes in each tier, and the recorded objects
  * js pull orders alice:d 2                   see {@link JetStreamScript}
  * </pre>
  */
@@ -149,6 +152,9 @@ final class Scenario {
             }
             case "unsent" -> outlet.unsent.add(Long.parseLong(words[1]));
             case "sent" -> outlet.unsent.remove(Long.parseLong(words[1]));
+            case "tiers" -> {
+                return tiers();
+            }
             case "show" -> {
                 return show(words[1]);
             }
@@ -445,6 +451,15 @@ final class Scenario {
 
     private static String range(long first, long last) {
         return first == last ? "" + first : first + ".." + last;
+    }
+
+    private String tiers() {
+        Tiers tiers = new Tiers(state);
+        return tiers.summary().localBytes() + " local, " + tiers.summary().offloadedBytes() + " offloaded"
+                + tiers.objectsAfter(ObjectId.NONE, 10).stream()
+                        .map(object -> " | object " + object.id().number()
+                                + (object.releasedNanos() == 0 ? "" : " released at " + seconds(object.releasedNanos())))
+                        .collect(Collectors.joining());
     }
 
     private String show(String name) {

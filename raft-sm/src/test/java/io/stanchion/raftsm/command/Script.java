@@ -19,6 +19,8 @@ import io.stanchion.raftsm.model.limits.ChannelPattern;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import io.stanchion.raftsm.model.limits.QualifiedPattern;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
+import io.stanchion.raftsm.model.row.ObjectBlock;
+import io.stanchion.raftsm.model.row.ObjectId;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -55,6 +57,8 @@ import java.util.TreeMap;
  * restore-durable orders alice durable=d group=g sent=7 pending=5,7
  * dead-letter 1 5 dead.orders of-term=1      message 5 of consumer 1 becomes a dead letter; without a channel it is only settled
  * assign hub b replaces=1                    node b serves the links named hub, if their epoch is still 1
+ * offload 1 3..5 object=7 of-term=1 runs=2   messages 3 to 5 of channel 1 are in object 7 of that term
+ * release object=7 grace=10s                 the leader thinks that the object has no messages
  * publish bob@2 orders                       bob is behind a link that was served under epoch 2
  * </pre>
  */
@@ -87,6 +91,8 @@ final class Script {
             case "ping" -> new PingSession(ByteString.copyFromUtf8(names.get(0)), Login.ANONYMOUS);
             case "takeover" -> new BeginTerm(number(options, "of-term", 0));
             case "tick" -> new Tick();
+            case "offload" -> offload(names, options);
+            case "release" -> new ReleaseObjects(List.of(object(options)), nanos(options.get("grace")));
             case "upgrade" -> new RaiseFeatureLevel(FeatureLevel.known(), FeatureLevel.versionOf(FeatureLevel.known()));
             case "assign" -> new AssignLinks(names.get(0), names.get(1), 1, number(options, "replaces", 0));
             case "await-import" -> new AwaitImport();
@@ -107,6 +113,16 @@ final class Script {
             case "restore-durable" -> importDurable(names, options);
             default -> throw new IllegalArgumentException("what is " + line + "?");
         };
+    }
+
+    private static ObjectId object(Map<String, String> options) {
+        return new ObjectId(1, number(options, "of-term", 1), number(options, "object", 1));
+    }
+
+    private static Offload offload(List<String> names, Map<String, String> options) {
+        SequenceRanges range = ranges(names.get(1));
+        return new Offload(new ObjectBlock(object(options), Long.parseLong(names.get(0)), range.first(0), range.last(0), 0, 1, 0),
+                (int) number(options, "runs", 1));
     }
 
     private static DeadLetter deadLetter(List<String> names, long term) {

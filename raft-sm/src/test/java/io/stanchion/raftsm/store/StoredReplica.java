@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 
 /** A machine on a real store, which applies entries as a node does. */
@@ -65,15 +66,19 @@ final class StoredReplica implements AutoCloseable {
     }
 
     BatchApplier.Result apply(Batch entry) {
+        return apply(1, entry);
+    }
+
+    BatchApplier.Result apply(long term, Batch entry) {
         BatchApplier.Result result;
         store.changing().lock();
         try {
-            result = BatchApplier.apply(1, entry.getNumber(), entry, state());
+            result = BatchApplier.apply(term, entry.getNumber(), entry, state());
             store.takeRuns(state(), entry.getSerializedSize());
         } finally {
             store.changing().unlock();
         }
-        store.applied(state(), new LogPosition(1, entry.getNumber()), entry.getSerializedSize());
+        store.applied(state(), new LogPosition(term, entry.getNumber()), entry.getSerializedSize());
         return result;
     }
 
@@ -83,9 +88,13 @@ final class StoredReplica implements AutoCloseable {
 
     /** Loses what the writer has not got, and replays it from the log. */
     void crashAndRestart(List<Batch> log) throws IOException {
+        crashAndRestart(log, entry -> 1);
+    }
+
+    void crashAndRestart(List<Batch> log, ToLongFunction<Batch> terms) throws IOException {
         store.close();
         store = Store.open(directory, settings, encryption, faults::add);
-        log.subList((int) Math.max(0, store.position().index()), log.size()).forEach(this::apply);
+        log.subList((int) Math.max(0, store.position().index()), log.size()).forEach(entry -> apply(terms.applyAsLong(entry), entry));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.stanchion.raftsm.budget.MemoryStatus;
 import io.stanchion.raftsm.model.MachineTotals;
+import io.stanchion.raftsm.tier.TierMetrics;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,6 +29,7 @@ final class MetricsPage {
         FaultToleranceStatus.State state = node.faultTolerance().state();
         if (state != FaultToleranceStatus.State.STANDBY || nodeInfo.isClustered()) {
             replica(node); // the zeros of a standby without a replica would set off alerts
+            tiers(node.tiers());
             fetches(node);
             gateway(node);
             mqtt(node);
@@ -94,6 +96,20 @@ final class MetricsPage {
         gauge("stanchion_jvm_heap_max_bytes", "Size that the Java heap may have", ProcessStats::heapBytesMax);
         counter("stanchion_jvm_gc_collections", "Garbage collections", ProcessStats::collections);
         counter("stanchion_jvm_gc_seconds", "Time that they took", ProcessStats::collectionSeconds);
+    }
+
+    private void tiers(TierMetrics tiers) {
+        gauge("stanchion_tier_local_bytes", "With tiered storage, messages on this node", tiers.localBytes::get);
+        gauge("stanchion_tier_offloaded_bytes", "Messages in tiered storage", tiers.offloadedBytes::get);
+        counter("stanchion_tier_uploaded_objects", "Objects written and verified", tiers.uploadedObjects::get);
+        counter("stanchion_tier_uploaded_bytes", "Bytes of these objects", tiers.uploadedBytes::get);
+        counter("stanchion_tier_upload_failures", "Failed attempts to offload", tiers.uploadFailures::get);
+        counter("stanchion_tier_deleted_objects", "Unused objects deleted", tiers.deletedObjects::get);
+        counter("stanchion_tier_collection_failures", "Failed attempts to do so", tiers.collectionFailures::get);
+        gauge("stanchion_tier_objects", "Recorded objects at this leader's last collection", () -> tiers.inventory().objects());
+        gauge("stanchion_tier_object_bytes", "Bytes of these objects", () -> tiers.inventory().bytes());
+        gauge("stanchion_tier_inherited_objects", "Of these, the objects from before a restore", () -> tiers.inventory().inherited());
+        gauge("stanchion_tier_missing_objects", "Objects with stored messages that the object store lacks", () -> tiers.inventory().missing());
     }
 
     private void fetches(NodeView node) {

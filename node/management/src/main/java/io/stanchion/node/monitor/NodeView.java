@@ -22,6 +22,7 @@ import io.stanchion.node.digest.ComparisonStatus;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import io.stanchion.raftsm.store.FetchStats;
+import io.stanchion.raftsm.tier.TierMetrics;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -147,6 +148,11 @@ public interface NodeView {
     /** The links to other NATS servers. */
     default ServerLinksStatus network() {
         return ServerLinksStatus.NONE;
+    }
+
+    /** All zero without tiered storage. */
+    default TierMetrics tiers() {
+        return new TierMetrics();
     }
 
     default LinkCertificates linkCertificates() {

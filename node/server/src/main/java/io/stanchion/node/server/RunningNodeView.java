@@ -29,6 +29,7 @@ import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.node.storage.DirectorySize;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import io.stanchion.raftsm.store.FetchStats;
+import io.stanchion.raftsm.tier.TierMetrics;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,7 @@ record RunningNodeView(
         NodeLinks serverLinks,
         FaultToleranceMember group,
         DirectorySize raftLogSize,
+        TierMetrics tiers,
         Supplier<Instant> configLoaded)
         implements NodeView {
     @Override

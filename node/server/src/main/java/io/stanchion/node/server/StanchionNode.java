@@ -24,6 +24,7 @@ import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DirectorySize;
 import io.stanchion.node.system.SystemServices;
 import io.stanchion.raftsm.model.version.FeatureLevel;
+import io.stanchion.raftsm.tier.TierMetrics;
 import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.time.Clock;
@@ -60,6 +61,7 @@ public final class StanchionNode implements AutoCloseable {
     private final ClientServices clients;
     private final NodeLinks serverLinks;
     private final LinkAssigner linkAssigner;
+    private final TierMetrics tierMetrics = new TierMetrics();
     private final HealthCheck healthCheck;
     private final AdminService admin;
     private final int monitorPort;
@@ -150,6 +152,7 @@ public final class StanchionNode implements AutoCloseable {
                 serverLinks,
                 group,
                 new DirectorySize(storage.data().raft()),
+                tierMetrics,
                 () -> configLoaded);
         group.handOverTo(clients.gateway());
         MonitorEndpoints pages = startMonitor(nodeInfo, view);
@@ -223,6 +226,7 @@ public final class StanchionNode implements AutoCloseable {
         member.startReplica(); // waits until enough other nodes have reported their watermarks for this node
         member.startMonitors(healthCheck);
         linkAssigner.start(timers);
+        startTieredStorage();
         member.monitorHeaps(
                 heapBytes -> HeapRequirement.budgetCapBytes(reloadedConfig, heapBytes),
                 clients.leadership()::capMemory);
@@ -239,6 +243,12 @@ public final class StanchionNode implements AutoCloseable {
             var unused = opening.recovered().thenRun(this::startAdminAccess);
         }
         log.debug("all parts are started");
+    }
+
+    private void startTieredStorage() {
+        if (config.tieredStorage().isOn()) {
+            closeStack.add("offloading", new TierService(config.tieredStorage(), replica, tierMetrics, member.reports()::onLeaderFault)).start();
+        }
     }
 
     /** Loading the classes of the admin port takes half a second of CPU time. Recovery has priority until clients are served. */
