@@ -56,6 +56,9 @@ public final class JetStreamLeader implements JetStreamSink {
     public final List<Advisory> advisories = new ArrayList<>();
     public final Set<String> absent = new HashSet<>();
 
+    /** Until the next load, a read stops after this many sequences, as it does at an offloaded message. */
+    public int fetchedSequences = Integer.MAX_VALUE;
+
     /** Whether the next read finds nothing in memory. */
     public boolean isCold;
 
@@ -387,6 +390,7 @@ public final class JetStreamLeader implements JetStreamSink {
     @Override
     public void load(long member, long channelId, long first, long last) {
         isCold = false;
+        fetchedSequences = Integer.MAX_VALUE;
         otherThreads.add(() -> schedule(member));
     }
 
@@ -394,7 +398,8 @@ public final class JetStreamLeader implements JetStreamSink {
     @Override
     public long read(long channelId, long first, long last, RecordVisitor visitor) {
         long firstStored = log.content().first();
-        long end = Math.max(first - 1, Math.min(last, firstUnfetched - 1));
+        long end = Math.min(last, first - 1 + fetchedSequences);
+        isCold |= end < last;
         log.published.subMap(first, true, end + 1, false).forEach((sequence, stored) -> {
             if (sequence >= firstStored) {
                 visitor.onRecord(sequence, stored.timestampNanos(), stored.record(), null);

@@ -97,6 +97,10 @@ public record ClusterPlan(
         return new ClusterPlan(clusterId, directory, members, settings, clusterSettings, environment);
     }
 
+    Path objectDirectory() {
+        return directory.resolve("objects");
+    }
+
     boolean hasSharedStore() {
         return streamingSettings.contains(FT_GROUP);
     }

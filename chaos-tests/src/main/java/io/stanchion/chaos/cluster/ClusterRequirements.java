@@ -60,6 +60,8 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
         LIBC,
         /** The nodes are a fault-tolerance group on one data directory, and not a Raft cluster. */
         SHARED_STORE,
+        /** The nodes offload all but their newest messages to {@link ProcessCluster#objectDirectory}. */
+        TIERED_STORAGE,
         /** The nodes serve JetStream. */
         JETSTREAM,
 
@@ -79,7 +81,7 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
                 case NETWORKS -> NodeNetworks.skipReason();
                 case LOSSY_LINKS -> LossyLinks.skipReason();
                 case DISKS -> NodeDisks.skipReason();
-                case SHARED_STORE, JETSTREAM, MQTT -> Optional.empty();
+                case SHARED_STORE, TIERED_STORAGE, JETSTREAM, MQTT -> Optional.empty();
                 case LIBC -> LibcInterposer.skipReason();
                 case HUB, SPOKE, SUPER_CLUSTER, ROUTE -> LinkedServer.skipReason();
             };

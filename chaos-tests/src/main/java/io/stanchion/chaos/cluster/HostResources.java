@@ -14,6 +14,7 @@ final class HostResources implements AutoCloseable {
     private @Nullable LinkedServer linked;
     private boolean hasJetStream;
     private boolean hasMqtt;
+    private boolean isTiered;
 
     private HostResources(ClusterPlan plan) {
         this.plan = plan;
@@ -52,6 +53,10 @@ final class HostResources implements AutoCloseable {
         }
         hasJetStream = needs.has(ClusterRequirements.Part.JETSTREAM);
         hasMqtt = needs.has(ClusterRequirements.Part.MQTT);
+        isTiered = needs.has(ClusterRequirements.Part.TIERED_STORAGE);
+        if (isTiered && !plan.objectDirectory().toFile().mkdirs()) {
+            throw new ClusterException("cannot create " + plan.objectDirectory());
+        }
         linked = needs.linkKind().map(LinkedServer::start).orElse(null);
     }
 
@@ -65,6 +70,7 @@ final class HostResources implements AutoCloseable {
                                 .formatted(ClusterRequirements.JETSTREAM_DOMAIN, ClusterRequirements.EXPOSED_PREFIX)
                         : "")
                 + (hasMqtt ? "mqtt { listen: \"" + node.host() + ":-1\" }\n" : "")
+                + (isTiered ? "tiered_storage { url: '%s', local_bytes: 4KB, object_bytes: 16KB, grace_period: '30s' }\n".formatted(plan.objectDirectory()) : "")
                 + (linked == null ? "" : linked.links().ofNode(plan.nodes().indexOf(node)))
                 + plan.configurationOf(node);
     }

@@ -88,6 +88,15 @@ public final class NodeMonitor {
         return server == null ? 0 : server.path("mqtt").path("port").asInt();
     }
 
+    /** The value of a metric without labels; 0 when there is no answer. */
+    public long metric(String name) {
+        HttpResponse<String> answer = tryGet("/metrics");
+        return answer == null ? 0 : answer.body().lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToLong(line -> (long) Double.parseDouble(line.substring(name.length())))
+                .sum();
+    }
+
     /** The streaming server page, or null when there is no answer. */
     public @Nullable JsonNode tryServer() {
         return tryPage("/streaming/serverz");

@@ -266,6 +266,11 @@ public final class ProcessCluster implements AutoCloseable {
         return plan.directory();
     }
 
+    /** It exists only in a cluster with tiered storage. */
+    public Path objectDirectory() {
+        return plan.objectDirectory();
+    }
+
     /** From now on the processes and the directory outlive us. */
     public void keep() {
         kept.set(true);

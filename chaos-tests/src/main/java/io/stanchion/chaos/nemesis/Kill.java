@@ -31,7 +31,7 @@ final class Kill {
         return kinds;
     }
 
-    private static void kill(List<NodeProcess> chosen, ProcessCluster cluster, RandomGenerator random, FaultLog faults)
+    static void kill(List<NodeProcess> chosen, ProcessCluster cluster, RandomGenerator random, FaultLog faults)
             throws InterruptedException {
         try {
             faults.record("SIGKILL " + Targets.names(chosen));

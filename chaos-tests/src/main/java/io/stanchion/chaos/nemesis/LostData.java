@@ -135,7 +135,7 @@ final class LostData {
         FaultDuration.between(4_000, 6_000, random);
     }
 
-    private static void empty(List<NodeProcess> chosen, ProcessCluster cluster, RandomGenerator random, FaultLog faults)
+    static void empty(List<NodeProcess> chosen, ProcessCluster cluster, RandomGenerator random, FaultLog faults)
             throws InterruptedException, IOException {
         NodeProcess node = chosen.get(0);
         LogMark before = LogMark.of(node);

@@ -49,6 +49,7 @@ public final class Nemeses {
         families.put("lossy networks", LossyNetwork.variants());
         families.put("reconnecting crowd", List.of(new ReconnectStorm()));
         families.put("full garbage collections", GcPause.variants());
+        families.put("tiered storage", TieredStorageFault.variants());
         families.put("fault-tolerance groups", ActiveServerFault.variants());
         families.put("clients behind a link", LinkFault.variants());
         return Collections.unmodifiableMap(families);

@@ -365,7 +365,7 @@ final class Round {
         }
         doneMillis = System.currentTimeMillis();
         for (NodeProcess node : owners) {
-            stores.add(NodeStore.read(node.id(), node.dataDirectory()));
+            stores.add(NodeStore.read(node.id(), node.dataDirectory(), cluster.objectDirectory()));
         }
         return stores;
     }

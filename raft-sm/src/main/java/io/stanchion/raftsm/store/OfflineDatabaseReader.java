@@ -5,9 +5,11 @@ import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.MachineTotals;
 import io.stanchion.raftsm.model.StreamTotals;
 import io.stanchion.raftsm.model.version.NewerVersionException;
+import io.stanchion.raftsm.remote.RemoteStorage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a copy of a database that no node uses, such as a backup. The copy is not changed. */
 public final class OfflineDatabaseReader {
@@ -40,12 +42,17 @@ public final class OfflineDatabaseReader {
         T with(MachineState state, MessageReader messages) throws IOException;
     }
 
-    /** As {@link #open}, with access to the messages. */
-    public static <T> T read(Path directory, Encryption encryption, Reading<T> reading) throws IOException {
+    /**
+     * As {@link #open}, with access to the messages.
+     *
+     * @param tiered has the offloaded messages. If it is null, reading such a message fails
+     */
+    public static <T> T read(Path directory, Encryption encryption, @Nullable RemoteStorage tiered, Reading<T> reading) throws IOException {
         try (Database database = Database.openReadOnly(directory, encryption)) {
             RunStore runs = new RunStore(database, StoreSettings.defaults());
-            return reading.with(Store.restore(database, runs), runs);
-        } catch (NewerVersionException | CorruptMessageException e) {
+            runs.fetchFrom(tiered);
+            return reading.with(Store.restore(database, runs), WaitingReader.offline(runs));
+        } catch (NewerVersionException | CorruptMessageException | NotFetchedException e) {
             throw new IOException(e.getMessage(), e);
         } catch (UncheckedIOException e) {
             throw new IOException(e.getMessage(), e.getCause());
@@ -72,7 +79,7 @@ public final class OfflineDatabaseReader {
     }
 
     /**
-     * Reads all messages and all other rows of the copy.
+     * Reads all local messages and all other rows of the copy.
      *
      * @throws IOException if any of it can't be read
      */

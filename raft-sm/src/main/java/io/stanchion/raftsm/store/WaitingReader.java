@@ -2,6 +2,7 @@ package io.stanchion.raftsm.store;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.LargeMessageReference;
+import java.util.function.Consumer;
 
 /**
  * A reader for a thread that may wait for object storage. A read continues where it has stopped, so it may be larger than the cache. As
@@ -62,6 +63,11 @@ public final class WaitingReader implements MessageReader {
                 RunStore.readWhole(WaitingReader.this, sequence, timestampNanos, record, sink);
             }
         };
+    }
+
+    @Override
+    public boolean readData(LargeMessageReference message, Consumer<ByteString> chunks) {
+        return MessageReader.super.readData(message, chunks); // through the read above
     }
 
     @Override

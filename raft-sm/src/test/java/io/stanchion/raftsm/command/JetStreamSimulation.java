@@ -181,7 +181,9 @@ final class JetStreamSimulation {
     }
 
     private void work() {
-        leader.isCold = random.nextInt(8) == 0;
+        int store = random.nextInt(8);
+        leader.isCold = store == 0;
+        leader.fetchedSequences = store == 1 || store == 2 ? store - 1 : Integer.MAX_VALUE;
         leader.hasTimeToMatch = random.nextBoolean();
         for (int i = random.nextInt(1, 6); i > 0; i--) {
             switch (random.nextInt(4)) {

@@ -12,8 +12,10 @@ import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.Stream;
 import io.stanchion.raftsm.model.row.Digest;
+import io.stanchion.raftsm.remote.DirectoryRemoteStorage;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.StoreSettings;
+import io.stanchion.raftsm.store.WaitingReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,9 +79,9 @@ public record NodeStore(
 
     /**
      * Reads the data directory of a node that was stopped gracefully, so that its database has caught up with its log. Of a node with an SQL
-     * store, reads the cache.
+     * store, reads the cache. Offloaded messages come from the objects that this node names.
      */
-    public static NodeStore read(String node, Path dataDirectory) throws IOException {
+    public static NodeStore read(String node, Path dataDirectory, Path objectDirectory) throws IOException {
         AtomicReference<@Nullable Throwable> fault = new AtomicReference<>();
         Map<String, StoredChannel> channels = new TreeMap<>();
         Map<String, StoredChannel> streams = new TreeMap<>();
@@ -88,6 +90,7 @@ public record NodeStore(
         Path sqlCache = dataDirectory.resolve("sql-cache");
         Path directory = Files.isDirectory(sqlCache) ? sqlCache : dataDirectory;
         try (Store store = Store.open(directory, StoreSettings.defaults(), Encryption.off(), fault::set)) {
+            store.runs().fetchFrom(new DirectoryRemoteStorage(objectDirectory));
             MachineState state = store.machine();
             digest = new StoredDigest(store.position().index(), state.digest());
             for (Channel channel : state.channels()) {
@@ -130,7 +133,7 @@ public record NodeStore(
     /** @param isWanted takes a sequence and its record; a run may still hold messages that were removed from a stream */
     private static StoredChannel read(Store store, Channel channel, BiPredicate<Long, ByteString> isWanted) {
         List<StoredMessage> messages = new ArrayList<>();
-        store.runs().read(channel.id(), channel.first(), channel.last(), (sequence, timestamp, record) -> {
+        WaitingReader.offline(store.runs()).read(channel.id(), channel.first(), channel.last(), (sequence, timestamp, record) -> {
             if (isWanted.test(sequence, record)) {
                 messages.add(new StoredMessage(sequence, timestamp, record.size(), stampOf(record.toByteArray())));
             }

@@ -349,7 +349,7 @@ class SqlTransferIT {
                 BackupReader.read(
                         backups,
                         backups.latest(Instant.MAX),
-                        Encryption.off(),
+                        Encryption.off(), null,
                         (state, messages) -> writeWithSession(database, state, messages));
             }
 

@@ -9,6 +9,7 @@ import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.raft.BatchSubmitter;
 import io.stanchion.node.raft.BatchingProposer;
 import io.stanchion.node.raft.RaftNode;
+import io.stanchion.node.remote.RemoteStorages;
 import io.stanchion.node.storage.DiskSpaceMonitor;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.raftsm.ratis.LogBudget;
@@ -61,6 +62,9 @@ record LocalReplica(
                 new StaleCheckpointGuard(links.checkpoints(), links, storage.data(), reports),
                 storage.space()::isTight,
                 reports::onSnapshotDue));
+        if (config.tieredStorage().isOn()) {
+            machine.fetchFrom(closeStack.add("reads from tiered storage", RemoteStorages.open(config.tieredStorage().storage())));
+        }
         RaftNode raft = new RaftNode(ComponentConfigs.raft(config), storage.data(), machine, links::stats, links.tls());
         closeStack.add("raft", raft, raft::closeForExit);
         String nodeId = config.cluster().nodeId();

@@ -123,7 +123,7 @@ class DirectoryLoaderIT {
         database.execute("DELETE FROM Clients", "DELETE FROM Subscriptions", "UPDATE Messages SET data = 'unreadable'");
         load(database, "prod", KEY);
 
-        OfflineDatabaseReader.read(root.resolve("db"), Encryption.off(), (state, messages) -> {
+        OfflineDatabaseReader.read(root.resolve("db"), Encryption.off(), null, (state, messages) -> {
             assertThat(state.sessionCount()).isZero();
             assertThat(state.channel("orders").consumers()).isEmpty();
             assertThat(state.channel("orders").limits().limitMessages()).isFalse();
@@ -146,7 +146,7 @@ class DirectoryLoaderIT {
 
         load(fill(List.of(ALICE, client("bob")), all), "prod", KEY);
 
-        OfflineDatabaseReader.read(root.resolve("db"), Encryption.off(), (state, messages) -> {
+        OfflineDatabaseReader.read(root.resolve("db"), Encryption.off(), null, (state, messages) -> {
             assertThat(state.sessionCount()).isOne();
             assertThat(SqlRowMapper.client(state.session("alice"))).isEqualTo(ALICE);
             assertThat(SqlRowMapper.channel(state.channel("expired"), EXPIRED.id()))

@@ -195,7 +195,7 @@ class MessageLoaderIT {
         replica.close();
         OfflineDatabaseReader.readAll(root.resolve("db"), Encryption.off());
         List<String> texts = new ArrayList<>();
-        OfflineDatabaseReader.read(root.resolve("db"), Encryption.off(), (state, messages) -> {
+        OfflineDatabaseReader.read(root.resolve("db"), Encryption.off(), null, (state, messages) -> {
             Channel orders = state.channel("orders");
             messages.read(
                     orders.id(),

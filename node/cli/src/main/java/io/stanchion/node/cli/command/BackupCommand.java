@@ -8,6 +8,7 @@ import io.stanchion.node.cli.backup.ClusterBackupClient;
 import io.stanchion.node.cli.backup.Manifest;
 import io.stanchion.node.cli.backup.ProgressListener;
 import io.stanchion.node.config.InvalidConfigException;
+import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.io.IoErrors;
 import io.stanchion.node.config.settings.ConfigLoader;
@@ -268,12 +269,12 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
     }
 
     static Encryption encryption(String file, String clusterId) throws IOException {
+        return load(file).streaming().encryption().derive(clusterId);
+    }
+
+    static NodeConfig load(String file) throws IOException {
         try {
-            return new ConfigLoader(ProgramName.STANCHION)
-                    .loadAny(file)
-                    .streaming()
-                    .encryption()
-                    .derive(clusterId);
+            return new ConfigLoader(ProgramName.STANCHION).loadAny(file);
         } catch (InvalidConfigException e) {
             throw new IOException(e.getMessage(), e);
         }

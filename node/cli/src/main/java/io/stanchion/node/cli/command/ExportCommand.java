@@ -6,7 +6,9 @@ import io.stanchion.node.cli.backup.BackupReader;
 import io.stanchion.node.cli.backup.ClusterBackupClient;
 import io.stanchion.node.cli.backup.Manifest;
 import io.stanchion.node.cli.backup.ProgressListener;
+import io.stanchion.node.config.TieredStorageConfig;
 import io.stanchion.node.peer.PeerAddress;
+import io.stanchion.node.remote.RemoteStorages;
 import io.stanchion.node.sql.PayloadEncryption;
 import io.stanchion.node.sql.Schema;
 import io.stanchion.node.sql.SqlExport;
@@ -17,6 +19,7 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.StreamTotals;
+import io.stanchion.raftsm.remote.RemoteStorage;
 import io.stanchion.raftsm.store.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +27,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -169,8 +173,9 @@ final class ExportCommand extends BaseCommand implements Callable<Integer> {
     private void write(SqlExport export, BackupDirectory directory, Manifest backup, ProgressListener progress)
             throws IOException {
         String clusterId = backup.source().clusterId();
+        try (RemoteStorage tiered = tieredStorage()) {
         List<ExportedChannel> channels =
-                BackupReader.read(directory, backup, storeEncryption(backup), (state, messages) -> {
+                BackupReader.read(directory, backup, storeEncryption(backup), tiered, (state, messages) -> {
                     checkAccount(state);
                     warnOfStreams(state);
                     long bytes = SqlExport.channelsOf(state, account).stream()
@@ -184,6 +189,13 @@ final class ExportCommand extends BaseCommand implements Callable<Integer> {
                     }
                 });
         print(channels, backup);
+        }
+    }
+
+    private @Nullable RemoteStorage tieredStorage() throws IOException {
+        Optional<String> file = connectionOptions.configFile();
+        TieredStorageConfig config = file.isEmpty() ? null : BackupCommand.load(file.get()).tieredStorage();
+        return config != null && config.isOn() ? RemoteStorages.open(config.storage()) : null;
     }
 
     private Encryption storeEncryption(Manifest backup) throws IOException {
