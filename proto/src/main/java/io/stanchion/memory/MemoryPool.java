@@ -47,6 +47,8 @@ public enum MemoryPool {
     REPLY_OUTBOX(megabytes(16), Scope.EACH_PEER_WITH_JETSTREAM, Level.PEAK),
     /** The peer enforces this limit, so the size assumes that both nodes have the same plan. */
     CALLS_OF_PEER(LEADER_CALLS.size, Scope.EACH_PEER_WITH_JETSTREAM, Level.PEAK),
+    TIER_CACHE(megabytes(64), Scope.TIERED_STORAGE, Level.PEAK),
+    TIER_DOWNLOADS(megabytes(32), Scope.TIERED_STORAGE, Level.PEAK),
     HELD_REQUESTS(megabytes(32), Scope.PARTITIONING, Level.PEAK),
     EXTERNAL_INPUT(megabytes(512), Scope.EXTERNAL_NATS, Level.PEAK),
     JWT_TEXT(part(128), Scope.ACCOUNT_SERVER, Level.PEAK),
@@ -61,6 +63,7 @@ public enum MemoryPool {
         JETSTREAM,
         LARGE_MESSAGES,
         MONITORING,
+        TIERED_STORAGE,
         PARTITIONING,
         EXTERNAL_NATS,
         ACCOUNT_SERVER,

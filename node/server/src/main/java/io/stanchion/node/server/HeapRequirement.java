@@ -142,6 +142,7 @@ public final class HeapRequirement {
             case JETSTREAM -> jetStream;
             case LARGE_MESSAGES -> oneIf(hasLargeMessages(config));
             case MONITORING -> oneIf(config.monitor().isOn());
+            case TIERED_STORAGE -> oneIf(config.tieredStorage().isOn());
             case PARTITIONING -> oneIf(config.streaming().partitioning());
             case EXTERNAL_NATS -> oneIf(config.streaming().external().isOn());
             case ACCOUNT_SERVER -> oneIf(config.accounts().resolver().server() != null);

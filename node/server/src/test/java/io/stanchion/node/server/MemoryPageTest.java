@@ -94,6 +94,7 @@ class MemoryPageTest {
             case JETSTREAM -> "with JetStream";
             case LARGE_MESSAGES -> "with `max_payload` above 1 MB";
             case MONITORING -> "with a monitoring port";
+            case TIERED_STORAGE -> "with tiered storage";
             case PARTITIONING -> "with partitioning";
             case EXTERNAL_NATS -> "with an external NATS server";
             case ACCOUNT_SERVER -> "with an account server";
