@@ -5,6 +5,7 @@ import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.proto.command.ReportProgressProto;
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -34,6 +35,7 @@ public final class DirtyConsumers {
 
     /** Consumers that may have exhausted messages, and have reported them as pending. */
     private final Set<Dispatcher> withExhausted = new LinkedHashSet<>();
+    private final Set<Long> withPausedDeadLetters = new HashSet<>();
 
     private boolean isBlockedOnReservation;
     private long lastChange;
@@ -177,7 +179,7 @@ public final class DirtyConsumers {
         List<ExhaustedMessage> listed = new ArrayList<>();
         for (Iterator<Dispatcher> all = withExhausted.iterator(); all.hasNext() && listed.size() < max; ) {
             Dispatcher consumer = all.next();
-            if (consumer.exhausted.list(listed, max)) {
+            if (!areDeadLettersPaused(consumer.id()) && consumer.exhausted.list(listed, max)) {
                 add(consumer);
             }
             if (!consumer.exhausted.hasAny()) {
@@ -188,6 +190,16 @@ public final class DirtyConsumers {
             moveExhaustedToEnd(withExhausted.iterator().next().account());
         }
         return listed;
+    }
+
+    /** Leaves a consumer out of {@link #exhausted} until the returned task has run, so that it does not fill the list. */
+    public Runnable pauseDeadLetters(long consumer) {
+        withPausedDeadLetters.add(consumer);
+        return () -> withPausedDeadLetters.remove(consumer);
+    }
+
+    public boolean areDeadLettersPaused(long consumer) {
+        return withPausedDeadLetters.contains(consumer);
     }
 
     /** Accounts take turns in coming first. */

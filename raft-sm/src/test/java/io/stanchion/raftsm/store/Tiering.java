@@ -48,7 +48,7 @@ final class Tiering implements AutoCloseable {
     /** Runs before each call of the object store and each proposal, and may throw. */
     Runnable beforeStep = () -> {};
 
-    boolean returnsWrongBytes;
+    volatile boolean returnsWrongBytes;
 
     private final RemoteStorage storage;
     private final TierContext context;
@@ -157,7 +157,7 @@ final class Tiering implements AutoCloseable {
         }
     }
 
-    private final class FaultyStorage implements RemoteStorage {
+    final class FaultyStorage implements RemoteStorage {
         @Override
         public void put(String key, byte[] content) throws IOException {
             beforeStep.run();

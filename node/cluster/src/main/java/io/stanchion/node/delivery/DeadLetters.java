@@ -15,9 +15,11 @@ import io.stanchion.proto.command.DeadLettersProto;
 import io.stanchion.proto.command.DeadLettersReply;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.raftsm.delivery.DirtyConsumers;
 import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import io.stanchion.raftsm.store.MessageReader;
+import io.stanchion.raftsm.store.NotFetchedException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +46,7 @@ final class DeadLetters {
     private final Supplier<DeadLetterRules> rules;
     private final Dispatchers dispatchers;
     private final Proposer proposer;
+    private final Mailbox mailbox;
     private final ReplicatedLog log;
     private final AccountBuses clients;
     private final MessageReader reader;
@@ -55,11 +58,13 @@ final class DeadLetters {
             Supplier<DeadLetterRules> rules,
             Dispatchers dispatchers,
             Proposer proposer,
+            Mailbox mailbox,
             LeaderContext context) {
         this.term = term;
         this.rules = rules;
         this.dispatchers = dispatchers;
         this.proposer = proposer;
+        this.mailbox = mailbox;
         this.log = context.log();
         this.clients = context.clients();
         this.reader = context.reader();
@@ -83,7 +88,7 @@ final class DeadLetters {
                 break;
             }
             String channel = rules.get().targetOf(message.channel(), message.durableName(), message.queueGroup());
-            DeadLetterProto letter = isFull && !channel.isEmpty() ? null : letter(message, channel);
+            DeadLetterProto letter = isFull && !channel.isEmpty() ? null : ifFetched(message, () -> letter(message, channel));
             if (letter != null) {
                 messages.add(message);
                 letters.addLetters(letter);
@@ -191,6 +196,19 @@ final class DeadLetters {
                     nameOf(message),
                     sequence,
                     channel);
+        }
+    }
+
+    /** Returns null if the message must first come from object storage. Only the letters of its consumer wait for that. */
+    private @Nullable DeadLetterProto ifFetched(ExhaustedMessage message, Supplier<@Nullable DeadLetterProto> letter) {
+        DirtyConsumers consumers = dispatchers.dirtyConsumers();
+        try {
+            return consumers.areDeadLettersPaused(message.consumer()) ? null : letter.get();
+        } catch (NotFetchedException miss) {
+            Runnable resume = consumers.pauseDeadLetters(message.consumer());
+            String account = QualifiedName.accountOf(message.channel());
+            miss.fetch(account, account, () -> mailbox.post(resume));
+            return null;
         }
     }
 

@@ -120,7 +120,7 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
                 this,
                 (channel, durable, queue) -> rules.deliveriesMax(channel, durable, queue));
         dispatchers.limitMemory(settings.machine().getMaxMemoryBytes());
-        DeadLetters deadLetters = new DeadLetters(term.number(), () -> rules, dispatchers, proposer, context);
+        DeadLetters deadLetters = new DeadLetters(term.number(), () -> rules, dispatchers, proposer, mailbox, context);
         this.isPending = dispatchers::isPending;
         this.reports = new DeliveryProgressProposer(dispatchers, deadLetters, proposer, clocks);
         this.prefetcher = new Prefetcher(term.number(), context.acks());
