@@ -27,6 +27,7 @@ import java.util.function.Supplier;
  * @param cluster the Raft group as this node knows it, with all members
  * @param isUpgraded whether the cluster has the feature level for the features of nats-server 2.11 to 2.15
  * @param hasMappingFunctions whether it has the feature level for all functions in subject transforms
+ * @param hasConsumerExtensions whether it has the feature level for the {@code stanchion.} settings in the metadata of consumers
  */
 public record JetStreamContext(
         String account,
@@ -42,7 +43,8 @@ public record JetStreamContext(
         JetStreamChannelView exposed,
         JetStreamResources resources,
         BooleanSupplier isUpgraded,
-        BooleanSupplier hasMappingFunctions) {
+        BooleanSupplier hasMappingFunctions,
+        BooleanSupplier hasConsumerExtensions) {
     /** Refuses a feature that nodes of an earlier version would ignore, or could not apply. */
     void requireUpgraded(String feature) throws ApiException {
         ApiException.refuseIf(!isUpgraded.getAsBoolean(), JetStreamError.UPGRADE_UNFINISHED, feature);

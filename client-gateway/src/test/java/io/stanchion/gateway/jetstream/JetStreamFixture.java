@@ -90,6 +90,7 @@ final class JetStreamFixture implements LeaderRpcClient {
                 JetStreamChannelView.NONE,
                 resources,
                 () -> isUpgraded,
+                () -> isUpgraded,
                 () -> isUpgraded));
         service.start();
         router.subscribe(Subject.of(INBOX), null, SubscriptionScope.CLUSTER, message -> {

@@ -73,6 +73,7 @@ final class JetStreamMemoryCostTest {
             JetStreamChannelView.NONE,
             resources,
             () -> true,
+            () -> true,
             () -> true));
     private Store store;
     private MachineState state;

@@ -116,7 +116,8 @@ public final class JetStreamNode implements AutoCloseable {
                 exposedIn(account.name()),
                 resources,
                 () -> parts.machine().featureLevel() >= FeatureLevel.NATS_2_15,
-                () -> parts.machine().featureLevel() >= FeatureLevel.MAPPING_FUNCTIONS));
+                () -> parts.machine().featureLevel() >= FeatureLevel.MAPPING_FUNCTIONS,
+                () -> parts.machine().featureLevel() >= FeatureLevel.ORDER_PER_KEY));
     }
 
     /** @param account its name in JetStream, also for the home account of NATS Streaming */
