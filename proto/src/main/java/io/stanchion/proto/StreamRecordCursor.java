@@ -123,6 +123,18 @@ public final class StreamRecordCursor {
         return end < record.size() && record.byteAt(end) == SUBJECT_TAG ? record.substring(0, end) : record;
     }
 
+    /** Whether a run is one valid record, which may be a {@link LargeMessageReference}. */
+    public static boolean isOneMessage(ByteString run) {
+        StreamRecordCursor walk = new StreamRecordCursor(run);
+        return walk.next() && walk.subjectBytes > 0 && walk.end() == run.size();
+    }
+
+    /** The subject of the first record of a run. */
+    public static ByteString firstSubject(ByteString run) {
+        StreamRecordCursor walk = new StreamRecordCursor(run);
+        return walk.next() ? walk.subject() : ByteString.EMPTY;
+    }
+
     /** Returns the number of records in a run; -1 if one is malformed or has no subject. */
     public static int count(ByteString run) {
         StreamRecordCursor walk = new StreamRecordCursor(run);

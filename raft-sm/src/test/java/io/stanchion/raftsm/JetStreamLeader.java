@@ -170,6 +170,8 @@ public final class JetStreamLeader implements JetStreamSink {
             consumers.onMemberLeft(left.member(), left.isMoved());
         } else if (effect instanceof Effect.StreamMessagesChanged changed) {
             consumers.onStreamChanged(changed.change());
+        } else if (effect instanceof Effect.MessagesResent resent) {
+            consumers.onResent(resent.consumer(), resent.index(), resent.sequences());
         } else if (effect instanceof Effect.TrimUnfinished) {
             otherThreads.add(() -> apply(CommandProto.newBuilder()
                     .setTick(TickProto.getDefaultInstance())
@@ -256,6 +258,10 @@ public final class JetStreamLeader implements JetStreamSink {
                 awaitingReport.addAll(covered);
             }
         };
+    }
+
+    Dispatchers dispatchers() {
+        return dispatchers;
     }
 
     public void shrinkReservations() {

@@ -7,8 +7,10 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.DeadLetterSubject;
 import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.Login;
 import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.ConsumerCommandReply;
@@ -53,16 +55,15 @@ final class ConsumerApi {
         refuseIf(
                 !service.channelAccess().mayConsume(call.channelPermissions(), call.stream(), config.getName()),
                 JetStreamError.CHANNEL_NOT_PERMITTED);
+        String name = config.getName().isEmpty() ? Nuid.next().substring(0, GENERATED_NAME_LENGTH) : config.getName();
+        checkDeadLetters(call, name, config);
         AuthorizedRecipient recipient = recipientOf(call, config);
         put(
                 call,
                 PutConsumerProto.newBuilder()
                         .setAccount(service.account())
                         .setStream(call.stream())
-                        .setName(
-                                config.getName().isEmpty()
-                                        ? Nuid.next().substring(0, GENERATED_NAME_LENGTH)
-                                        : config.getName())
+                        .setName(name)
                         .setConfig(config)
                         .setAction(actionOf(request.action))
                         .setStreamIdentity(StreamSources.isForCopy(config) ? call.streamIdentity() : "")
@@ -70,6 +71,26 @@ final class ConsumerApi {
                         .setRequester(recipient.toRequester())
                         .setSource(call.source())
                         .setRestrictedUser(call.restrictedUser(config.getName())));
+    }
+
+    /** A consumer stores dead letters only where its creator may publish. A client of another account may publish nowhere. */
+    static void checkDeadLetters(ApiCall call, String name, ConsumerConfig config) throws ApiException {
+        if (config.getDeadLetterSubject().isEmpty()) {
+            return;
+        }
+        JetStreamContext service = call.context().service();
+        String what = "metadata " + DeadLetterSubject.METADATA_KEY;
+        refuseIf(!service.hasConsumerExtensions().getAsBoolean(), JetStreamError.UPGRADE_UNFINISHED, what);
+        // The log gives such a consumer another name than the one that is checked here.
+        refuseIf(StreamSources.isForCopy(config), JetStreamError.CONSUMER_CREATE_FAILED, what + " is not for mirrors and sources");
+        String subject = DeadLetterSubject.of(config.getDeadLetterSubject(), call.stream(), name);
+        refuseIf(
+                call.login().equals(Login.FOREIGN)
+                        || !call.permissions().publish().permits(Subject.of(subject))
+                        || !service.channelAccess().mayNameInSchedule(call.channelPermissions(), subject),
+                JetStreamError.CONSUMER_CREATE_FAILED,
+                "permissions violation for " + what + "; the user must belong to this account, and needs the permission to publish to "
+                        + GoQuote.quote(subject));
     }
 
     /** Permissions are written against the name and the filter in the subject, so the body must not name others. */

@@ -3,12 +3,14 @@ package io.stanchion.gateway.jetstream;
 import static io.stanchion.gateway.jetstream.ApiException.refuseIf;
 
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.proto.DeadLetterSubject;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.ConsumerConfig.AckPolicy;
 import io.stanchion.proto.jetstream.ConsumerConfig.DeliverPolicy;
 import io.stanchion.proto.jetstream.ConsumerConfig.PriorityPolicy;
+import io.stanchion.proto.jetstream.MetadataEntry;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -66,6 +68,7 @@ final class ConsumerConfigValidator {
         }
         checkFilters(config);
         checkStart(config);
+        completeDeadLetters(config);
         completePriority(config);
         refuseIf(
                 !config.getSampleFreq().isEmpty()
@@ -73,6 +76,22 @@ final class ConsumerConfigValidator {
                 JetStreamError.INVALID_SAMPLING,
                 "expected a percentage");
         return config.build();
+    }
+
+    private static void completeDeadLetters(ConsumerConfig.Builder config) throws ApiException {
+        for (MetadataEntry entry : config.getMetadataList()) {
+            if (entry.getKey().equals(DeadLetterSubject.METADATA_KEY) && !entry.getValue().isEmpty()) {
+                String what = "metadata " + DeadLetterSubject.METADATA_KEY;
+                refuseIf(!DeadLetterSubject.isValid(entry.getValue()), JetStreamError.CONSUMER_CREATE_FAILED,
+                        what + " must be " + DeadLetterSubject.SYNTAX);
+                Subject subject = Subject.of(entry.getValue());
+                refuseIf(SubjectAuthorizer.isInternal(subject) || entry.getValue().startsWith("$"), JetStreamError.CONSUMER_CREATE_FAILED,
+                        what + " names a reserved subject; choose another one");
+                refuseIf(config.getAckPolicy() != AckPolicy.ACK_EXPLICIT, JetStreamError.CONSUMER_CREATE_FAILED,
+                        what + " requires the ack policy explicit");
+                config.setDeadLetterSubject(entry.getValue());
+            }
+        }
     }
 
     private static void checkName(String name) throws ApiException {

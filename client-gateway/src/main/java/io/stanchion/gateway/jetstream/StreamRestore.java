@@ -14,6 +14,7 @@ import io.stanchion.gateway.jetstream.archive.ConsumerPosition;
 import io.stanchion.gateway.jetstream.archive.JsonFields;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Refusals;
@@ -244,6 +245,11 @@ final class StreamRestore extends StreamTransfer implements ArchiveSink {
         ConsumerConfig consumer =
                 LoadedConfigs.consumer(name, configJson, service.settings().get());
         if (consumer != null) {
+            try {
+                ConsumerApi.checkDeadLetters(call, name, consumer);
+            } catch (ApiException e) {
+                throw new IOException("consumer " + GoQuote.quote(name) + ": " + e.getMessage(), e);
+            }
             AuthorizedRecipient recipient = ConsumerApi.recipientOf(call, consumer);
             commands.add(LoadProto.newBuilder()
                     .setConsumer(position.toProto(name, consumer, Math.max(state.last(), commands.last())))

@@ -11,6 +11,8 @@ public final class StanCounters extends MessageCounters {
     private final LongAdder redeliveriesOut = new LongAdder();
     private final LongAdder deadLetters = new LongAdder();
     private final LongAdder discarded = new LongAdder();
+    private final LongAdder streamDeadLetters = new LongAdder();
+    private final LongAdder refusedDeadLetters = new LongAdder();
     private final LongAdder ignoredAcks = new LongAdder();
     private volatile boolean isOverlapping;
     private final AtomicReference<@Nullable LargeMessageMemory> deliveryMemory = new AtomicReference<>();
@@ -23,6 +25,23 @@ public final class StanCounters extends MessageCounters {
     /** A message has reached the delivery limit of a consumer. */
     public void onExhausted(boolean isDeadLetter) {
         (isDeadLetter ? deadLetters : discarded).increment();
+    }
+
+    public void onStreamDeadLetter() {
+        streamDeadLetters.increment();
+    }
+
+    public long streamDeadLetters() {
+        return streamDeadLetters.sum();
+    }
+
+    /** A dead letter of either protocol could not be stored. */
+    public void onDeadLetterRefused() {
+        refusedDeadLetters.increment();
+    }
+
+    public long refusedDeadLetters() {
+        return refusedDeadLetters.sum();
     }
 
     public void onAcksIgnored(long messages) {

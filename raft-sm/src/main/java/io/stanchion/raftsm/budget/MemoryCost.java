@@ -3,6 +3,7 @@ package io.stanchion.raftsm.budget;
 import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamSource;
+import io.stanchion.proto.record.DeadLetterStatsRecord;
 import java.util.List;
 
 /**
@@ -150,6 +151,19 @@ public final class MemoryCost {
     /** Of pending messages. */
     public static long ofRanges(int ranges) {
         return (long) RANGE_BYTES * ranges;
+    }
+
+    /** A list of sequences in a row, with its copies in the model and on the leader. */
+    public static long ofSequences(int sequences) {
+        return 4L * Long.BYTES * sequences;
+    }
+
+    public static long ofDeadLetters(DeadLetterStatsRecord stats) {
+        long bytes = ofText(stats.getChannel());
+        for (int i = 0; i < stats.getReopenedCount(); i++) {
+            bytes += ofSequences(stats.getReopened(i).getSequencesCount());
+        }
+        return bytes;
     }
 
     public static long ofText(String text) {

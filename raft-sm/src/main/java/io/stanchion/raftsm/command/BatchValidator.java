@@ -61,6 +61,7 @@ final class BatchValidator {
                 command.getSubscribe().getAckInbox().isEmpty() ? "a subscription without an ack inbox" : "";
             case PROGRESS -> ReportProgress.check(command.getProgress());
             case DEAD_LETTERS -> DeadLetter.check(command.getDeadLetters());
+            case RESEND -> Resend.check(command.getResend());
             case CONFIGURE -> validate(command.getConfigure().getSettings());
             case ASSIGN_LINKS -> AssignLinks.check(command.getAssignLinks());
             case MOVE_DURABLE -> MoveDurable.check(command.getMoveDurable());

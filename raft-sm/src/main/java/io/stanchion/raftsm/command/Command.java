@@ -26,6 +26,7 @@ public sealed interface Command
                 CloseSubscription,
                 ReportProgress,
                 DeadLetter,
+                Resend,
                 Heartbeat,
                 PingSession,
                 BeginTerm,

@@ -49,6 +49,7 @@ final class CommandCodec {
                 new ReportProgress(
                         proto.getProgress().getTerm(), proto.getProgress().getConsumersList());
             case DEAD_LETTERS -> DeadLetter.from(proto.getDeadLetters());
+            case RESEND -> new Resend(proto.getResend());
             case HEARTBEAT -> heartbeat(proto.getHeartbeat());
             case PING_SESSION -> ping(proto);
             case BEGIN_TERM -> new BeginTerm(proto.getBeginTerm().getTerm());

@@ -3,6 +3,7 @@ package io.stanchion.raftsm.command;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.RunRecordCursor;
+import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.command.DeadLetterProto;
 import io.stanchion.proto.command.DeadLetterReply;
 import io.stanchion.proto.command.DeadLettersProto;
@@ -15,7 +16,9 @@ import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.Consumer;
 import io.stanchion.raftsm.model.EffectCollector;
+import io.stanchion.raftsm.model.JetStreamMember;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.StreamDeadLetters;
 import io.stanchion.raftsm.model.row.ChunkedData;
 import java.util.List;
 
@@ -28,7 +31,7 @@ import java.util.List;
  */
 record DeadLetter(long term, List<Letter> letters) implements Command {
     /**
-     * @param channel for the dead letter; empty if the message is only settled
+     * @param channel for the dead letter; empty if the message is only settled, or if the record is for a stream
      * @param record of the dead letter. The leader writes it, because apply never reads a payload
      */
     record Letter(long consumer, long sequence, String channel, ByteString record) {}
@@ -44,8 +47,10 @@ record DeadLetter(long term, List<Letter> letters) implements Command {
 
     static String check(DeadLettersProto proto) {
         for (DeadLetterProto letter : proto.getLettersList()) {
-            if (RunRecordCursor.count(letter.getRecord())
-                    != (letter.getChannel().isEmpty() ? 0 : 1)) {
+            boolean isValid = letter.getChannel().isEmpty()
+                    ? letter.getRecord().isEmpty() || StreamRecordCursor.isOneMessage(letter.getRecord())
+                    : RunRecordCursor.count(letter.getRecord()) == 1;
+            if (!isValid) {
                 return "a dead letter that is not one record";
             }
         }
@@ -59,7 +64,16 @@ record DeadLetter(long term, List<Letter> letters) implements Command {
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         DeadLettersReply.Builder replies = DeadLettersReply.newBuilder();
-        letters.forEach(letter -> replies.addLetters(apply(letter, context, state, out)));
+        StreamDeadLetters streams = new StreamDeadLetters(state, out);
+        for (Letter letter : letters) {
+            Consumer consumer = state.consumer(letter.consumer);
+            JetStreamMember member = consumer == null ? null : consumer.jetStreamMember();
+            boolean isForStream = letter.channel.isEmpty() && !letter.record.isEmpty();
+            replies.addLetters(isForStream && member != null && !member.isShared()
+                    ? streams.move(member, letter.sequence, letter.record)
+                    : apply(letter, context, state, out));
+        }
+        streams.finish();
         return CommandResult.of(ReplyProto.newBuilder().setDeadLetters(replies).build(), out);
     }
 
@@ -69,7 +83,7 @@ record DeadLetter(long term, List<Letter> letters) implements Command {
         Consumer consumer = state.consumer(letter.consumer);
         LargeMessageReference large = LargeMessageReference.tryParseRun(letter.record);
         ChunkedData data = large == null ? null : state.largeMessages().dataOf(large);
-        if (consumer == null || !consumer.isUnsettled(letter.sequence) || (large != null && data == null)) {
+        if (consumer == null || !consumer.hasSubscriptions() || !consumer.isUnsettled(letter.sequence) || (large != null && data == null)) {
             return reply.setLate(true).build();
         }
         if (!letter.channel.isEmpty()) {

@@ -13,6 +13,7 @@ import io.stanchion.raftsm.model.Consumer;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.JetStreamMember;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.Resending;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -104,6 +105,7 @@ record ReportProgress(long term, List<ConsumerProgress> consumers) implements Co
                 continue;
             }
             consumer.update(report);
+            Resending.onReport(consumer, term, report.getResendIndex());
             JetStreamMember member = consumer.jetStreamMember();
             if (member != null && report.hasJetStream()) {
                 member.update(report.getJetStream(), out);

@@ -144,7 +144,7 @@ public final class DirtyConsumers {
             if (consumer.isOverReserved()) {
                 overReserved.add(consumer);
             }
-            if (consumer.exhausted.hasAny()) {
+            if (consumer.deadLetters.hasAny()) {
                 withExhausted.add(consumer);
             }
         }
@@ -177,10 +177,10 @@ public final class DirtyConsumers {
         List<ExhaustedMessage> listed = new ArrayList<>();
         for (Iterator<Dispatcher> all = withExhausted.iterator(); all.hasNext() && listed.size() < max; ) {
             Dispatcher consumer = all.next();
-            if (consumer.exhausted.list(listed, max)) {
+            if (consumer.deadLetters.list(listed, max)) {
                 add(consumer);
             }
-            if (!consumer.exhausted.hasAny()) {
+            if (!consumer.deadLetters.hasAny()) {
                 all.remove();
             }
         }

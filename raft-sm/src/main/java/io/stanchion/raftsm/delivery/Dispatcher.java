@@ -41,6 +41,12 @@ final class Dispatcher {
     /** Null for a plain subscription. */
     final @Nullable GroupPrefetch group;
 
+    /** {@link #exhausted}, unless only JetStream uses this consumer. */
+    DeadLetterSource deadLetters;
+
+    /** The log index of the last resend in this term; 0 for none. */
+    private long resendIndex;
+
     /** As of the last subscription that has joined or resumed. */
     ConsumerState state;
 
@@ -79,6 +85,7 @@ final class Dispatcher {
         String queue = state.queueGroup();
         this.attempts = new FailedDeliveryCounter(term, sink, () -> limit.deliveriesMax(channel.name, durable, queue));
         this.exhausted = new ExhaustedMessages(this, durable, queue);
+        this.deadLetters = exhausted;
         this.rangeLimits = new PendingRangeLimiter(charge);
         this.prefetch = new SubscriberPrefetch(this, sink);
         this.group = state.isQueueGroup() ? new GroupPrefetch(this, sink, logNanos) : null;
@@ -355,6 +362,19 @@ final class Dispatcher {
         member.deliver(range.redelivered(member.deadline(nowNanos()), term));
     }
 
+    /** Prepares for messages that the log has made pending again. Returns them, not pending at any member, and due at once. */
+    List<PendingMessages.Range> reopen(long index, List<Long> sequences) {
+        resendIndex = index;
+        PendingMessages reopened = new PendingMessages();
+        for (long sequence : sequences) {
+            if (sequence <= lastSent) {
+                members.forEach(member -> member.pending.remove(sequence, sequence)); // it may be a gap of a range
+                reopened.add(new PendingMessages.Range(sequence, sequence, 0, 0, term));
+            }
+        }
+        return reopened.ranges();
+    }
+
     /** Drops pending messages that are no longer stored. Returns whether there were any. */
     boolean dropTrimmed() {
         boolean isAny = false;
@@ -376,6 +396,7 @@ final class Dispatcher {
         ConsumerProgress.Builder report = ConsumerProgress.newBuilder()
                 .setConsumer(id)
                 .setLastSent(lastSent)
+                .setResendIndex(resendIndex)
                 .setReservedSequence(Math.max(lastPossiblyDelivered(), nextReservedSequence()));
         SequenceRanges covered = changes.moveTo(report);
         members.forEach(member -> member.addTo(report, covered));

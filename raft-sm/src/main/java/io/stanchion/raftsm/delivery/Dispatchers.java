@@ -37,7 +37,7 @@ public final class Dispatchers {
     private final long term;
     private final LongSupplier logNanos;
     private final DeliverySink sink;
-    private final DeliveryLimit limit;
+    final DeliveryLimit limit;
     private final Map<Long, ChannelRange> channels = new HashMap<>();
 
     /** The gaps of the channels that have deleted single messages in this term. The state of a deferred consumer lacks the new gaps. */
@@ -527,18 +527,29 @@ public final class Dispatchers {
     public void onDeadLetterSettled(ExhaustedMessage message) {
         Dispatcher consumer = consumers.get(message.consumer());
         if (consumer != null) {
-            consumer.exhausted.remove(message.sequence());
+            consumer.deadLetters.onSettled(message.sequence());
             dirtyConsumers.add(consumer);
             deliverNew(consumer);
         }
     }
 
-    /** Called when a dead letter cannot be stored. The message is redelivered, and tried again as a dead letter if that delivery fails. */
-    public void onDeadLetterRefused(ExhaustedMessage message) {
+    /** Called when a dead letter cannot be stored. See {@link DeadLetterSource#onRefused}. */
+    public void onDeadLetterRefused(ExhaustedMessage message, String problem) {
         Dispatcher consumer = consumers.get(message.consumer());
         if (consumer != null) {
-            consumer.exhausted.redeliver(message.sequence());
+            consumer.deadLetters.onRefused(message.sequence(), problem);
             dirtyConsumers.add(consumer);
+        }
+    }
+
+    /** The log has made messages pending again. Does nothing for a consumer that only JetStream uses. */
+    public void onResent(long consumerId, long index, List<Long> sequences) {
+        Dispatcher consumer = consumers.get(consumerId);
+        if (consumer != null && !PushMember.allOf(consumer).isEmpty()) {
+            takeOver(consumer);
+            consumer.reassign(consumer.reopen(index, sequences), new ReassignmentTargets(consumer.members(), 0));
+            dirtyConsumers.addUrgent(consumer);
+            turns.serve(consumer);
         }
     }
 }

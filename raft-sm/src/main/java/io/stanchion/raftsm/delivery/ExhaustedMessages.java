@@ -2,14 +2,13 @@ package io.stanchion.raftsm.delivery;
 
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
-import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import java.util.List;
 
 /**
  * Messages of one consumer that have reached the delivery limit. They stay pending at their members, without a
  * deadline, until the log has them as dead letters.
  */
-final class ExhaustedMessages {
+final class ExhaustedMessages implements DeadLetterSource {
     private final Dispatcher consumer;
     private final String durableName;
     private final String queueGroup;
@@ -27,8 +26,8 @@ final class ExhaustedMessages {
         hasAny = true;
     }
 
-    /** Whether there may be any. */
-    boolean hasAny() {
+    @Override
+    public boolean hasAny() {
         return hasAny;
     }
 
@@ -38,7 +37,8 @@ final class ExhaustedMessages {
      *
      * @return whether there is a change to report
      */
-    boolean list(List<ExhaustedMessage> listed, int max) {
+    @Override
+    public boolean list(List<ExhaustedMessage> listed, int max) {
         boolean hasChanged = consumer.dropTrimmed();
         hasAny = false;
         for (Member member : consumer.members()) {
@@ -68,17 +68,19 @@ final class ExhaustedMessages {
                     channel.sourceId,
                     channel.name,
                     i,
-                    range.failures()));
+                    range.failures(),
+                    null));
         }
     }
 
-    /** The log has settled this message. */
-    void remove(long sequence) {
-        consumer.members().forEach(member -> member.pending.settle(SequenceRanges.of(sequence, sequence), () -> true));
+    @Override
+    public void onSettled(long sequence) {
+        consumer.members().forEach(member -> member.settleDeadLetter(sequence));
     }
 
     /** Redelivers a message that cannot be stored as a dead letter, regardless of the limit. */
-    void redeliver(long sequence) {
+    @Override
+    public void onRefused(long sequence, String problem) {
         for (Member member : consumer.members()) {
             PendingMessages.Range held = member.pending.rangeContaining(sequence);
             if (held != null && held.isExhausted()) {

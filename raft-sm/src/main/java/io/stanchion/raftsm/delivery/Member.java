@@ -55,6 +55,14 @@ abstract sealed class Member permits PushMember, PullMember {
         return pending.settle(done, consumer.rangeLimits::maySplit);
     }
 
+    /** Settles a message that has become a dead letter. Without failures, it was resent before the leader has got the reply, and stays. */
+    public void settleDeadLetter(long sequence) {
+        Range held = pending.rangeContaining(sequence);
+        if (held != null && held.failures() > 0) {
+            pending.settle(SequenceRanges.of(sequence, sequence), () -> true);
+        }
+    }
+
     /** Exchanges pending messages with other members, before new messages are assigned. Returns whether there were any. */
     boolean handOver() {
         return false;

@@ -73,8 +73,7 @@ public final class PendingIndex implements PendingMessages.Listener {
     }
 
     /** The first exhausted range that begins after this sequence; null if there is none. */
-    @Nullable
-    Range exhaustedAfter(long sequence) {
+    public @Nullable Range exhaustedAfter(long sequence) {
         return byDeadline.higher(position(PendingMessages.EXHAUSTED, sequence));
     }
 

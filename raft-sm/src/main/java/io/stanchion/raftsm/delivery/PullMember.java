@@ -2,6 +2,7 @@ package io.stanchion.raftsm.delivery;
 
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
+import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
@@ -271,6 +272,23 @@ public final class PullMember extends Member {
             oldest = Math.min(oldest, each.pending.first());
         }
         return Math.min(position(), Math.max(oldest, firstStored()) - 1);
+    }
+
+    // Dead letters
+
+    /** A durable of NATS Streaming keeps the dead letters of its channel. */
+    public void setDeadLetterSource(DeadLetterSource source) {
+        consumer.deadLetters = isShared() ? consumer.exhausted : source;
+    }
+
+    public DeliveryLimit rules() {
+        return all.limit;
+    }
+
+    /** Makes resent messages pending, and due at once. */
+    public void reopen(long logIndex, List<Long> sequences) {
+        consumer.reopen(logIndex, sequences).forEach(pending::add);
+        markUrgent();
     }
 
     // Deliveries and acks

@@ -47,6 +47,13 @@ public sealed interface Effect {
      */
     record ConsumerMoved(List<Long> formerMembers, ConsumerSnapshot consumer) implements Effect {}
 
+    /**
+     * Messages that had become dead letters are pending again.
+     *
+     * @param index of the log entry
+     */
+    record MessagesResent(long consumer, long index, List<Long> sequences) implements Effect {}
+
     /** A channel with online subscribers has new messages, or has lost its oldest. */
     record MessagesChanged(long channelId, long firstStored, long lastStored) implements Effect {}
 

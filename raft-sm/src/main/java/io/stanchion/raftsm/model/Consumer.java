@@ -29,6 +29,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -200,7 +201,7 @@ public final class Consumer extends StoredRow {
         for (FormerInbox inbox : formerInboxes) {
             inboxes += MemoryCost.ofFormerInbox(inbox.ackInbox());
         }
-        charge.set(name.cost(inboxes) + MemoryCost.ofText(deadLetters.getChannel()));
+        charge.set(name.cost(inboxes) + MemoryCost.ofDeadLetters(deadLetters));
     }
 
     @Override
@@ -378,9 +379,40 @@ public final class Consumer extends StoredRow {
     /** Settles a message as a dead letter. It is never delivered to this consumer again. */
     public void recordDeadLetter(DeadLetterStatsRecord message) {
         SequenceRanges sequence = SequenceRanges.of(message.getSequence(), message.getSequence());
-        settle(members.get(0), sequence, message.getTimeNanos(), () -> true);
-        deadLetters =
-                message.toBuilder().setMessages(deadLetters.getMessages() + 1).build();
+        if (hasSubscriptions()) {
+            settle(members.get(0), sequence, message.getTimeNanos(), () -> true);
+        } else {
+            Objects.requireNonNull(jetStream).pending().settle(sequence, () -> true);
+        }
+        setDeadLetters(deadLetters().toBuilder()
+                .setMessages(deadLetters().getMessages() + 1)
+                .setSequence(message.getSequence())
+                .setTimeNanos(message.getTimeNanos())
+                .setChannel(message.getChannel())
+                .setChannelSequence(message.getChannelSequence())
+                .build());
+    }
+
+    /** Makes a settled message pending again, without failed deliveries, and due at once. */
+    void reopen(long sequence, long term) {
+        members.forEach(member -> member.pending().remove(sequence, sequence)); // it may be a gap of a range
+        if (jetStream != null) {
+            jetStream.pending().remove(sequence, sequence);
+        }
+        PendingMessages.Range due = new PendingMessages.Range(sequence, sequence, 0, 0, term);
+        if (hasSubscriptions()) {
+            members.get(0).addUnsent(due);
+        } else {
+            Objects.requireNonNull(jetStream).pending().add(due);
+        }
+    }
+
+    void setDeadLetters(DeadLetterStatsRecord stats) {
+        if (jetStream != null && !jetStream.isShared()) {
+            jetStream.setDeadLetters(stats);
+            return;
+        }
+        deadLetters = stats;
         recharge();
         changed();
         if (!hasRow()) {
@@ -390,7 +422,7 @@ public final class Consumer extends StoredRow {
 
     /** The number of dead letters, and the last of them. */
     public DeadLetterStatsRecord deadLetters() {
-        return deadLetters;
+        return jetStream == null || jetStream.isShared() ? deadLetters : jetStream.record().getDeadLetters();
     }
 
     void restoreDeadLetters(DeadLetterStatsRecord stored) {
@@ -438,7 +470,7 @@ public final class Consumer extends StoredRow {
                     .setLastSent(lastSent)
                     .setReservedSequence(reservedSequence)
                     .addAllFormerInboxes(storedInboxes());
-            if (deadLetters.getMessages() > 0) {
+            if (deadLetters.getSerializedSize() > 0) {
                 member.setDeadLetters(deadLetters);
             }
         }
@@ -470,7 +502,7 @@ public final class Consumer extends StoredRow {
                 .addAllUndelivered(undelivered().toPairs())
                 .addAllFormerInboxes(storedInboxes());
         members.forEach(member -> stored.addMembers(member.id()));
-        if (deadLetters.getMessages() > 0) {
+        if (deadLetters.getSerializedSize() > 0) {
             stored.setDeadLetters(deadLetters);
         }
         return SubscriptionRow.newBuilder().setGroup(stored).build().toByteString();

@@ -5,6 +5,7 @@ import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.JetStreamMemberRecord;
 import io.stanchion.proto.jetstream.JetStreamProgress;
+import io.stanchion.proto.record.DeadLetterStatsRecord;
 import io.stanchion.proto.record.SubscriptionRow;
 import io.stanchion.raftsm.budget.BudgetCharge;
 import io.stanchion.raftsm.budget.BudgetOwner;
@@ -37,6 +38,7 @@ public final class JetStreamMember extends StoredRow {
 
     private SubjectFilter filter;
     private SequenceRanges exhausted;
+    private SequenceRanges resentToOthers;
 
     JetStreamMember(DirtyRows changeLog, long id, Consumer consumer, Stream stream, JetStreamMemberRecord stored) {
         super(changeLog);
@@ -46,6 +48,7 @@ public final class JetStreamMember extends StoredRow {
         record = stored.toBuilder().clearLastSent().clearPending().build();
         filter = filterOf(stored.getConfig());
         exhausted = SequenceRanges.fromPairs(stored.getProgress().getExhaustedList());
+        resentToOthers = SequenceRanges.fromPairs(stored.getResentToOthersList());
         pendingRows = new PendingMessageRows(changeLog, this, this::key, consumer);
         charge = budget().newCharge(ownerOf(stream, stored));
         recharge();
@@ -69,6 +72,8 @@ public final class JetStreamMember extends StoredRow {
             lists = MemoryCost.EXHAUSTED_RANGES_BYTES;
         }
         return lists
+                + (record.hasDeadLetters() ? MemoryCost.ofRanges(1) + MemoryCost.ofDeadLetters(record.getDeadLetters()) : 0)
+                + MemoryCost.ofSequences(record.getResentToOthersCount())
                 + MemoryCost.ofJetStreamMember(
                         record.getName(), record.getRequester().getUser(), config.getSerializedSize(), parts);
     }
@@ -196,8 +201,37 @@ public final class JetStreamMember extends StoredRow {
         }
     }
 
+    void setDeadLetters(DeadLetterStatsRecord stats) {
+        record = record.toBuilder().setDeadLetters(stats).build();
+        recharge();
+        changed();
+    }
+
+    /** The copies of dead letters that this consumer skips. */
+    SequenceRanges resentToOthers() {
+        return resentToOthers;
+    }
+
+    void setResentToOthers(SequenceRanges copies) {
+        resentToOthers = copies;
+        record = record.toBuilder().clearResentToOthers().addAllResentToOthers(copies.toPairs()).build();
+        recharge();
+        changed();
+    }
+
+    /** Gives the present record to the leader, which knows this member already. */
+    public void announce(EffectCollector out) {
+        if (out.isDelivering()) {
+            out.add(toEffect(false, List.of()));
+        }
+    }
+
     /** The effect that gives the leader this member. */
     Effect.JetStreamMemberChanged toEffect(boolean isCreated) {
+        return toEffect(isCreated, pending().ranges());
+    }
+
+    private Effect.JetStreamMemberChanged toEffect(boolean isCreated, List<PendingMessages.Range> pending) {
         JetStreamMemberState state = new JetStreamMemberState(
                 id,
                 stream.account(),
@@ -208,7 +242,7 @@ public final class JetStreamMember extends StoredRow {
                 stream.channel().lastTimestampNanos(),
                 JetStreamMembers.of(stream).featureLevel(),
                 record,
-                pending().ranges());
+                pending);
         return new Effect.JetStreamMemberChanged(consumer.state(), state, isCreated);
     }
 

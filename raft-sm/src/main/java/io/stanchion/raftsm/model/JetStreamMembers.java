@@ -396,7 +396,7 @@ public final class JetStreamMembers implements StreamConsumers {
         }
         return sequence -> {
             for (JetStreamMember member : matching) {
-                if (member.needs(sequence)) {
+                if (member.needs(sequence) && !member.resentToOthers().encloses(sequence, sequence)) {
                     return true;
                 }
             }
@@ -415,7 +415,7 @@ public final class JetStreamMembers implements StreamConsumers {
     }
 
     /** A member may be listed more than once. The order differs between replicas, so it must not decide anything. */
-    private List<JetStreamMember> matching(ByteString subject) {
+    List<JetStreamMember> matching(ByteString subject) {
         List<JetStreamMember> found = new ArrayList<>();
         byFilter.forEachBucket(subject, found::addAll);
         found.removeIf(member -> !member.filter().matches(subject));

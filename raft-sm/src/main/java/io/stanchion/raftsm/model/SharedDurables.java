@@ -125,6 +125,8 @@ public final class SharedDurables {
             field = "a deliver subject";
         } else if (config.getPauseUntilNanos() != 0) {
             field = "a pause";
+        } else if (!config.getDeadLetterSubject().isEmpty()) {
+            field = "other dead letters than those of streaming.dead_letters";
         } else if (config.getPriorityGroupsCount() > 0) {
             field = "priority groups";
         } else if (config.getAckPolicy() != ConsumerConfig.AckPolicy.ACK_EXPLICIT) {

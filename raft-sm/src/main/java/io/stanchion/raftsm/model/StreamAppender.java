@@ -64,6 +64,8 @@ sealed class StreamAppender permits ChannelStreamAppender {
     /** Whether the server has made the messages. Then they may exceed {@code max_msg_size}, and the caller provides the work. */
     private boolean isGenerated;
 
+    private boolean isResent;
+
     // The present message
     private StreamRecordCursor record;
     private ByteString subject = ByteString.EMPTY;
@@ -106,6 +108,12 @@ sealed class StreamAppender permits ChannelStreamAppender {
     final StreamReply generate(List<PublishConditions> conditions) {
         isGenerated = true;
         return apply(conditions);
+    }
+
+    /** As {@link #apply}, for the copy of a dead letter. It is not republished, because it is meant for one consumer. */
+    final StreamReply resend() {
+        isResent = true;
+        return apply(List.of());
     }
 
     StreamReply apply(List<PublishConditions> conditions) {
@@ -407,7 +415,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
 
     /** A message that no consumer needs takes a sequence like any other, and is removed at once. */
     void store(Rollup rollup, boolean isNeeded) {
-        if (isNeeded && config.hasRepublish()) {
+        if (isNeeded && config.hasRepublish() && !isResent) {
             toRepublish.add(new MessagesToRepublish.Message(sequence, timeNanos, lastOfSubject(""), presentRecord()));
         }
         if (rollup == Rollup.ALL) {

@@ -60,6 +60,8 @@ final class Commands {
             proto.setProgress(encode(progress));
         } else if (command instanceof DeadLetter deadLetter) {
             proto.setDeadLetters(encode(deadLetter));
+        } else if (command instanceof Resend resend) {
+            proto.setResend(resend.proto());
         } else if (command instanceof Heartbeat heartbeat) {
             proto.setHeartbeat(encode(heartbeat));
         } else if (command instanceof PingSession ping) {

@@ -351,7 +351,7 @@ final class Deliveries {
                 ExhaustedMessage message = messages.get(i);
                 deliveryChecker.deadLetter(message, reply.getLetters(i), deliveriesMax);
                 if (isReceived && reply.getLetters(i).hasRefusal()) {
-                    leader.onDeadLetterRefused(message);
+                    leader.onDeadLetterRefused(message, "refused");
                 } else if (isReceived) {
                     leader.onDeadLetterSettled(message);
                 }

@@ -246,7 +246,7 @@ final class Scenario {
             outlet.text.append(message.sequence()).append(" after ").append(message.deliveries());
             outlet.text.append(": ").append(text(reply));
             if (reply.hasRefusal()) {
-                leader.onDeadLetterRefused(message);
+                leader.onDeadLetterRefused(message, "refused");
             } else {
                 leader.onDeadLetterSettled(message);
             }
@@ -372,6 +372,7 @@ final class Scenario {
             case CREATE -> reply.getCreate().getExisted() ? "was there" : "created";
             case LIMIT -> text(reply.getLimit());
             case DEAD_LETTERS -> text(reply.getDeadLetters().getLetters(0));
+            case RESEND -> "resent " + reply.getResend().getResent() + ", missing " + reply.getResend().getMissing() + ", next letter " + reply.getResend().getNext();
             case CLOSE_SUBSCRIPTION, CLOSE_SESSION, STREAM, CONSUMER, DETAIL_NOT_SET -> "ok";
         };
     }

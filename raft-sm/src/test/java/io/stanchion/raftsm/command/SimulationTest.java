@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.command;
 
+import io.stanchion.raftsm.DeadLetterSimulation;
 import io.stanchion.testkit.Seeds;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -12,6 +13,7 @@ final class SimulationTest {
     private static final int JETSTREAM_SEEDS = 150;
     private static final int BRIDGE_SEEDS = 20;
     private static final int BATCH_SEEDS = 20;
+    private static final int DEAD_LETTER_SEEDS = 30;
     private static final int REMOTE_COPY_SEEDS = 20;
     private static final long IMPORT_SKIPS_SEQUENCES = 3691900214320407616L;
     private static final long ACK_AFTER_FAILOVER_AND_CLOSE = 5176542298811791730L;
@@ -45,6 +47,11 @@ final class SimulationTest {
     @Test
     void shouldCopyARemoteOriginOnceWhateverHappens() {
         Seeds.of(REMOTE_COPY_SEEDS).forEach(seed -> run(seed, () -> new RemoteCopySimulation(seed).run()));
+    }
+
+    @Test
+    void shouldLoseNoDeadLetterWhateverHappens() {
+        Seeds.of(DEAD_LETTER_SEEDS).forEach(seed -> run(seed, () -> new DeadLetterSimulation(seed).run()));
     }
 
     private static void run(long seed, Runnable simulation) {

@@ -298,7 +298,7 @@ class HelmChartIT {
     @Test
     void shouldServeMqtt() throws Exception {
         RenderedChart chart = render("""
-                nats: {jetstream: {enabled: true}}
+                nats: {jetstream: {enabled: true, deadLetters: [{stream: ORDERS, to: "dead.>"}]}}
                 mqtt: {enabled: true, config: "max_ack_pending: 7"}
                 """);
 

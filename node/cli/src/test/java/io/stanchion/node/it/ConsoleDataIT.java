@@ -23,6 +23,7 @@ import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.SubscriptionOptions;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.Timeouts;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -138,6 +139,25 @@ class ConsoleDataIT {
             browser.click("Delete consumer…");
             browser.click("Delete consumer");
             await().until(() -> streams.getConsumerNames("orders").isEmpty());
+        }
+    }
+
+    @Test
+    void shouldResendDeadLetters() throws Exception {
+        createOrders("failing", 1);
+        createOrders("letters", 0);
+        ConsumerContext worker = nats.getStreamContext("failing").createOrUpdateConsumer(
+                ConsumerConfiguration.builder().durable("worker").metadata(Map.of("stanchion.dead_letter", "letters.>")).build());
+        worker.next(Timeouts.TIMEOUT).term();
+        try (Browser browser = Browser.start()) {
+            logIn(browser, "consumer/failing/worker");
+            browser.click("Resend dead letters…");
+            browser.click("Resend dead letters");
+            browser.awaitText("sent 1 dead letter");
+            assertThat(worker.next(Timeouts.TIMEOUT).metaData().streamSequence()).isOne();
+        } finally {
+            streams.deleteStream("failing");
+            streams.deleteStream("letters");
         }
     }
 

@@ -3,6 +3,7 @@ package io.stanchion.node.it;
 import static io.stanchion.node.it.ClusterTestBase.options;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.nats.streaming.Message;
 import io.nats.streaming.StreamingConnection;
@@ -72,6 +73,9 @@ class DeadLetterIT {
         assertThat(dead.all().get(0).getReplyTo())
                 .startsWith("{\"reason\":\"max_deliveries\",\"deliveries\":3,\"channel\":\"orders.eu\",\"sequence\":2,")
                 .endsWith(",\"client\":\"shop\",\"durable\":\"billing\"}");
+
+        await().untilAsserted(() -> assertThat(Shell.run(cluster.awaitLeader(), "resend", "orders.eu", "billing").out()).startsWith("sent 1 dead letter"));
+        await().untilAsserted(() -> assertThat(received.texts()).containsSubsequence("good too", "bad"));
     }
 
     private static void acknowledge(Message message) {

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The maximum delivery count and the dead-letter channel of each consumer. The first matching rule applies. The rules are the same for all
+ * The maximum delivery count and the dead-letter channel of each consumer. The first matching rule applies. The rules for channels are the same for all
  * accounts. No rule matches the consumers of a dead-letter channel. Otherwise a message could loop forever.
  */
 public final class DeadLetterRules implements DeliveryLimit {
@@ -21,6 +21,12 @@ public final class DeadLetterRules implements DeliveryLimit {
     private static final String DEFAULT_PREFIX = "dead.";
 
     private final List<Matcher> matchers;
+    private final List<StreamMatcher> ofStreams;
+
+    /** A rule for consumers of JetStream. In the names, {@code *} stands for any text. An empty target means no dead letters. */
+    public record StreamRule(String account, String stream, String consumer, String target) {}
+
+    private record StreamMatcher(@Nullable Pattern accounts, @Nullable Pattern streams, @Nullable Pattern consumers, String target) {}
 
     /**
      * @param channel the channels that the rule applies to
@@ -70,7 +76,26 @@ public final class DeadLetterRules implements DeliveryLimit {
     }
 
     public DeadLetterRules(List<Rule> rules) {
+        this(rules, List.of());
+    }
+
+    public DeadLetterRules(List<Rule> rules, List<StreamRule> streamRules) {
         matchers = rules.stream().map(Matcher::of).toList();
+        ofStreams = streamRules.stream()
+                .map(rule -> new StreamMatcher(
+                        Matcher.pattern(rule.account), Matcher.pattern(rule.stream), Matcher.pattern(rule.consumer), rule.target))
+                .toList();
+    }
+
+    /** No rule matches the streams in which MQTT keeps its sessions. */
+    @Override
+    public String deadLetterTarget(String account, String stream, String consumer) {
+        for (StreamMatcher rule : ofStreams) {
+            if (Matcher.fits(rule.accounts, account) && Matcher.fits(rule.streams, stream) && Matcher.fits(rule.consumers, consumer)) {
+                return stream.startsWith("$MQTT") ? "" : rule.target;
+            }
+        }
+        return "";
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.stan.DeliverySize;
 import io.stanchion.gateway.stan.StanCounters;
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.StanErrors;
@@ -40,6 +41,9 @@ final class DeadLetters {
 
     private static final int LETTERS_MAX = 256;
 
+    /** Old messages come from the disk, and deliveries wait meanwhile. */
+    private static final long READ_NANOS_MAX = 2_000_000L;
+
     private final long term;
     private final Supplier<DeadLetterRules> rules;
     private final Dispatchers dispatchers;
@@ -49,6 +53,7 @@ final class DeadLetters {
     private final MessageReader reader;
     private final LongFunction<String> clientOf;
     private final StanCounters counters;
+    private final LeaderClocks clocks;
 
     DeadLetters(
             long term,
@@ -65,6 +70,7 @@ final class DeadLetters {
         this.reader = context.reader();
         this.clientOf = context.clientOf();
         this.counters = context.counters();
+        this.clocks = context.clocks();
     }
 
     /**
@@ -76,14 +82,14 @@ final class DeadLetters {
     boolean propose(Runnable onAnswer) {
         List<ExhaustedMessage> messages = new ArrayList<>();
         DeadLettersProto.Builder letters = DeadLettersProto.newBuilder().setTerm(term);
-        boolean isFull = log.publishRefusal() != Refusal.Code.NONE;
         int bytes = 0;
+        long beginNanos = clocks.monotonicNanos();
         for (ExhaustedMessage message : dispatchers.dirtyConsumers().exhausted(LETTERS_MAX)) {
-            if (bytes >= BYTES_MAX) {
+            if (bytes >= BYTES_MAX || (bytes > 0 && clocks.monotonicNanos() - beginNanos > READ_NANOS_MAX)) {
                 break;
             }
-            String channel = rules.get().targetOf(message.channel(), message.durableName(), message.queueGroup());
-            DeadLetterProto letter = isFull && !channel.isEmpty() ? null : letter(message, channel);
+            ExhaustedMessage.OfStream stream = message.stream();
+            DeadLetterProto letter = stream == null ? letter(message) : letter(message, stream);
             if (letter != null) {
                 messages.add(message);
                 letters.addLetters(letter);
@@ -104,12 +110,15 @@ final class DeadLetters {
         return true;
     }
 
-    /** Returns null if no dead letter can be written. In that case the dispatchers already have the outcome. */
-    private @Nullable DeadLetterProto letter(ExhaustedMessage message, String channel) {
+    /** Returns null if no dead letter can be written. Then the message waits, or the dispatchers already have the outcome. */
+    private @Nullable DeadLetterProto letter(ExhaustedMessage message) {
+        String channel = rules.get().targetOf(message.channel(), message.durableName(), message.queueGroup());
         DeadLetterProto.Builder letter =
                 DeadLetterProto.newBuilder().setConsumer(message.consumer()).setSequence(message.sequence());
         if (channel.isEmpty()) {
             return letter.build();
+        } else if (log.publishRefusal() != Refusal.Code.NONE) {
+            return null;
         }
         int nameBytes = QualifiedName.of(channel).name().getBytes(StandardCharsets.UTF_8).length;
         long bytesMax = clients.to(channel).bus().payloadMaxBytes() - DeliverySize.max(0, 0, nameBytes);
@@ -133,17 +142,48 @@ final class DeadLetters {
         }
         if (letter.getRecord().isEmpty()) {
             warnRefused(message, channel, StanErrors.TOO_LARGE);
-            dispatchers.onDeadLetterRefused(message);
+            dispatchers.onDeadLetterRefused(message, StanErrors.TOO_LARGE);
             return null;
         }
         return letter.build();
+    }
+
+    /** The same for a consumer of JetStream. */
+    private @Nullable DeadLetterProto letter(ExhaustedMessage message, ExhaustedMessage.OfStream stream) {
+        Refusal.Code refusal = log.publishRefusal();
+        if (refusal != Refusal.Code.NONE) {
+            counters.onDeadLetterRefused();
+            dispatchers.onDeadLetterRefused(message, StanErrors.of(Refusal.newBuilder().setCode(refusal).build()));
+            return null;
+        }
+        List<ByteString> found = new ArrayList<>(1);
+        reader.read(message.channelId(), message.sequence(), message.sequence(), new MessageReader.ReferenceSink() {
+            @Override
+            public void onMessage(long sequence, long timestampNanos, ByteString original) {
+                found.add(new StreamDeadLetter(original, null).toLetter(message, stream, timestampNanos));
+            }
+
+            @Override
+            public void onLargeMessage(long sequence, long timestampNanos, LargeMessageReference original) {
+                found.add(new StreamDeadLetter(original.reply(), original).toLetter(message, stream, timestampNanos));
+            }
+        });
+        if (found.isEmpty()) {
+            dispatchers.onDeadLetterSettled(message); // it was deleted meanwhile
+            return null;
+        } else if (found.get(0).isEmpty()) {
+            warn(message, stream, "gets no dead letter, because it has been one " + StreamDeadLetter.HOPS_MAX + " times");
+            dispatchers.onDeadLetterRefused(message, "");
+            return null;
+        }
+        return DeadLetterProto.newBuilder().setConsumer(message.consumer()).setSequence(message.sequence()).setRecord(found.get(0)).build();
     }
 
     /** On any thread. Also called if another node leads by then, so that each letter is logged. */
     private void logResult(List<ExhaustedMessage> messages, List<DeadLetterProto> letters, ReplyProto reply) {
         if (reply.hasRefusal()) {
             warnings.write(
-                    "STREAM: {} messages have reached the delivery limit, but cannot be settled: {}. They are delivered again",
+                    "STREAM: {} messages have reached the delivery limit, but cannot be settled: {}. They stay unacknowledged",
                     messages.size(),
                     StanErrors.of(reply.getRefusal()));
         }
@@ -152,7 +192,10 @@ final class DeadLetters {
             DeadLetterReply answer = answers.getLetters(i);
             ExhaustedMessage message = messages.get(i);
             String channel = letters.get(i).getChannel();
-            if (answer.hasRefusal()) {
+            ExhaustedMessage.OfStream stream = message.stream();
+            if (stream != null) {
+                logResult(message, stream, answer);
+            } else if (answer.hasRefusal()) {
                 warnRefused(message, channel, StanErrors.of(answer.getRefusal()));
             } else if (!answer.getLate()) {
                 counters.onExhausted(!channel.isEmpty());
@@ -161,7 +204,25 @@ final class DeadLetters {
         }
     }
 
+    private void logResult(ExhaustedMessage message, ExhaustedMessage.OfStream stream, DeadLetterReply answer) {
+        if (answer.hasError()) {
+            counters.onDeadLetterRefused();
+            warn(message, stream, "waits, because its dead letter cannot be stored on " + stream.target() + ": "
+                    + JetStreamError.describe(answer.getError()));
+        } else if (answer.getLoop()) {
+            warn(message, stream, "gets no dead letter, because " + stream.target() + " is a subject of the same stream");
+        } else if (!answer.getLate()) {
+            counters.onStreamDeadLetter();
+        }
+    }
+
+    private static void warn(ExhaustedMessage message, ExhaustedMessage.OfStream stream, String what) {
+        warnings.write("Message {} of stream {}/{} has failed at consumer {}. It {}",
+                message.sequence(), stream.account(), stream.name(), message.durableName(), what);
+    }
+
     private void warnRefused(ExhaustedMessage message, String channel, String reason) {
+        counters.onDeadLetterRefused();
         warnings.write(
                 "STREAM: Message {} of channel \"{}\" was delivered {} times to {} without an ack, and can't be stored in"
                         + " channel \"{}\": {}. It is delivered again",
@@ -204,11 +265,15 @@ final class DeadLetters {
 
     private void conclude(List<ExhaustedMessage> messages, ReplyProto reply) {
         for (int i = 0; i < messages.size(); i++) {
-            boolean isAnswered = i < reply.getDeadLetters().getLettersCount();
-            if (isAnswered && !reply.getDeadLetters().getLetters(i).hasRefusal()) {
-                dispatchers.onDeadLetterSettled(messages.get(i));
+            DeadLetterReply answer = i < reply.getDeadLetters().getLettersCount() ? reply.getDeadLetters().getLetters(i) : null;
+            if (answer == null || answer.hasRefusal()) {
+                dispatchers.onDeadLetterRefused(messages.get(i), "the log has refused it");
+            } else if (answer.hasError()) {
+                dispatchers.onDeadLetterRefused(messages.get(i), JetStreamError.describe(answer.getError()));
+            } else if (answer.getLoop()) {
+                dispatchers.onDeadLetterRefused(messages.get(i), "");
             } else {
-                dispatchers.onDeadLetterRefused(messages.get(i));
+                dispatchers.onDeadLetterSettled(messages.get(i));
             }
         }
     }

@@ -16,6 +16,7 @@ import io.stanchion.raftsm.delivery.MemberPrefetch;
 import io.stanchion.raftsm.delivery.MemberPrefetchHandle;
 import io.stanchion.raftsm.delivery.SkippedMessages;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
+import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.effect.Effect.Acknowledged;
@@ -101,6 +102,19 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
         }
     }
 
+    /** Follows reloads. */
+    private final class PresentRules implements DeliveryLimit {
+        @Override
+        public int deliveriesMax(String channel, String durableName, String queueGroup) {
+            return rules.deliveriesMax(channel, durableName, queueGroup);
+        }
+
+        @Override
+        public String deadLetterTarget(String account, String stream, String consumer) {
+            return rules.deadLetterTarget(account, stream, consumer);
+        }
+    }
+
     /** @param mayDeliver asked before a page is sent, because another node may have been elected while it was read from disk */
     Deliveries(
             Term term,
@@ -118,7 +132,7 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
                 term.number(),
                 clocks::logNanos,
                 this,
-                (channel, durable, queue) -> rules.deliveriesMax(channel, durable, queue));
+                new PresentRules());
         dispatchers.limitMemory(settings.machine().getMaxMemoryBytes());
         DeadLetters deadLetters = new DeadLetters(term.number(), () -> rules, dispatchers, proposer, context);
         this.isPending = dispatchers::isPending;
@@ -167,6 +181,9 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
             withJetStream(consumers -> consumers.onStreamChanged(changed.change()));
         } else if (effect instanceof JetStreamMemberChanged changed) {
             withJetStream(consumers -> consumers.onMember(changed.consumer(), changed.member(), changed.isCreated()));
+        } else if (effect instanceof Effect.MessagesResent resent) {
+            dispatchers.onResent(resent.consumer(), resent.index(), resent.sequences());
+            withJetStream(consumers -> consumers.onResent(resent.consumer(), resent.index(), resent.sequences()));
         } else if (effect instanceof JetStreamMemberLeft left) {
             withJetStream(consumers -> consumers.onMemberLeft(left.member(), left.isMoved()));
         } else {

@@ -126,7 +126,7 @@ class MaxDeliveriesTest {
                 .build()
                 .toByteString();
         ByteString record = DeadLetterRecord.of(
-                new ExhaustedMessage(1, "billing", "", 1, 9, "orders", 17, 5), "shop", 0, original, bytesMax);
+                new ExhaustedMessage(1, "billing", "", 1, 9, "orders", 17, 5, null), "shop", 0, original, bytesMax);
         return record.isEmpty() ? MsgProto.getDefaultInstance() : MsgProto.parseDelimitedFrom(record.newInput());
     }
 }

@@ -2,6 +2,7 @@ package io.stanchion.node.config;
 
 import io.stanchion.gateway.jetstream.PublishBatchLimits;
 import io.stanchion.proto.command.JetStreamSettings;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -21,7 +22,11 @@ public record JetStreamConfig(
         boolean hasStrictPermissions,
         Map<String, String> defaultDomains,
         String natsServerStore,
-        boolean isStoreImplicit) {
+        boolean isStoreImplicit,
+        List<DeadLetterRule> deadLetters) {
+    /** In the names, {@code *} stands for any text. An empty target means no dead letters. */
+    public record DeadLetterRule(String account, String stream, String consumer, String target) {}
+
     public boolean isOn() {
         return settings.getEnabled();
     }

@@ -1,6 +1,7 @@
 package io.stanchion.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stanchion.gateway.jetstream.PublishBatchLimits;
 import io.stanchion.proto.AccountLimits;
@@ -212,5 +213,12 @@ class JetStreamConfigTest {
             """)
     void shouldRefuseAnUnusableKeyOrDefaultDomain(String text, String reason) {
         assertThat(file.problems(text)).singleElement().asString().contains(reason);
+    }
+
+    @Test
+    void shouldReadRulesForDeadLetters() throws Exception {
+        assertThat(file.load("jetstream { dead_letters: [{ consumer: audit, to: \"\" }, { account: A, stream: \"ORD*\" }] }").jetStream().deadLetters())
+                .containsExactly(new JetStreamConfig.DeadLetterRule("*", "*", "audit", ""), new JetStreamConfig.DeadLetterRule("A", "ORD*", "*", "dead.>"));
+        assertThatThrownBy(() -> file.load("jetstream { dead_letters: [{ to: \"a.*\" }] }")).hasMessageContaining("without wildcards");
     }
 }

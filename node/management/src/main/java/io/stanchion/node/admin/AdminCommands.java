@@ -20,6 +20,7 @@ import io.stanchion.proto.admin.MoveDurableRequest;
 import io.stanchion.proto.admin.PublishRequest;
 import io.stanchion.proto.admin.PurgeRequest;
 import io.stanchion.proto.admin.Refused;
+import io.stanchion.proto.admin.ResendRequest;
 import io.stanchion.proto.admin.SkipDurableRequest;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.command.CloseSessionProto;
@@ -39,6 +40,7 @@ import io.stanchion.raftsm.model.view.ChannelStatus;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import io.stanchion.raftsm.model.view.SessionStatus;
 import io.stanchion.raftsm.model.view.SubscriptionStatus;
+import io.stanchion.raftsm.store.MessageReader;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -69,6 +71,8 @@ public final class AdminCommands {
     private final ReplicaView replica;
     private final StreamCommands streams;
     private final StreamRequests streamRequests;
+    private final StreamInventory inventory;
+    private final MessageReader reader;
     private final Supplier<Refusal.Code> publishRefusal;
     private final IntSupplier payloadBytesMax;
     private final Supplier<Set<String>> accounts;
@@ -85,6 +89,7 @@ public final class AdminCommands {
             FeatureLevelUpgrader level,
             ReplicaView replica,
             StreamInventory streams,
+            MessageReader reader,
             Supplier<Refusal.Code> publishRefusal,
             IntSupplier payloadBytesMax,
             Supplier<Set<String>> accounts) {
@@ -95,6 +100,8 @@ public final class AdminCommands {
         this.streams = new StreamCommands(
                 streams, needed -> level.rejectionReason(needed).isEmpty(), this::appendForStream);
         this.streamRequests = new StreamRequests(streams);
+        this.inventory = streams;
+        this.reader = reader;
         this.publishRefusal = publishRefusal;
         this.payloadBytesMax = payloadBytesMax;
         this.accounts = accounts;
@@ -122,6 +129,7 @@ public final class AdminCommands {
                     PAUSE_CONSUMER,
                     SKIP_CONSUMER,
                     SKIP_DURABLE,
+                    RESEND,
                     DISCONNECT,
                     OPEN,
                     IMPORT -> true;
@@ -165,6 +173,7 @@ public final class AdminCommands {
             case PAUSE_CONSUMER -> streams.pauseConsumer(request.getPauseConsumer());
             case SKIP_CONSUMER -> streamRequests.skip(request.getSkipConsumer());
             case SKIP_DURABLE -> skipDurable(request.getSkipDurable());
+            case RESEND -> resend(request.getResend(), answer);
             case CREATE_STREAM -> streamRequests.create(request.getCreateStream());
             case EDIT_STREAM -> streamRequests.edit(request.getEditStream());
             case PUBLISH_STREAM -> {
@@ -436,6 +445,25 @@ public final class AdminCommands {
                 .addRanges(0);
         refuse(append(channel, CommandProto.newBuilder().setAck(ack)), channel, durable.toString());
         return "skipped message " + sequence + " for " + durable + " of channel " + channel;
+    }
+
+    private String resend(ResendRequest request, AdminReply.Builder answer) throws AdminException, InterruptedException {
+        String channel = request.getChannel();
+        // An exposed channel and its stream may have the same name, and each has consumers of its own.
+        boolean isStream = channel.isEmpty()
+                || (new StreamQueries(inventory).exists(channel)
+                        && replica.subscriptionsOn(channel).stream().noneMatch(each -> DurableName.of(each).isCalled(request.getName())));
+        if (!isStream && replica.channel(channel) == null) {
+            throw NameSuggestions.unknownChannel(replica, channel);
+        }
+        ResendPlan plan = isStream ? ResendPlan.ofStream(request, inventory) : ResendPlan.ofChannel(request, replica, reader);
+        DeadLetterResender.Log log = command -> {
+            checkPublishing();
+            ReplyProto reply = append(isStream ? ReplicatedLog.NO_CHANNEL : channel, CommandProto.newBuilder().setResend(command));
+            refuse(reply, channel, plan.title());
+            return reply.getResend();
+        };
+        return new DeadLetterResender(plan, reader, log, PURGE_NANOS).run(request, answer);
     }
 
     private String disconnect(DisconnectRequest request) throws AdminException, InterruptedException {

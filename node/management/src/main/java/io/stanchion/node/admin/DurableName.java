@@ -41,9 +41,7 @@ record DurableName(String clientId, String durableName, String queueGroup) {
                 .distinct()
                 .toList();
         List<DurableName> meant = all.stream()
-                .filter(known -> known.shortName().equals(name)
-                        || known.durableName.equals(name)
-                        || known.queueGroup.equals(name))
+                .filter(known -> known.isCalled(name))
                 .filter(known -> clientId.isEmpty() || known.clientId.equals(clientId))
                 .toList();
         if (meant.isEmpty()) {
@@ -65,6 +63,10 @@ record DurableName(String clientId, String durableName, String queueGroup) {
                             + "; name the client, too, or write the queue group as DURABLE:GROUP");
         }
         return meant.get(0);
+    }
+
+    boolean isCalled(String name) {
+        return shortName().equals(name) || durableName.equals(name) || queueGroup.equals(name);
     }
 
     /** Empty for a subscription that is neither durable nor shared. */

@@ -11,6 +11,7 @@ import io.stanchion.proto.jetstream.ConsumerConfig.PriorityPolicy;
 import io.stanchion.proto.jetstream.ConsumerConfig.ReplayPolicy;
 import io.stanchion.proto.jetstream.ConsumerInfo;
 import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.record.DeadLetterStatsRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -67,7 +68,7 @@ final class StreamConsumerDiagnosis {
         }
         long sinceNanos = activity.getUnacknowledgedSinceNanos();
         boolean isAckOverdue = info.getNumAckPending() > 0 && sinceNanos > 0 && nowNanos - sinceNanos >= IDLE_NANOS;
-        boolean fails = activity.getWorstRedeliveries() >= REDELIVERIES_MANY;
+        boolean fails = activity.getWorstRedeliveries() >= REDELIVERIES_MANY || !activity.getDeadLetterProblem().isEmpty();
         return isAckOverdue || fails || (activity.getAwaitsFlowControl() && isIdle) ? Progress.STUCK : Progress.BEHIND;
     }
 
@@ -82,6 +83,7 @@ final class StreamConsumerDiagnosis {
         diagnosis.explainClients();
         diagnosis.explainPending();
         diagnosis.explainExhausted();
+        diagnosis.explainDeadLetters();
         diagnosis.explainChannel();
         return String.join(" ", diagnosis.sentences);
     }
@@ -211,7 +213,7 @@ final class StreamConsumerDiagnosis {
             say("Message %d was redelivered %d times, so the client probably fails on it."
                     .formatted(activity.getWorstSequence(), activity.getWorstRedeliveries()));
             suggestGet(activity.getWorstSequence());
-        } else if (summary.getProgress() == Progress.STUCK) {
+        } else if (summary.getProgress() == Progress.STUCK && activity.getDeadLetterProblem().isEmpty()) {
             say(
                     "Check that the client acknowledges each message within the ack wait of %s, and may publish to $JS.ACK.>."
                             .formatted(duration(TimeUnit.NANOSECONDS.toMillis(
@@ -228,6 +230,20 @@ final class StreamConsumerDiagnosis {
                             consumer.config().getMaxDeliver(),
                             activity.getLastExhausted()));
             suggestGet(activity.getLastExhausted());
+        }
+    }
+
+    private void explainDeadLetters() {
+        String problem = info.getActivity().getDeadLetterProblem();
+        if (!problem.isEmpty()) {
+            say("Failed messages stay unacknowledged, because their dead letters cannot be stored on %s.".formatted(problem));
+        }
+        DeadLetterStatsRecord stats = info.getActivity().getDeadLetters();
+        if (stats.getMessages() > 0) {
+            say("It has had %s; the last was message %d, and is number %d of stream %s."
+                    .formatted(count(stats.getMessages(), "dead letter"), stats.getSequence(), stats.getChannelSequence(), stats.getChannel()));
+            say("\"stanchion resend %s %s\" sends back those that were not sent back yet."
+                    .formatted(HumanFormat.argument(consumer.stream().qualifiedName()), HumanFormat.argument(consumer.name())));
         }
     }
 

@@ -152,6 +152,7 @@ public final class StreamInventory {
                 .setMaxAckPending(Math.max(0, consumer.config().getMaxAckPending()))
                 .setRedelivered(info.getNumRedelivered())
                 .setExhausted(info.getActivity().getExhausted())
+                .setDeadLetters(info.getActivity().getDeadLetters().getMessages())
                 .setLastSent(info.getDelivered().getStreamSeq())
                 .setWaitingPulls(info.getNumWaiting());
         long sinceNanos = info.getActivity().getUnacknowledgedSinceNanos();

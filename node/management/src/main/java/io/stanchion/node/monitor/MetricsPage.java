@@ -217,6 +217,14 @@ final class MetricsPage {
                 "Messages that were delivered too often while this node led, and became dead letters",
                 () -> node.streaming().deadLetters());
         counter(
+                "stanchion_jetstream_dead_letters",
+                "Messages of streams that became dead letters while this node led",
+                () -> node.streaming().streamDeadLetters());
+        counter(
+                "stanchion_dead_letter_refusals",
+                "Failed attempts to store a dead letter of either protocol while this node led",
+                () -> node.streaming().refusedDeadLetters());
+        counter(
                 "stanchion_streaming_discarded_messages",
                 "Messages that reached the delivery limit while this node led, and were dropped without a dead letter",
                 () -> node.streaming().discarded());

@@ -73,6 +73,7 @@ final class AdminParts {
                 level,
                 replica.machine().view(),
                 streams,
+                replica.machine().messages(),
                 replica::adminPublishRefusal,
                 this::payloadMaxBytes,
                 stan::moreAccounts);

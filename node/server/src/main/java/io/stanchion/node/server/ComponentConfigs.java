@@ -142,7 +142,8 @@ final class ComponentConfigs {
                 .withQueueGroupPrefetch(streaming.queueGroupPrefetch())
                 .with(new DeadLetterRules(streaming.deadLetters().stream()
                         .map(ComponentConfigs::rule)
-                        .toList()));
+                        .toList(), config.jetStream().deadLetters().stream()
+                        .map(rule -> new DeadLetterRules.StreamRule(rule.account(), rule.stream(), rule.consumer(), rule.target())).toList()));
     }
 
     private static DeadLetterRules.Rule rule(StreamingConfig.DeadLetterRule rule) {

@@ -26,6 +26,7 @@ final class Acknowledgements {
     private final Redeliveries redeliveries;
     private final FirstDeliverySequences firstDeliveries;
     private final ConsumerAdvisories advisories;
+    private final DeadLetterBacklog deadLetters;
     private final boolean isCumulative;
     private final boolean isExplicit;
 
@@ -41,7 +42,9 @@ final class Acknowledgements {
             ConsumerConfig config,
             Redeliveries redeliveries,
             FirstDeliverySequences firstDeliveries,
-            ConsumerAdvisories advisories) {
+            ConsumerAdvisories advisories,
+            DeadLetterBacklog deadLetters) {
+        this.deadLetters = deadLetters;
         this.member = member;
         this.redeliveries = redeliveries;
         this.firstDeliveries = firstDeliveries;
@@ -97,6 +100,10 @@ final class Acknowledgements {
                 return !isPending || redeliveries.reschedule(ack, nowNanos);
             }
             case TERM -> {
+                Range held = member.pending().rangeContaining(sequence);
+                if (held != null && deadLetters.isOn()) {
+                    return held.isExhausted() || tryTerminate(held, ack);
+                }
                 boolean isSettled =
                         settle(SequenceRanges.of(isCumulative ? 1 : sequence, sequence), nowNanos) > sequence;
                 if (isPending && isSettled) {
@@ -108,6 +115,14 @@ final class Acknowledgements {
                 return true;
             }
         }
+    }
+
+    private boolean tryTerminate(Range held, ConsumerAck ack) {
+        boolean isDone = deadLetters.tryTerminate(held, ack.getStreamSeq(), ack.getReason());
+        if (isDone) {
+            advisories.onAck(Advisory.Kind.MESSAGE_TERMINATED, ack);
+        }
+        return isDone;
     }
 
     /** Returns the first of these messages that stays pending for lack of memory; {@code Long.MAX_VALUE} if none does. */

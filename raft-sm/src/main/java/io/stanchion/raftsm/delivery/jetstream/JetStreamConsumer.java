@@ -51,6 +51,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     private final FirstDeliverySequences firstDeliveries;
     private final Redeliveries redeliveries;
     private final Acknowledgements acks;
+    private final DeadLetterBacklog deadLetters;
     private final DeletedMessageHandler deleted;
     private final Receivers receivers;
     private final DeliveryPacer pacer;
@@ -108,8 +109,10 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         sequences = new ConsumerSequences(state.record().getProgress(), isCreated);
         firstDeliveries =
                 new FirstDeliverySequences(state.record().getProgress().getFloorConsumerSeq());
-        redeliveries = new Redeliveries(member, state, advisories, term);
-        acks = new Acknowledgements(member, state.config(), redeliveries, firstDeliveries, advisories);
+        deadLetters = new DeadLetterBacklog(member, this.state, logNanos, this::endWithoutDeadLetter);
+        member.setDeadLetterSource(deadLetters);
+        redeliveries = new Redeliveries(member, state, advisories, deadLetters, term);
+        acks = new Acknowledgements(member, state.config(), redeliveries, firstDeliveries, advisories, deadLetters);
         deleted = new DeletedMessageHandler(member, redeliveries.exhausted(), firstDeliveries, advisories);
         Supplier<StatusMessage> heartbeat = () -> StatusMessage.heartbeat(sequences.last(), member.position());
         receivers = state.config().getDeliverSubject().isEmpty()
@@ -184,6 +187,8 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             prefetch.abandon(logNanos.getAsLong()); // these changes apply at the present position
         }
         state = changed.withoutPending();
+        deadLetters.configure(state);
+        sender.skip(state);
         redeliveries.configure(config);
         acks.configure(config);
         pacer.configure(config);
@@ -230,6 +235,21 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             asCreated = info();
         }
         sink.armTimer(member.id(), 0); // not at once: the dispatcher may not know the latest change yet
+    }
+
+    /** The log has made these messages pending again. */
+    void onResent(long index, List<Long> sequences) {
+        member.reopen(index, sequences);
+        onChanged();
+    }
+
+    private void endWithoutDeadLetter(Range message) {
+        if (DeadLetterBacklog.isTerminated(message)) {
+            member.settleDeadLetter(message.first());
+            acks.add(message.first(), message.last());
+        } else {
+            redeliveries.giveUp(message);
+        }
     }
 
     /** The consumer was deleted or replaced. */
@@ -437,6 +457,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
                 .setUnacknowledgedSinceNanos(member.pending().isEmpty() ? 0 : unacknowledgedSinceNanos)
                 .setExhausted(redeliveries.exhaustedMessages());
         redeliveries.exhausted().ranges().forEach(range -> activity.setLastExhausted(range.last()));
+        deadLetters.addTo(activity);
         Range worst = member.index().mostRedelivered();
         return worst == null
                 ? activity
@@ -487,6 +508,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             retryDeferredAcks();
         }
         redeliveries.expire(now);
+        deadLetters.onTimer(now);
         if (isPaused && now >= state.config().getPauseUntilNanos()) {
             onPauseChanged(now);
         }
@@ -536,6 +558,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         }
         long timer = Math.min(redeliveries.nextDeadline(), receivers.nextTimer());
         timer = Math.min(timer, prefetch.nextTimer());
+        timer = Math.min(timer, deadLetters.nextTimer());
         timer = Math.min(timer, isPaused ? state.config().getPauseUntilNanos() : Long.MAX_VALUE);
         timer = Math.min(timer, isPaced ? pacer.waitUntilNanos() : Long.MAX_VALUE);
         sink.armTimer(member.id(), receivers.isActive() ? timer : Math.min(timer, inactiveNanos()));
@@ -632,6 +655,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     @Override
     public void onReported(ConsumerProgress report) {
+        deadLetters.onReported(report.getLastSent());
         sequences.onReserved(report.getJetStream().getReservedConsumerSeq(), logNanos.getAsLong());
     }
 

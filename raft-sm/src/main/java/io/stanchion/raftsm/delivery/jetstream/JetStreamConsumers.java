@@ -186,6 +186,14 @@ public final class JetStreamConsumers {
         new ConsumerAdvisories(sink, gone.state()).publish(Advisory.Kind.CONSUMER_DELETED);
     }
 
+    /** Does nothing for a durable of NATS Streaming, whose member has another ID. */
+    public void onResent(long consumer, long index, List<Long> sequences) {
+        JetStreamConsumer demand = find(consumer);
+        if (demand != null) {
+            demand.onResent(index, sequences);
+        }
+    }
+
     /** Subscribers of NATS Streaming learn of the change through an effect of their own. */
     public void onStreamChanged(StreamChange change) {
         StreamChangeFanOut ofChannel = followers.get(change.channelId());

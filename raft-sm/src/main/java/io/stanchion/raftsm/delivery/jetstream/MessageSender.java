@@ -11,6 +11,7 @@ import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -35,6 +36,9 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     private final Parts parts;
     private final OutgoingMessage message;
     private ConsumerConfig config;
+
+    /** Copies of dead letters for other consumers. They are passed like deleted messages. */
+    private SequenceRanges skipped = SequenceRanges.EMPTY;
 
     /** How many of the next messages an earlier leader may have delivered. */
     private long maybeDelivered;
@@ -77,6 +81,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         config = state.config();
         message = new OutgoingMessage(
                 state.stream(), state.channel(), state.record().getName());
+        skip(state);
         JetStreamProgress reported = state.record().getProgress();
         deliveredNanos = reported.getDeliveredNanos();
         if (member.isShared()) {
@@ -90,6 +95,10 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
 
     void configure(ConsumerConfig changed) {
         config = changed;
+    }
+
+    void skip(JetStreamMemberState state) {
+        skipped = SequenceRanges.fromPairs(state.record().getResentToOthersList());
     }
 
     boolean hasAcks() {
@@ -159,6 +168,9 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
             } else {
                 break;
             }
+        }
+        if (skipped.ranges() > 0 && member.pending().settle(skipped, member.rangeLimits()::maySplit) > 0) {
+            member.markChanged();
         }
         message.clear();
     }
@@ -293,7 +305,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
             Range next = parts.cursor.window().matches().atOrAfter(sequence);
             wanted = next == null ? wanted : next.span();
         }
-        return wanted.contains(sequence);
+        return wanted.contains(sequence) && (skipped.ranges() == 0 || !skipped.encloses(sequence, sequence));
     }
 
     private void load(long timestampNanos, ByteString record, @Nullable LargeMessageReference large) {
@@ -340,7 +352,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         long room = Math.min(limit, PrefetchBuffer.MESSAGES_MAX) - held.size();
         PendingMessages matches = parts.cursor.window().matches();
         long first = held.isEmpty() ? matches.first() : held.getLast() + 1;
-        long last = lastDeliverable();
+        long last = Math.min(lastDeliverable(), skipped.nextPresent(first) - 1);
         Deque<Long> next = new ArrayDeque<>();
         for (Range range : matches.within(first, first + READ_SEQUENCES_MAX - 1)) {
             long end = Math.min(last, range.last());

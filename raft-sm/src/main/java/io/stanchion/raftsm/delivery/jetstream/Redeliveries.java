@@ -41,6 +41,7 @@ final class Redeliveries {
     private final PullMember member;
     private final PendingMessages pending;
     private final ConsumerAdvisories advisories;
+    private final DeadLetterBacklog deadLetters;
     private final long term;
 
     /** The messages that have reached {@code max_deliver}. No range has gaps. */
@@ -52,7 +53,8 @@ final class Redeliveries {
     private long mergedMessages;
     private ConsumerConfig config;
 
-    Redeliveries(PullMember member, JetStreamMemberState state, ConsumerAdvisories advisories, long term) {
+    Redeliveries(PullMember member, JetStreamMemberState state, ConsumerAdvisories advisories, DeadLetterBacklog deadLetters, long term) {
+        this.deadLetters = deadLetters;
         this.member = member;
         this.advisories = advisories;
         this.term = term;
@@ -197,14 +199,28 @@ final class Redeliveries {
         } else if (!isLastAttempt(range)) {
             pending.add(ended);
             return;
+        } else if (deadLetters.isOn()) {
+            pending.add(ended.exhausted());
+        } else {
+            giveUp(range);
         }
+        advisories.onExhausted(range);
+    }
+
+    /** These messages are not delivered again, and get no dead letters. */
+    void giveUp(Range range) {
+        pending.remove(range.first(), range.last());
         for (long first = range.first(); first <= range.last(); ) {
             long last = range.span().lastOfRun(first);
             mergedMessages += Math.max(0, Math.min(last, mergedUntil) - first + 1);
             addExhausted(first, last);
             first = range.after(last);
         }
-        advisories.onExhausted(range);
+    }
+
+    /** The exhausted messages of a former durable of NATS Streaming may have attempts left. */
+    private boolean awaitsDeadLetter(Range range) {
+        return range.isExhausted() && !member.isShared() && (DeadLetterBacklog.isTerminated(range) || isLastAttempt(range));
     }
 
     /** These messages wait for their next delivery, and the last one has not failed. They must not look {@link #isUnverified unverified}. */
@@ -235,6 +251,8 @@ final class Redeliveries {
         Range range = pending.rangeContaining(sequence);
         if (range == null || (range.size() > 1 && !member.rangeLimits().maySplit())) {
             return false;
+        } else if (awaitsDeadLetter(range)) {
+            return true;
         }
         Range message = range.part(sequence, sequence);
         if (ack.getKind() == ConsumerAck.Kind.NAK) {
@@ -259,7 +277,9 @@ final class Redeliveries {
     void repeatDeliveriesSince(long sinceNanos, long nowNanos) {
         long dueNanos = member.hasSubscriber() ? nowNanos + RESENT_ACKS_NANOS : DUE;
         for (Range range : pending.ranges()) {
-            if (range.isExhausted()
+            if (awaitsDeadLetter(range)) {
+                member.markChanged();
+            } else if (range.isExhausted()
                     || (isOutstanding(range)
                             && range.deadlineNanos() - waitNanos(range.redeliveries()) >= sinceNanos)) {
                 pending.remove(range.first(), range.last());

@@ -13,4 +13,9 @@ public interface DeliveryLimit {
      * @param queueGroup empty for a plain subscription
      */
     int deliveriesMax(String channel, String durableName, String queueGroup);
+
+    /** The target for the dead letters of a JetStream consumer whose metadata names none; empty if there is none. */
+    default String deadLetterTarget(String account, String stream, String consumer) {
+        return "";
+    }
 }

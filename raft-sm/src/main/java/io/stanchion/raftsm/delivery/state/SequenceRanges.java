@@ -95,6 +95,11 @@ public final class SequenceRanges {
         return new SequenceRanges(more).merged();
     }
 
+    /** Returns these sequences and later ones. */
+    public SequenceRanges followedBy(SequenceRanges later) {
+        return new SequenceRanges(LongStream.concat(LongStream.of(bounds), LongStream.of(later.bounds)).toArray()).merged();
+    }
+
     /** Returns the sequences of {@code first..last} that are not among these. No range may be adjacent to the next. */
     public SequenceRanges complement(long first, long last) {
         LongStream.Builder others = LongStream.builder();

@@ -53,6 +53,9 @@ public final class FeatureLevel {
     /** A consumer may have order per key. Its pending messages may be held or granted. */
     public static final int ORDER_PER_KEY = 9;
 
+    /** Consumers of JetStream have dead letters, and the dead letters of both protocols can be sent back. */
+    public static final int DEAD_LETTERS = 9;
+
     private FeatureLevel() {}
 
     /** The first version of the program that knows each level, from the first level on. */
@@ -74,6 +77,8 @@ public final class FeatureLevel {
         return Map.of(
                 CommandCase.ASSIGN_LINKS,
                 LINKS,
+                CommandCase.RESEND,
+                DEAD_LETTERS,
                 CommandCase.STREAM,
                 JETSTREAM,
                 CommandCase.PUT_CONSUMER,

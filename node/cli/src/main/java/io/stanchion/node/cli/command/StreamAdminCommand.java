@@ -1,6 +1,7 @@
 package io.stanchion.node.cli.command;
 
 import io.stanchion.node.cli.command.AdminCommand.OutputOptions;
+import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.ConvertChannelRequest;
 import io.stanchion.proto.admin.DeleteConsumerRequest;
@@ -9,6 +10,7 @@ import io.stanchion.proto.admin.LimitStreamRequest;
 import io.stanchion.proto.admin.MoveConsumerRequest;
 import io.stanchion.proto.admin.MoveDurableRequest;
 import io.stanchion.proto.admin.PurgeStreamRequest;
+import io.stanchion.proto.admin.ResendRequest;
 import io.stanchion.proto.admin.StreamConsumersRequest;
 import io.stanchion.proto.admin.StreamsRequest;
 import java.util.function.Supplier;
@@ -111,6 +113,36 @@ abstract class StreamAdminCommand extends BaseCommand {
                 .setToStart(to.getToStart())
                 .setToEnd(to.getToEnd());
         return adminClient().change(AdminRequest.newBuilder().setMoveConsumer(move), confirmation);
+    }
+
+    @Command(
+            description = {
+                "Sends dead letters back to the consumer that has failed on them.",
+                "No other consumer gets them. It continues after the letters that were sent back before."
+            },
+            mixinStandardHelpOptions = true)
+    int resend(
+            @Parameters(paramLabel = "CHANNEL|STREAM", description = "Where the consumer is.") String origin,
+            @Parameters(paramLabel = CONSUMER, description = "A durable, a queue group or a consumer of a stream.") String name,
+            @Option(names = "--client", paramLabel = "ID", defaultValue = "", description = "The client, if several have such a durable.") String clientId,
+            @Option(names = "--letters", paramLabel = "NAME", defaultValue = "",
+                    description = "The channel or stream with the dead letters, if not where the last one went.") String letters,
+            @Option(names = "--from", paramLabel = "SEQUENCE", description = "Letters from this one on, even if they were sent back before.") long from,
+            @Option(names = "--up-to", paramLabel = "SEQUENCE", description = "Letters up to this one.") long upTo) {
+        if (from < 0 || upTo < 0) {
+            throw usage("a sequence cannot be negative");
+        }
+        ResendRequest.Builder resend = ResendRequest.newBuilder()
+                .setChannel(origin).setName(name).setClientId(clientId).setLetters(letters).setFrom(from).setUpTo(upTo);
+        AdminClient client = adminClient();
+        return client.run(() -> {
+            AdminConnector connection = client.connection();
+            AdminReply reply;
+            do {
+                reply = client.change(connection, AdminRequest.newBuilder().setResend(resend));
+                resend.setUpTo(reply.getLastSequence()).setFrom(from == 0 ? 0 : reply.getNextSequence());
+            } while (reply.getUnfinished());
+        });
     }
 
     @Command(

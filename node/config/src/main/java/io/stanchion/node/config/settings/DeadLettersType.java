@@ -58,7 +58,7 @@ final class DeadLettersType extends NestedType<List<DeadLetterRule>> {
         int before = faults.size();
         Map<String, Object> configured = new TreeMap<>();
         for (Entry entry : block.map().entries()) {
-            readKey(entry, configured, faults);
+            readKey(entry, KEYS, configured, faults);
         }
         String channel = (String) configured.getOrDefault("channel", ALL);
         if (!ChannelPattern.isValid(channel)) {
@@ -90,13 +90,13 @@ final class DeadLettersType extends NestedType<List<DeadLetterRule>> {
                 isDiscarded || deliveriesMax == 0 ? "" : target);
     }
 
-    private static void readKey(Entry entry, Map<String, Object> configured, List<Fault> faults) {
+    static void readKey(Entry entry, List<String> keys, Map<String, Object> configured, List<Fault> faults) {
         String key = entry.key().toLowerCase(Locale.ROOT);
-        if (!KEYS.contains(key)) {
+        if (!keys.contains(key)) {
             faults.add(new Fault(
                     entry.location(),
-                    "unknown field \"" + entry.key() + "\"; a rule can have " + String.join(", ", KEYS)
-                            + Suggestions.hint(key, KEYS)));
+                    "unknown field \"" + entry.key() + "\"; a rule can have " + String.join(", ", keys)
+                            + Suggestions.hint(key, keys)));
         } else if (!(entry.value() instanceof Unreadable)) {
             try {
                 configured.put(key, typeOf(key).read(entry.value()));

@@ -77,6 +77,9 @@ final class JetStreamBlock {
             ValueTypes.BOOL,
             false,
             "streams and consumers may read and publish only what their creator may");
+    static final Setting<List<JetStreamConfig.DeadLetterRule>> DEAD_LETTERS = Setting.of(
+            Section.JETSTREAM, ReloadScope.LEADER, "dead_letters", new StreamDeadLettersType(), List.of(),
+            "where messages go that exceed max_deliver or are terminated");
     static final Setting<Integer> MAX_ACK_PENDING =
             limit("max_ack_pending", ValueTypes.count(0, Integer.MAX_VALUE), 0, "of each consumer, 0 for no limit");
     static final Setting<Integer> MAX_REQUEST_BATCH = limit(
@@ -107,6 +110,7 @@ final class JetStreamBlock {
             MAX_FILE,
             ALLOW_STEP_DOWN,
             STRICT_PERMISSIONS,
+            DEAD_LETTERS,
             MAX_ACK_PENDING,
             MAX_REQUEST_BATCH,
             DUPLICATE_WINDOW,
@@ -344,7 +348,7 @@ final class JetStreamBlock {
                     false,
                     defaultDomains,
                     "",
-                    false);
+                    false, List.of());
         }
         JetStreamSettings.Builder settings = JetStreamSettings.newBuilder()
                 .setEnabled(true)
@@ -372,7 +376,7 @@ final class JetStreamBlock {
                 values.get(STRICT_PERMISSIONS),
                 defaultDomains,
                 values.get(NATS_SERVER_STORE),
-                values.get(IS_STORE_IMPLICIT));
+                values.get(IS_STORE_IMPLICIT), values.get(DEAD_LETTERS));
     }
 
     private static long replicatedSize(long configured) {

@@ -198,6 +198,30 @@ export function skipMessage(consumer, sequence) {
   });
 }
 
+export function resendDeadLetters(consumer) {
+  const {channel, name: title, client_id} = consumer.stream ? {} : durable(consumer);
+  const request = consumer.stream ? streamConsumer(consumer) : {channel, name: title, client_id};
+  confirm({
+    title: 'Resend dead letters',
+    content: [
+      h('p', {}, 'The ', ...mention(consumer), ' gets its dead letters again, except those that were sent back before. No other consumer gets them.'),
+      h('p', {}, 'The letters stay stored. A message that fails again becomes a new dead letter.')
+    ],
+    action: 'Resend dead letters',
+    run: async say => {
+      let answer = await change('resend', request);
+      const done = [...answer.paragraphs];
+      while (answer.unfinished) {
+        say(name(answer.paragraphs.join(' ')));
+        answer = await change('resend', {...request, up_to: answer.last_sequence});
+        done.push(...answer.paragraphs);
+      }
+      notify(name(done.join('; ')));
+      dispatchEvent(new Event('changed'));
+    }
+  });
+}
+
 export function pauseConsumer(consumer) {
   const length = amountField('length', ['Length of the pause'], UNITS.hours, UNITS);
   Object.assign(length.element.querySelector('input'), {required: true, min: 0.01, placeholder: ''});

@@ -1,6 +1,6 @@
 // The consumers of both protocols: their list, and the page on which an operator repairs one.
 
-import {deleteDurable, deleteStreamConsumer, disconnect, moveConsumer, pauseConsumer, resumeConsumer, skipMessage} from './actions.js';
+import {deleteDurable, deleteStreamConsumer, disconnect, moveConsumer, pauseConsumer, resendDeadLetters, resumeConsumer, skipMessage} from './actions.js';
 import {ask, Refusal} from './api.js';
 import {restricted, showingRefusal} from './details.js';
 import {button, fold, h, heading, panel, reconcile, setClass, setText, stats} from './dom.js';
@@ -107,6 +107,7 @@ class ConsumerPage {
     const action = (text, act, attributes) => button(`${text}\u2026`, () => act(this.consumer), {hidden: true, ...attributes});
     this.pause = action('Pause', pauseConsumer);
     this.resume = action('Resume', resumeConsumer, {class: 'primary'});
+    this.resend = action('Resend dead letters', resendDeadLetters);
     this.move = action('Move', moveConsumer);
     this.remove = source.stream ? action('Delete consumer', deleteStreamConsumer) : action('Delete durable', deleteDurable);
     this.skip = action('Skip this message', () => skipMessage(this.obstacle.consumer, this.obstacle.sequence), {class: 'primary'});
@@ -122,7 +123,7 @@ class ConsumerPage {
     this.body = h('div', {hidden: true}, h('p', {class: 'subtitle'}, this.badge, this.origin, this.facts), this.stats, this.failure,
         panel('Diagnosis', h('div', {class: 'pad cards'}, this.explanation, this.clients)));
     this.element = h('div', {class: 'detail'},
-        heading(name(title), {parent: ['Consumers', link('consumers')], actions: [this.resume, this.pause, this.move, this.remove]}), this.body);
+        heading(name(title), {parent: ['Consumers', link('consumers')], actions: [this.resume, this.pause, this.resend, this.move, this.remove]}), this.body);
   }
 
   async refresh() {
@@ -135,6 +136,7 @@ class ConsumerPage {
     this.pause.hidden = !consumer?.stream || !this.resume.hidden;
     this.remove.hidden = !consumer?.stream && !consumer?.durable_name;
     this.move.hidden = this.remove.hidden && !consumer?.queue_group;
+    this.resend.hidden = this.move.hidden || !(consumer.dead_letters || consumer.last_exhausted?.dead_letter_channel);
     if (!consumer) {
       throw Refusal.of(`there is no consumer "${this.title}" now`, 404);
     }

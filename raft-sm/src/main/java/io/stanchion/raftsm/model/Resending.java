@@ -1,0 +1,220 @@
+package io.stanchion.raftsm.model;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.StreamRecordCursor;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.command.ResendProto;
+import io.stanchion.proto.command.ResendReply;
+import io.stanchion.proto.command.ResentLetter;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.record.DeadLetterStatsRecord;
+import io.stanchion.proto.record.ReopenedMessages;
+import io.stanchion.proto.stream.StreamReply;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.effect.Effect;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends dead letters back to one consumer, for one command. Owned by the apply thread.
+ *
+ * <p>A channel or a stream with limits retention still has the original, which becomes pending again. Any other stream has released the
+ * original. It stores a copy, which its other consumers skip.
+ */
+public final class Resending {
+    public static final int LETTERS_MAX = 256;
+
+    /** Commands that the leader has not confirmed with a report. */
+    private static final int UNCONFIRMED_MAX = 4;
+
+    private static final int SKIPPED_RANGES_MAX = 64;
+
+    private final MachineState state;
+    private final Consumer consumer;
+    private final long term;
+    private final EffectCollector out;
+    private final ResendReply.Builder reply = ResendReply.newBuilder();
+    private final List<Long> reopened = new ArrayList<>();
+
+    /** Null for a consumer of NATS Streaming. */
+    private final @Nullable JetStreamMember member;
+
+    /** The other consumers whose filters match a copy. */
+    private final Set<JetStreamMember> others = new TreeSet<>(Comparator.comparingLong(JetStreamMember::id));
+
+    private SequenceRanges copies = SequenceRanges.EMPTY;
+
+    public Resending(MachineState state, Consumer consumer, long term, EffectCollector out) {
+        this.state = state;
+        this.consumer = consumer;
+        this.term = term;
+        this.out = out;
+        member = consumer.hasSubscriptions() ? null : consumer.jetStreamMember();
+    }
+
+    /** The last dead letter in this channel or stream up to which all were sent back. */
+    public static long resentUntil(DeadLetterStatsRecord stats, long lettersId) {
+        return stats.getResentFromId() == lettersId ? stats.getResentUntil() : 0;
+    }
+
+    /** @param index of the log entry */
+    public ResendReply apply(ResendProto command, long index) {
+        long resentUntil = resentUntil(consumer.deadLetters(), command.getLettersId());
+        long room = room();
+        reply.setNext(command.getLast() + 1);
+        for (ResentLetter letter : command.getLettersList()) {
+            if ((command.getAgain() || letter.getLetterSequence() > resentUntil) && !tryResend(letter, room)) {
+                reply.setNext(letter.getLetterSequence());
+                break;
+            }
+        }
+        DeadLetterStatsRecord.Builder stats = consumer.deadLetters().toBuilder();
+        if (command.getFirst() <= resentUntil + 1) {
+            stats.setResentFromId(command.getLettersId()).setResentUntil(Math.max(resentUntil, reply.getNext() - 1));
+        }
+        if (!reopened.isEmpty() && out.isDelivering()) {
+            stats.addReopened(ReopenedMessages.newBuilder()
+                    .setConsumer(consumer.id()).setTerm(term).setIndex(index).addAllSequences(reopened));
+            out.add(new Effect.MessagesResent(consumer.id(), index, List.copyOf(reopened)));
+        }
+        consumer.setDeadLetters(stats.build());
+        others.forEach(this::skip);
+        if (member != null) {
+            member.announce(out);
+        }
+        return reply.build();
+    }
+
+    /**
+     * Called after a report was applied. If the leader has written it before it saw a resend, the report has settled those messages once more.
+     * The next report would correct that, but the leader may die first.
+     */
+    public static void onReport(Consumer consumer, long term, long resendIndex) {
+        DeadLetterStatsRecord stats = consumer.deadLetters();
+        if (stats.getReopenedCount() == 0) {
+            return;
+        }
+        List<ReopenedMessages> unseen = unconfirmed(consumer, term).stream().filter(each -> each.getIndex() > resendIndex).toList();
+        for (ReopenedMessages each : unseen) {
+            each.getSequencesList().forEach(sequence -> consumer.reopen(sequence, term));
+        }
+        consumer.setDeadLetters(stats.toBuilder().clearReopened().addAllReopened(unseen).build());
+    }
+
+    /** A later leader, or the successor of a moved consumer, begins with the state of the log. */
+    private static List<ReopenedMessages> unconfirmed(Consumer consumer, long term) {
+        return consumer.deadLetters().getReopenedList().stream()
+                .filter(each -> each.getTerm() == term && each.getConsumer() == consumer.id())
+                .toList();
+    }
+
+    /**
+     * How many messages may become pending. Redeliveries are pushed regardless of the window, and a flooded client would miss their ack wait.
+     * The limit is twice the window, because a busy consumer always fills one.
+     */
+    private long room() {
+        if (unconfirmed(consumer, term).size() >= UNCONFIRMED_MAX) {
+            return 0;
+        } else if (member == null) {
+            return consumer.members().stream()
+                    .mapToLong(each -> 2L * Math.max(1, each.maxInFlight()) - each.pending().size())
+                    .sum();
+        }
+        long window = Math.min(Integer.MAX_VALUE, member.config().getMaxAckPending());
+        return window <= 0 || member.config().getDeliverSubject().isEmpty() ? LETTERS_MAX : 2 * window - member.pending().size();
+    }
+
+    /** Returns false if this letter and the later ones must wait. */
+    private boolean tryResend(ResentLetter letter, long room) {
+        if (member != null && member.stream().config().getRetention() != StreamConfig.Retention.LIMITS) {
+            return tryCopy(member, letter.getRecord());
+        } else if (!hasOriginal(letter)) {
+            reply.setMissing(reply.getMissing() + 1);
+        } else if (!consumer.isUnsettled(letter.getSequence())) {
+            if (reopened.size() >= room || consumer.pendingCharge().rangesAvailableForDeliveries() <= 0) {
+                return false;
+            }
+            consumer.reopen(letter.getSequence(), term);
+            reopened.add(letter.getSequence());
+            reply.setResent(reply.getResent() + 1);
+        }
+        return true;
+    }
+
+    /** The time tells the original from a message with its sequence in a later channel or stream of the same name. */
+    private boolean hasOriginal(ResentLetter letter) {
+        Channel source = consumer.channel().source();
+        Stream stream = source.stream();
+        long sequence = letter.getSequence();
+        if (sequence < source.first() || sequence > source.last()) {
+            return false;
+        } else if (stream == null) {
+            return !source.messages().deleted().encloses(sequence, sequence)
+                    && source.messages().firstTimestampNanos() <= letter.getTimeNanos();
+        }
+        return StreamDeadLetters.isStored(stream, member == null ? SubjectFilter.ALL : member.filter(), sequence)
+                && stream.firstTimeNanos() <= letter.getTimeNanos();
+    }
+
+    private boolean tryCopy(JetStreamMember to, ByteString copy) {
+        Stream stream = to.stream();
+        ByteString subject = StreamRecordCursor.firstSubject(copy);
+        if (subject.isEmpty()) {
+            return refuse(stream, "has another retention now; repeat the command");
+        } else if (!to.filter().matches(subject)) {
+            reply.setMissing(reply.getMissing() + 1);
+            return true;
+        }
+        List<JetStreamMember> matching = JetStreamMembers.of(stream).matching(subject);
+        matching.removeIf(to::equals);
+        if (!state.streams().copies().targetsOf(stream).isEmpty()
+                || !stream.channel().views().isEmpty()
+                || (stream.config().getRetention() == StreamConfig.Retention.WORKQUEUE && !matching.isEmpty())) {
+            return refuse(stream, "is read by a mirror, a source or a channel, which would get the message too; publish it again instead");
+        }
+        for (JetStreamMember other : matching) {
+            if (others.add(other)) {
+                forgetRemovedCopies(other);
+            }
+        }
+        if (matching.stream().anyMatch(other -> other.resentToOthers().ranges() >= SKIPPED_RANGES_MAX)) {
+            others.removeIf(other -> other.resentToOthers().ranges() >= SKIPPED_RANGES_MAX);
+            return false;
+        }
+        StreamReply stored = new StreamDeadLetters(state, out).store(stream, copy, StreamAppender::resend);
+        if (stored.hasError()) {
+            reply.setError(stored.getError());
+            return false;
+        }
+        copies = copies.with(stored.getFirstSequence());
+        reply.setResent(reply.getResent() + 1);
+        return true;
+    }
+
+    private boolean refuse(Stream stream, String problem) {
+        reply.setError(StreamDeadLetters.errorOf(stream, problem));
+        return false;
+    }
+
+    private static void forgetRemovedCopies(JetStreamMember other) {
+        SequenceRanges skipped = other.resentToOthers();
+        List<Long> kept = new ArrayList<>();
+        for (int i = 0; i < skipped.ranges(); i++) {
+            FilterMatches stored = other.stream().content()
+                    .matches(SubjectFilter.ALL, skipped.first(i), skipped.last(i), 1, WorkBudget.unlimited());
+            if (stored.ranges().ranges() > 0) {
+                kept.addAll(List.of(skipped.first(i), skipped.last(i) - skipped.first(i)));
+            }
+        }
+        other.setResentToOthers(SequenceRanges.fromPairs(kept));
+    }
+
+    private void skip(JetStreamMember other) {
+        other.setResentToOthers(other.resentToOthers().followedBy(copies));
+        other.announce(out);
+    }
+}

@@ -1,0 +1,136 @@
+package io.stanchion.raftsm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stanchion.proto.jetstream.ConsumerAck;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.StreamConfig.Retention;
+import io.stanchion.proto.stream.StreamCommand;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The dead letters of a JetStream consumer, with a manual clock. */
+final class StreamDeadLettersTest extends JetStreamConsumerFixture {
+    private final DeadLetterStream dead = new DeadLetterStream(log);
+
+    private static ConsumerConfig.Builder failing() {
+        return explicit().setMaxDeliver(2).setDeadLetterSubject("dead.>");
+    }
+
+    private void deliverOne(Retention retention) {
+        leader.apply(StreamLog.upgrade());
+        createStream(retention);
+        put(failing());
+        publish("s.a");
+        pull("i", batch(100));
+        assertThat(after(0)).hasSize(1);
+    }
+
+    private void moveLetters() {
+        leader.runUntilIdle();
+        commit();
+        dead.propose(leader).run();
+    }
+
+    private String problem() {
+        return leader.info("C").getActivity().getDeadLetterProblem();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LIMITS", "INTEREST", "WORKQUEUE"})
+    void shouldMoveAMessageAndGiveItAllAttemptsAgainAfterAResend(Retention retention) {
+        deliverOne(retention);
+        dead.put(leader, DeadLetterStream.config());
+        for (int round = 1; round <= 2; round++) {
+            assertThat(after(1_100)).hasSize(1);
+            assertThat(after(1_100)).isEmpty();
+            moveLetters();
+            assertThat(leader.info("C").getActivity().getDeadLetters().getMessages()).isEqualTo(round);
+            assertThat(leader.info("C").getNumAckPending()).isZero();
+            assertThat(log.content().messages()).isEqualTo(retention == Retention.LIMITS ? 1 : 0);
+
+            assertThat(dead.resend(leader).getResent()).isOne();
+            assertThat(dead.resend(leader).getResent()).isZero();
+            assertThat(after(0)).hasSize(1);
+        }
+    }
+
+    @Test
+    void shouldKeepATerminatedMessageAcrossAFailoverUntilATargetKeepsIt() {
+        deliverOne(Retention.WORKQUEUE);
+        ack(ConsumerAck.Kind.TERM, 1, 0);
+        ack(ConsumerAck.Kind.NAK, 1, 0);
+        commit();
+        failOver();
+        pull("i", batch(100));
+        moveLetters();
+        assertThat(problem()).startsWith("dead.S.C: no stream");
+
+        dead.put(leader, DeadLetterStream.config().setRetention(Retention.INTEREST));
+        moveLetters();
+        assertThat(problem()).as("during the pause").contains("no stream");
+        assertThat(after(1_000)).isEmpty();
+        moveLetters();
+        assertThat(problem()).contains("interest retention");
+        assertThat(log.content().messages()).isOne();
+
+        dead.put(leader, DeadLetterStream.config());
+        assertThat(after(2_000)).isEmpty();
+        moveLetters();
+        assertThat(dead.letters).singleElement().matches(letter -> letter.stream().isTerminated());
+        assertThat(problem()).isEmpty();
+        assertThat(log.content().messages()).isZero();
+    }
+
+    @Test
+    void shouldEndWaitingMessagesAsUsualWhenTheSettingIsRemoved() {
+        deliverOne(Retention.WORKQUEUE);
+        publish("s.b");
+        after(0);
+        ack(ConsumerAck.Kind.TERM, 1, 0);
+        after(1_100);
+        after(1_100);
+        put(failing().clearDeadLetterSubject());
+        moveLetters();
+        commit();
+
+        assertThat(leader.info("C").getNumAckPending()).isZero();
+        assertThat(leader.info("C").getActivity().getLastExhausted()).isEqualTo(2);
+        assertThat(log.content().first()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldKeepAResendThatAnOlderReportFollows() {
+        deliverOne(Retention.LIMITS);
+        dead.put(leader, DeadLetterStream.config());
+        ack(ConsumerAck.Kind.TERM, 1, 0);
+        moveLetters();
+        var older = leader.beginReport();
+        dead.resend(leader);
+        older.accept(true);
+        failOver();
+        pull("i", batch(1));
+
+        assertThat(after(0)).singleElement().asString().startsWith("i 1 x2");
+    }
+
+    @Test
+    void shouldCountALetterWhoseOriginalIsDeleted() {
+        deliverOne(Retention.LIMITS);
+        dead.put(leader, DeadLetterStream.config());
+        ack(ConsumerAck.Kind.TERM, 1, 0);
+        moveLetters();
+        leader.apply(StreamLog.command(StreamCommand.newBuilder().setDeleteMessage(1)));
+
+        assertThat(dead.resend(leader).getMissing()).isOne();
+        assertThat(after(0)).isEmpty();
+    }
+
+    @Test
+    void shouldRefuseATargetInTheSameStream() {
+        deliverOne(Retention.LIMITS);
+
+        assertThat(leader.apply(StreamLog.put("C", failing().setDeadLetterSubject("s.>"))).getConsumer().getError().getArgument()).contains("cycle");
+    }
+}
