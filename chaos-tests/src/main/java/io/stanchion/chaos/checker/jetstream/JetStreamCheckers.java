@@ -20,6 +20,7 @@ public final class JetStreamCheckers {
             new OrderedConsumers(),
             new Watches(),
             new TimedMessages(),
+            new MovedMessages(),
             new Linearizability(),
             new NoResponders(),
             new Progress(),

@@ -61,7 +61,7 @@ public final class JetStreamWorkload {
     private static final List<String> BRIDGE_CYCLE =
             List.of(BridgePlan.CHANNEL, BridgePlan.VIEW, BridgePlan.CHANNEL, BridgePlan.BESIDE_VIEW);
 
-    /** After this many requests, one more publishes to each of the {@link TimedStreams}. */
+    /** After this many requests, one more publishes to each of the {@link TimedStreams}, and to the {@link FailingQueue}. */
     private static final int TIMED_EVERY = 10;
 
     private final ClientPlan plan;
@@ -123,6 +123,9 @@ public final class JetStreamWorkload {
         for (String channel : BridgePlan.SUBJECTS) {
             int writer = BridgePlan.jetStreamWriter(plan.number(), channel);
             publishers.put(channel, new StreamPublisher(jetStream, api, channel, writer, recorder));
+        }
+        if (untilSuccess(() -> FailingQueue.tryStart(connection, options))) {
+            publishers.put(FailingQueue.QUEUE, new StreamPublisher(jetStream, api, FailingQueue.QUEUE, plan.number(), recorder));
         }
         timed = timedStreams.stream()
                 .map(stream -> new StreamPublisher(jetStream, api, stream, plan.number(), recorder))
@@ -218,6 +221,9 @@ public final class JetStreamWorkload {
             }
             if (i % TIMED_EVERY == 0) {
                 timed.forEach(publisher -> threads.execute(publisher::publishWithTimer));
+                if (publishers.containsKey(FailingQueue.QUEUE)) {
+                    threads.execute(publisherOf(FailingQueue.QUEUE)::publishWithoutId);
+                }
             }
             pacer.awaitNext();
         }
@@ -282,7 +288,8 @@ public final class JetStreamWorkload {
                 }
             }
             JetStreamManagement streams = connection.jetStreamManagement(options);
-            if (!timed.isEmpty() && !TimedStreams.haveAllFired(streams)) {
+            if ((!timed.isEmpty() && !TimedStreams.haveAllFired(streams))
+ || (publishers.containsKey(FailingQueue.QUEUE) && !FailingQueue.isEmpty(streams))) {
                 return false;
             }
             long published = streams.getStreamInfo(Streams.LOG).getStreamState().getLastSequence();

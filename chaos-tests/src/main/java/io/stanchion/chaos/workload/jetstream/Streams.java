@@ -122,7 +122,7 @@ public final class Streams {
         return error.getErrorDescription().endsWith(JetStreamError.describe(JetStreamError.NOT_SUPPORTED.toProto()));
     }
 
-    private static StreamConfiguration.Builder stream(String name) {
+    static StreamConfiguration.Builder stream(String name) {
         return StreamConfiguration.builder().name(name).subjects(name + ".*");
     }
 }
