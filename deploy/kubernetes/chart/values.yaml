@@ -130,6 +130,7 @@ nats:
     domain: ""
     maxMemoryStore: "" # like 1GB; no limit if empty
     maxFileStore: ""
+    deadLetters: [] # like [{stream: ORDERS, consumer: "billing*", to: "dead.>"}]
   mappings: {} # of the default account: {"old.>": "new.>", quotes: [{destination: quotes.v2, weight: 10}]}
   config: "" # more lines for the top level of the configuration
   tls: {} # secret: {name: nats-client-tls}, cert: tls.crt, key: tls.key; and ca: ca.crt if clients must present certificates

@@ -25,6 +25,9 @@ jetstream {
   {{- with .Values.nats.jetstream.domain }}
   domain: {{ . | quote }}
   {{- end }}
+  {{- with .Values.nats.jetstream.deadLetters }}
+  dead_letters: {{ toRawJson . }}
+  {{- end }}
   {{- with .Values.nats.jetstream.maxMemoryStore }}
   max_memory_store: {{ . }}
   {{- end }}
