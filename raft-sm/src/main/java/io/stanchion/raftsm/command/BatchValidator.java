@@ -61,6 +61,7 @@ final class BatchValidator {
                 command.getSubscribe().getAckInbox().isEmpty() ? "a subscription without an ack inbox" : "";
             case PROGRESS -> ReportProgress.check(command.getProgress());
             case DEAD_LETTERS -> DeadLetter.check(command.getDeadLetters());
+            case RESEND -> Resend.check(command.getResend());
             case CONFIGURE -> validate(command.getConfigure().getSettings());
             case OFFLOAD -> Offload.check(command.getOffload());
             case RELEASE_OBJECTS -> ReleaseObjects.check(command.getReleaseObjects());

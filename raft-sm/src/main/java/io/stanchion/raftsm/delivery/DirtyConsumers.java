@@ -146,7 +146,7 @@ public final class DirtyConsumers {
             if (consumer.isOverReserved()) {
                 overReserved.add(consumer);
             }
-            if (consumer.exhausted.hasAny()) {
+            if (consumer.deadLetters.hasAny()) {
                 withExhausted.add(consumer);
             }
         }
@@ -179,10 +179,10 @@ public final class DirtyConsumers {
         List<ExhaustedMessage> listed = new ArrayList<>();
         for (Iterator<Dispatcher> all = withExhausted.iterator(); all.hasNext() && listed.size() < max; ) {
             Dispatcher consumer = all.next();
-            if (!areDeadLettersPaused(consumer.id()) && consumer.exhausted.list(listed, max)) {
+            if (!areDeadLettersPaused(consumer.id()) && consumer.deadLetters.list(listed, max)) {
                 add(consumer);
             }
-            if (!consumer.exhausted.hasAny()) {
+            if (!consumer.deadLetters.hasAny()) {
                 all.remove();
             }
         }
