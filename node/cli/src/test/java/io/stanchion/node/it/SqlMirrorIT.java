@@ -14,12 +14,15 @@ import io.stanchion.node.sql.TestDatabase;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -69,6 +72,36 @@ class SqlMirrorIT {
             await().untilAsserted(() -> assertThat(tables.messages("orders")).containsExactly("1new"));
             await().until(() -> database.count("Channels") == 2);
             await().untilAsserted(() -> assertThat(node.metrics()).contains(UP, "stanchion_sql_lag_seconds 0.0"));
+        }
+    }
+
+    @Test
+    void shouldMirrorAndExportOffloadedMessagesWhenTheObjectStoreIsBack(@TempDir Path root) throws Exception {
+        SqlTables mirror = new SqlTables(TestDatabase.create(SqlDialect.POSTGRES));
+        SqlTables exported = new SqlTables(TestDatabase.create(SqlDialect.POSTGRES));
+        Path objects = Files.createDirectory(root.resolve("objects"));
+        String tiered = "tiered_storage { url: '" + objects + "', local_bytes: 1KB }\n";
+        String text = "x".repeat(2_000);
+        try (TestCluster cluster = TestCluster.startWith(tiered, 1)) {
+            TestNode node = cluster.awaitLeader();
+            try (StanClients clients = new StanClients(cluster)) {
+                publish(clients.open("first", node), "old", text, "b");
+                publish(clients.open("second", node), "local", "a");
+            }
+            await().until(() -> TieredReadsTestBase.metric(node, "offloaded_bytes") > 0);
+            node.stop();
+            Path away = Files.move(objects, root.resolve("away"));
+            node.start(settings -> tiered + settings.replace("streaming {", "streaming {\n" + mirror.setting("sql_mirror") + "\n"));
+            String[] export = {"export", "--sql", exported.database().source(), "--create-tables"};
+
+            awaitTables().untilAsserted(() -> assertThat(mirror.messages("local")).containsExactly("1a"));
+            assertThat(mirror.messages("old")).isEmpty();
+            assertThat(Shell.run(node, export).err()).contains("nothing was exported", "tiered storage");
+
+            Files.move(away, objects);
+            await().untilAsserted(() -> assertThat(mirror.messages("old")).containsExactly("1" + text, "2b"));
+            assertThat(Shell.run(node, export).status()).isZero();
+            assertThat(exported.messages("old")).containsExactly("1" + text, "2b");
         }
     }
 

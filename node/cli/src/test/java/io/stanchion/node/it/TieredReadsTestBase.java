@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The readers of offloaded messages, on three nodes. The channel {@code old} and the stream {@code S} have the same texts. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class TieredReadsTestBase {
+    private static final String UNTIERED = JetStreamServer.ENABLED + "max_payload: 3MB\n";
     private static final int LARGE_SEQUENCE = 30;
     private static final List<String> TEXTS = IntStream.rangeClosed(1, 60)
             .mapToObj(i -> "text-%04d ".formatted(i).repeat(i == LARGE_SEQUENCE ? 250_000 : 100))
@@ -51,7 +52,7 @@ abstract class TieredReadsTestBase {
 
     @BeforeAll
     void offloadMessages(@TempDir Path directory) throws Exception {
-        String settings = JetStreamServer.ENABLED + "max_payload: 3MB\n"
+        String settings = UNTIERED
                 + "tiered_storage { %s, local_bytes: 8KB, object_bytes: 8KB }\n".formatted(startStore(directory));
         cluster = TestCluster.startWith(index -> settings, 3, List.of());
         storage = RemoteStorages.open(new ConfigLoader(ProgramName.STANCHION)
@@ -104,7 +105,7 @@ abstract class TieredReadsTestBase {
         return follower;
     }
 
-    private static double metric(TestNode node, String name) {
+    static double metric(TestNode node, String name) {
         String prefix = "stanchion_tier_" + name + " ";
         return node.metrics().stream()
                 .filter(line -> line.startsWith(prefix))
@@ -167,6 +168,41 @@ abstract class TieredReadsTestBase {
         eventually(() -> assertTexts(received.textsBySequence()));
     }
 
+    @Test
+    void shouldBackUpAStream() throws Exception {
+        leadWithEmptyCaches(cluster.awaitFollower());
+        StreamArchive archive = StreamArchive.of(js, "S");
+
+        try (JetStreamServer other = new JetStreamServer.Nodes(TestCluster.startWith(UNTIERED, 1));
+                JetStreamClient restorer = new JetStreamClient(other)) {
+            archive.restore(restorer).succeeds();
+            restorer.createConsumer();
+            assertTexts(bodies(restorer.pull(TEXTS.size()), TEXTS.size()));
+        }
+    }
+
+    @Test
+    void shouldWriteADeadLetterWhenItsOriginalIsBack() throws Exception {
+        connect(cluster.awaitLeader());
+        js.api("STREAM.CREATE.COPY", "'name':'COPY','subjects':['letters.>']").succeeds();
+        js.createConsumer("'metadata':{'stanchion.dead_letter':'letters.>'}");
+        JetStreamFrame delivery = js.pull(1).next();
+        js.close();
+        clients.close();
+        TestNode leader = leadWithEmptyCaches(cluster.awaitFollower());
+
+        try (AutoCloseable repair = delete(objects())) {
+            js.send(delivery.reply(), null, "+TERM");
+            await().until(() -> metric(leader, "fetch_failures_total") > 0);
+        }
+        eventually(() -> assertThat(copy(1)).isEqualTo(TEXTS.get(0)));
+    }
+
+    private String copy(long sequence) throws IOException {
+        String data = js.api("STREAM.MSG.GET.COPY", "'seq':" + sequence).succeeds().text("/message/data");
+        return new String(Base64.getDecoder().decode(data), UTF_8);
+    }
+
     /** The object store is broken when this is called. */
     void assertStallsOnlyOldMessagesUntil(AutoCloseable repair) throws Exception {
         Replay replay;
@@ -223,8 +259,7 @@ abstract class TieredReadsTestBase {
             eventually(() -> js.api("STREAM.INFO.COPY").has("'state':{'messages':" + TEXTS.size() + "}"));
             List<String> copies = new ArrayList<>();
             for (int i = 1; i <= TEXTS.size(); i++) {
-                String data = js.api("STREAM.MSG.GET.COPY", "'seq':" + i).succeeds().text("/message/data");
-                copies.add(new String(Base64.getDecoder().decode(data), UTF_8));
+                copies.add(copy(i));
             }
             assertTexts(copies);
         }
