@@ -44,7 +44,7 @@ public final class StoredMessageReader {
     }
 
     /** A reader for one request. */
-    private MessageReader newReader() {
+    MessageReader newReader() {
         BooleanSupplier isTimeOver = timeLimit(FETCH_MILLIS_MAX);
         return new WaitingReader(stored, miss -> {
             if (isTimeOver.getAsBoolean() || !fetches.tryAcquire()) {

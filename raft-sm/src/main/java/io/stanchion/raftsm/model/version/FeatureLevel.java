@@ -50,6 +50,12 @@ public final class FeatureLevel {
     /** The record of an MQTT session can be replaced while the storage is full. */
     public static final int MQTT = 8;
 
+    /** A consumer may have order per key. Its pending messages may be held or granted. */
+    public static final int ORDER_PER_KEY = 9;
+
+    /** Consumers of JetStream have dead letters, and the dead letters of both protocols can be sent back. */
+    public static final int DEAD_LETTERS = 9;
+
     /** Old messages may move to object storage. */
     public static final int TIERED_STORAGE = 10;
 
@@ -79,7 +85,9 @@ public final class FeatureLevel {
  TIERED_STORAGE,
  CommandCase.RELEASE_OBJECTS,
  TIERED_STORAGE,
- CommandCase.STREAM,
+ CommandCase.RESEND,
+                DEAD_LETTERS,
+                CommandCase.STREAM,
                 JETSTREAM,
                 CommandCase.PUT_CONSUMER,
                 JETSTREAM,
