@@ -10,6 +10,7 @@ import io.stanchion.raftsm.store.ObjectPacker;
 import io.stanchion.raftsm.store.TierReader;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -47,6 +48,8 @@ public final class Offloader {
         }
     }
 
+    private record Candidate(Tiers.LocalPart part, TierPolicy.Local limits) {}
+
     /** @param uploaders starts each blocking upload at once */
     public Offloader(TierContext context, TierReader store, long term, Executor uploaders) {
         this.context = context;
@@ -63,16 +66,16 @@ public final class Offloader {
     public boolean runPass() throws IOException, InterruptedException {
         Map<Long, Long> ageChecks = new HashMap<>();
         try {
-            List<Tiers.LocalPart> page = partsAfter(0);
-            while (!page.isEmpty()) {
-                for (Tiers.LocalPart part : page) {
-                    if (part.bytes() > 0) {
-                        takeTurn(part, ageChecks);
-                    } else if (nextAgeChecks.containsKey(part.channelId())) {
-                        ageChecks.put(part.channelId(), nextAgeChecks.get(part.channelId()));
-                    }
+            List<Candidate> candidates = candidates();
+            long shareBytes = shareBytes(candidates);
+            for (Candidate each : candidates) {
+                long id = each.part.channelId();
+                if (each.part.bytes() > 0) {
+                    long bytes = each.limits.bytes();
+                    takeTurn(each.part, new TierPolicy.Local(each.limits.ageNanos(), sharesTotal(each) ? Math.min(bytes, shareBytes) : bytes), ageChecks);
+                } else if (nextAgeChecks.containsKey(id)) {
+                    ageChecks.put(id, nextAgeChecks.get(id));
                 }
-                page = partsAfter(page.get(page.size() - 1).channelId());
             }
             boolean hasMoved = uploads.finish();
             nextAgeChecks = ageChecks;
@@ -82,14 +85,44 @@ public final class Offloader {
         }
     }
 
+    private List<Candidate> candidates() {
+        TierPolicy policy = context.policy();
+        List<Candidate> found = new ArrayList<>();
+        List<Tiers.LocalPart> page = partsAfter(0);
+        while (!page.isEmpty()) {
+            for (Tiers.LocalPart part : page) {
+                StreamConfig stream = part.stream();
+                found.add(new Candidate(part, stream == null ? policy.ofChannel(part.name()) : policy.ofStream(part.name(), stream)));
+            }
+            page = partsAfter(page.get(page.size() - 1).channelId());
+        }
+        return found;
+    }
+
+    private boolean sharesTotal(Candidate candidate) {
+        return candidate.limits.bytes() > 0 && candidate.limits.bytes() <= context.policy().defaults().bytes();
+    }
+
+    /** The most that each channel may keep within the total (max-min fairness). For 1, 6 and 9 GB and a total of 7 GB, that is 3 GB. */
+    private long shareBytes(List<Candidate> candidates) {
+        long[] sizes = candidates.stream().filter(this::sharesTotal).mapToLong(each -> Math.min(each.part.bytes(), each.limits.bytes())).sorted().toArray();
+        long leftBytes = context.policy().defaults().bytes();
+        for (int i = 0; i < sizes.length; i++) {
+            long share = leftBytes / (sizes.length - i);
+            if (sizes[i] > share) {
+                return Math.max(1, share);
+            }
+            leftBytes -= sizes[i];
+        }
+        return Long.MAX_VALUE;
+    }
+
     private List<Tiers.LocalPart> partsAfter(long channelId) {
         return store.query(tiers -> tiers.localPartsAfter(channelId, CHANNELS_PER_QUERY));
     }
 
-    private void takeTurn(Tiers.LocalPart part, Map<Long, Long> ageChecks) throws IOException, InterruptedException {
+    private void takeTurn(Tiers.LocalPart part, TierPolicy.Local limits, Map<Long, Long> ageChecks) throws IOException, InterruptedException {
         TierPolicy policy = context.policy();
-        StreamConfig stream = part.stream();
-        TierPolicy.Local limits = stream == null ? policy.ofChannel(part.name()) : policy.ofStream(part.name(), stream);
         long id = part.channelId();
         long untilNanos = limits.ageNanos() == 0 ? Long.MIN_VALUE : checkAge(id, limits.ageNanos(), ageChecks);
         long bytesMin = 0;

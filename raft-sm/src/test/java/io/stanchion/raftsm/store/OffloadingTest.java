@@ -78,6 +78,20 @@ class OffloadingTest {
     }
 
     @Test
+    void shouldKeepTheTotalByMovingTheLargestChannels() throws Exception {
+        open(0, 64 << 10);
+        publish(2, 1000);
+        for (int i = 0; i < 200; i++) {
+            cluster.apply(Tiering.append("large" + i % 10, List.of(data(1000))).build());
+        }
+
+        cluster.offload();
+
+        assertThat(cluster.summary().localBytes()).isBetween(16L << 10, 64L << 10);
+        assertThat(cluster.leader().state().channel(CHANNEL).messages().offloadedLast()).isZero();
+    }
+
+    @Test
     void shouldKeepMessagesWhoseObjectReadsBackWrong() throws Exception {
         open(0, 1);
         publish(3, 100);

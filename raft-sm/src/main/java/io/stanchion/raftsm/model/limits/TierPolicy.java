@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /**
  * Which messages move to object storage. Only the leader uses it, so it is not replicated.
  *
- * @param defaults for the channels and streams that have no entry of their own
+ * @param defaults for the channels and streams that have no entry of their own. Its size is also the total for all that have no greater limit
  * @param channels the most specific pattern applies
  * @param streams likewise; the name of a stream is one token
  * @param objectBytes an object ends with the run that reaches this size
