@@ -2,6 +2,7 @@ package io.stanchion.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.command.BeginTermProto;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ReplyProto;
@@ -54,6 +55,9 @@ import org.jspecify.annotations.Nullable;
 public final class JetStreamLeader implements JetStreamSink {
     public final List<Advisory> advisories = new ArrayList<>();
     public final Set<String> absent = new HashSet<>();
+
+    /** Until the next load, a read stops after this many sequences, as it does at an offloaded message. */
+    public int fetchedSequences = Integer.MAX_VALUE;
 
     /** Whether the next read finds nothing in memory. */
     public boolean isCold;
@@ -170,6 +174,8 @@ public final class JetStreamLeader implements JetStreamSink {
             consumers.onMemberLeft(left.member(), left.isMoved());
         } else if (effect instanceof Effect.StreamMessagesChanged changed) {
             consumers.onStreamChanged(changed.change());
+        } else if (effect instanceof Effect.MessagesResent resent) {
+            consumers.onResent(resent.consumer(), resent.index(), resent.sequences());
         } else if (effect instanceof Effect.TrimUnfinished) {
             otherThreads.add(() -> apply(CommandProto.newBuilder()
                     .setTick(TickProto.getDefaultInstance())
@@ -256,6 +262,10 @@ public final class JetStreamLeader implements JetStreamSink {
                 awaitingReport.addAll(covered);
             }
         };
+    }
+
+    Dispatchers dispatchers() {
+        return dispatchers;
     }
 
     public void shrinkReservations() {
@@ -386,18 +396,27 @@ public final class JetStreamLeader implements JetStreamSink {
     @Override
     public void load(long member, long channelId, long first, long last) {
         isCold = false;
+        fetchedSequences = Integer.MAX_VALUE;
         otherThreads.add(() -> schedule(member));
     }
 
     /** Like the store, it leaves out what is before the first message, and may return other deleted messages. */
     @Override
-    public void read(long channelId, long first, long last, RecordVisitor visitor) {
+    public long read(long channelId, long first, long last, RecordVisitor visitor) {
         long firstStored = log.content().first();
-        log.published.subMap(first, true, last, true).forEach((sequence, stored) -> {
+        long end = Math.min(last, first - 1 + fetchedSequences);
+        isCold |= end < last;
+        log.published.subMap(first, true, end + 1, false).forEach((sequence, stored) -> {
             if (sequence >= firstStored) {
                 visitor.onRecord(sequence, stored.timestampNanos(), stored.record(), null);
             }
         });
+        return end;
+    }
+
+    @Override
+    public boolean tryOpenData(long member, LargeMessageReference message) {
+        return true;
     }
 
     @Override

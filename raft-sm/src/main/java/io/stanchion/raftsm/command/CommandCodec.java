@@ -49,6 +49,7 @@ final class CommandCodec {
                 new ReportProgress(
                         proto.getProgress().getTerm(), proto.getProgress().getConsumersList());
             case DEAD_LETTERS -> DeadLetter.from(proto.getDeadLetters());
+            case RESEND -> new Resend(proto.getResend());
             case HEARTBEAT -> heartbeat(proto.getHeartbeat());
             case PING_SESSION -> ping(proto);
             case BEGIN_TERM -> new BeginTerm(proto.getBeginTerm().getTerm());
@@ -57,6 +58,8 @@ final class CommandCodec {
                         ReplicatedSettings.from(proto.getConfigure().getSettings()),
                         proto.getConfigure().getTerm());
             case TICK -> new Tick();
+            case OFFLOAD -> Offload.from(proto.getOffload());
+            case RELEASE_OBJECTS -> ReleaseObjects.from(proto.getReleaseObjects());
             case ASSIGN_LINKS -> AssignLinks.from(proto.getAssignLinks());
             case EXPIRE_CHANNEL ->
                 new ExpireChannel(

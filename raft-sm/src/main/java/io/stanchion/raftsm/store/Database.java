@@ -6,6 +6,7 @@ import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.row.ChangeSet;
+import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
 import io.stanchion.raftsm.store.SpaceReclaimer.BlobFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,6 +19,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +58,7 @@ final class Database implements AutoCloseable {
     private final IndexTable index;
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
     private final ReentrantReadWriteLock lifetime = new ReentrantReadWriteLock();
+    private final AtomicLong replacedBytes = new AtomicLong();
     private boolean closed;
 
     private Database(
@@ -310,8 +313,8 @@ final class Database implements AutoCloseable {
         return new RunCursor(rocks, messages, blobs, codec, channelId, readaheadBytes, rocks.getSnapshot());
     }
 
-    /** Reads a run that must be written. Only for the writer, because nobody else changes both tables meanwhile. */
-    ChangeSet.PutRun readRun(long channelId, long first) throws RocksDBException {
+    /** Reads a run that must be written; null if it is offloaded. Only for the writer, because nobody else changes both tables meanwhile. */
+    ChangeSet.@Nullable PutRun readRun(long channelId, long first) throws RocksDBException {
         byte[] key = TableKeys.run(channelId, first);
         Lock lock = use();
         try {
@@ -322,7 +325,7 @@ final class Database implements AutoCloseable {
             if (value == null) {
                 throw new CorruptMessageException("the run of channel " + channelId + " at " + first + " is missing");
             }
-            return codec.read(channelId, first, value);
+            return RunStub.isStub(value, value.length) ? null : codec.read(channelId, first, value);
         } finally {
             lock.unlock();
         }
@@ -362,6 +365,11 @@ final class Database implements AutoCloseable {
 
     ColumnFamilyHandle blobs() {
         return blobs;
+    }
+
+    /** The size of the small runs that stubs have replaced in the messages table, since {@link SpaceReclaimer} last compacted it. */
+    AtomicLong replacedBytes() {
+        return replacedBytes;
     }
 
     BlobFiles blobFiles() throws RocksDBException {

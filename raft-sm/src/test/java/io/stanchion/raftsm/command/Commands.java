@@ -40,6 +40,10 @@ final class Commands {
         CommandProto.Builder proto = CommandProto.newBuilder();
         if (command instanceof ChannelAppend append) {
             proto.setAppend(encode(append));
+        } else if (command instanceof Offload offload) {
+            return offload.toProto();
+        } else if (command instanceof ReleaseObjects release) {
+            return release.toProto();
         } else if (command instanceof Ack ack) {
             proto.setAck(AckProto.newBuilder()
                     .setAckInbox(ack.ackInbox())
@@ -60,6 +64,8 @@ final class Commands {
             proto.setProgress(encode(progress));
         } else if (command instanceof DeadLetter deadLetter) {
             proto.setDeadLetters(encode(deadLetter));
+        } else if (command instanceof Resend resend) {
+            proto.setResend(resend.proto());
         } else if (command instanceof Heartbeat heartbeat) {
             proto.setHeartbeat(encode(heartbeat));
         } else if (command instanceof PingSession ping) {

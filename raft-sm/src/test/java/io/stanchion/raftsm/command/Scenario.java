@@ -24,7 +24,9 @@ import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.Consumer;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.Subscription;
+import io.stanchion.raftsm.model.Tiers;
 import io.stanchion.raftsm.model.row.Digest;
+import io.stanchion.raftsm.model.row.ObjectId;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -50,6 +52,7 @@ import java.util.stream.Collectors;
  * wait 30s                                   moves the clock
  * term 2                                     a new leader, which has not taken over yet
  * show orders
+ * tiers                                      the bytes in each tier, and the recorded objects
  * js pull orders alice:d 2                   see {@link JetStreamScript}
  * </pre>
  */
@@ -149,6 +152,9 @@ final class Scenario {
             }
             case "unsent" -> outlet.unsent.add(Long.parseLong(words[1]));
             case "sent" -> outlet.unsent.remove(Long.parseLong(words[1]));
+            case "tiers" -> {
+                return tiers();
+            }
             case "show" -> {
                 return show(words[1]);
             }
@@ -246,7 +252,7 @@ final class Scenario {
             outlet.text.append(message.sequence()).append(" after ").append(message.deliveries());
             outlet.text.append(": ").append(text(reply));
             if (reply.hasRefusal()) {
-                leader.onDeadLetterRefused(message);
+                leader.onDeadLetterRefused(message, "refused");
             } else {
                 leader.onDeadLetterSettled(message);
             }
@@ -372,6 +378,7 @@ final class Scenario {
             case CREATE -> reply.getCreate().getExisted() ? "was there" : "created";
             case LIMIT -> text(reply.getLimit());
             case DEAD_LETTERS -> text(reply.getDeadLetters().getLetters(0));
+            case RESEND -> "resent " + reply.getResend().getResent() + ", missing " + reply.getResend().getMissing() + ", next letter " + reply.getResend().getNext();
             case CLOSE_SUBSCRIPTION, CLOSE_SESSION, STREAM, CONSUMER, DETAIL_NOT_SET -> "ok";
         };
     }
@@ -445,6 +452,15 @@ final class Scenario {
 
     private static String range(long first, long last) {
         return first == last ? "" + first : first + ".." + last;
+    }
+
+    private String tiers() {
+        Tiers tiers = new Tiers(state);
+        return tiers.summary().localBytes() + " local, " + tiers.summary().offloadedBytes() + " offloaded"
+                + tiers.objectsAfter(ObjectId.NONE, 10).stream()
+                        .map(object -> " | object " + object.id().number()
+                                + (object.releasedNanos() == 0 ? "" : " released at " + seconds(object.releasedNanos())))
+                        .collect(Collectors.joining());
     }
 
     private String show(String name) {

@@ -21,6 +21,8 @@ import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.raftsm.model.view.ReplicaView;
+import io.stanchion.raftsm.store.FetchStats;
+import io.stanchion.raftsm.tier.TierMetrics;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +76,9 @@ public interface NodeView {
 
     /** Empty unless this node leads and has an SQL database. */
     Optional<SqlStatus> sql();
+
+    /** The reads of offloaded messages. */
+    FetchStats fetches();
 
     /** The result of comparing this replica with the others. */
     ComparisonStatus comparison();
@@ -143,6 +148,11 @@ public interface NodeView {
     /** The links to other NATS servers. */
     default ServerLinksStatus network() {
         return ServerLinksStatus.NONE;
+    }
+
+    /** All zero without tiered storage. */
+    default TierMetrics tiers() {
+        return new TierMetrics();
     }
 
     default LinkCertificates linkCertificates() {

@@ -67,12 +67,14 @@ final class AdminParts {
 
     /** @param condition the health of this node */
     AdminService newService(ClusterPeers links, FeatureLevelUpgrader level, Supplier<NodeInfo> condition) {
+        StoredMessageReader messages = new StoredMessageReader(replica.machine().view(), streams, replica.machine().messages());
         AdminCommands adminCommands = new AdminCommands(
                 replica.log(),
                 new OldServerStoppedCheck(replica.importWait(), stan.access()::hasDuplicateServer),
                 level,
                 replica.machine().view(),
                 streams,
+                messages,
                 replica::adminPublishRefusal,
                 this::payloadMaxBytes,
                 stan::moreAccounts);
@@ -81,8 +83,7 @@ final class AdminParts {
                 replica.machine().view(),
                 inventory,
                 streams,
-                new StoredMessageReader(
-                        replica.machine().view(), streams, replica.machine().messages()),
+                messages,
                 replica.raft()::isHeardByMajority);
         NodeStatusCollector nodeStatusCollector = new NodeStatusCollector(
                 config.streaming().clusterId(),

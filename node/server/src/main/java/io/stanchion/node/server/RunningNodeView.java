@@ -28,6 +28,8 @@ import io.stanchion.node.monitor.SqlStatus;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.node.storage.DirectorySize;
 import io.stanchion.raftsm.model.view.ReplicaView;
+import io.stanchion.raftsm.store.FetchStats;
+import io.stanchion.raftsm.tier.TierMetrics;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +47,7 @@ record RunningNodeView(
         NodeLinks serverLinks,
         FaultToleranceMember group,
         DirectorySize raftLogSize,
+        TierMetrics tiers,
         Supplier<Instant> configLoaded)
         implements NodeView {
     @Override
@@ -75,6 +78,11 @@ record RunningNodeView(
     @Override
     public FaultToleranceStatus faultTolerance() {
         return group.status(local.raft().isLeader());
+    }
+
+    @Override
+    public FetchStats fetches() {
+        return local.machine().fetchStats();
     }
 
     @Override

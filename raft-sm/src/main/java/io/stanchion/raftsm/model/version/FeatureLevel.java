@@ -50,6 +50,15 @@ public final class FeatureLevel {
     /** The record of an MQTT session can be replaced while the storage is full. */
     public static final int MQTT = 8;
 
+    /** A consumer may have order per key. Its pending messages may be held or granted. */
+    public static final int ORDER_PER_KEY = 9;
+
+    /** Consumers of JetStream have dead letters, and the dead letters of both protocols can be sent back. */
+    public static final int DEAD_LETTERS = 9;
+
+    /** Old messages may move to object storage. */
+    public static final int TIERED_STORAGE = 10;
+
     private FeatureLevel() {}
 
     /** The first version of the program that knows each level, from the first level on. */
@@ -62,7 +71,9 @@ public final class FeatureLevel {
                 "0.1.0 with stream IDs",
                 "0.1.0 with many consumers",
                 "0.1.0 with the features of NATS 2.15",
-                "0.1.0 with mapping functions");
+                "0.1.0 with mapping functions",
+                "0.1.0 with order per key",
+                "0.1.0 with tiered storage");
     }
 
     /** The level that a command needs, if it is not the first one. */
@@ -70,6 +81,12 @@ public final class FeatureLevel {
         return Map.of(
                 CommandCase.ASSIGN_LINKS,
                 LINKS,
+                CommandCase.OFFLOAD,
+ TIERED_STORAGE,
+ CommandCase.RELEASE_OBJECTS,
+ TIERED_STORAGE,
+ CommandCase.RESEND,
+                DEAD_LETTERS,
                 CommandCase.STREAM,
                 JETSTREAM,
                 CommandCase.PUT_CONSUMER,
