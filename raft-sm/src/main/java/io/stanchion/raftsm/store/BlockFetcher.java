@@ -3,6 +3,7 @@ package io.stanchion.raftsm.store;
 import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.memory.MemoryPool;
+import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
 import io.stanchion.raftsm.model.row.ObjectBlock;
 import io.stanchion.raftsm.remote.RemoteStorage;
@@ -38,6 +39,8 @@ final class BlockFetcher {
 
     private static final int AHEAD_BLOCKS = 4;
     private static final long TICK_MILLIS = 1_000;
+    private static final int BACKOFF_TICKS_MAX = 5;
+    private static final int HANGING_REQUESTS_MIN = 3;
     private static final long HANGING_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final String NO_ANSWER = "the object store has not answered yet";
@@ -66,7 +69,7 @@ final class BlockFetcher {
         final long sinceNanos = System.nanoTime();
         List<Runnable> readers = new ArrayList<>();
         int failures;
-        boolean awaitsRetry;
+        int ticksUntilRetry;
         String problem = NO_ANSWER;
 
         /** Whether the last tick has found readers. */
@@ -146,8 +149,8 @@ final class BlockFetcher {
             readers = download.takeReaders();
             download.isOverdue = !readers.isEmpty();
             isOver = readers.isEmpty() && !runningSinceNanos.containsKey(download);
-            isRepeated = download.awaitsRetry;
-            download.awaitsRetry = false;
+            isRepeated = download.ticksUntilRetry == 1;
+            download.ticksUntilRetry = Math.max(0, download.ticksUntilRetry - 1);
             if (isOver) {
                 downloads.remove(download.block, download);
             }
@@ -157,8 +160,8 @@ final class BlockFetcher {
             return;
         } else if (isRepeated) {
             threads.execute(download.account, download.user, download);
-        } else if (!readers.isEmpty() && isHanging()) {
-            warn(download.block, NO_ANSWER);
+        } else if (!readers.isEmpty() && System.nanoTime() - download.sinceNanos > HANGING_NANOS) {
+            warn(download.block, problem(download.block));
         }
         scheduleTick(download);
         readers.forEach(Runnable::run);
@@ -223,9 +226,9 @@ final class BlockFetcher {
     private void onFailure(Download download, String problem) {
         synchronized (this) {
             runningSinceNanos.remove(download);
-            download.awaitsRetry = true;
             download.problem = problem;
             download.failures++;
+            download.ticksUntilRetry = Math.min(download.failures, BACKOFF_TICKS_MAX);
             failedAttempts++;
         }
         warn(download.block, problem);
@@ -239,16 +242,19 @@ final class BlockFetcher {
             nextWarningNanos = System.nanoTime() + WARNING_INTERVAL_NANOS;
         }
         log.warn(
-                "tiered storage: readers of old messages wait until the object {} can be read: {}",
+                "tiered storage: readers wait for {} {} to {} in the object {}: {}",
+                block.channelId() < LargeMessageReference.DATA_ID_MIN ? "the messages" : "a large message's chunks",
+                block.first(),
+                block.last(),
                 block.object().key(),
                 problem);
     }
 
-    /** Whether a request has been open for seconds, and no other request has succeeded in that time. */
+    /** Whether several requests have been open for seconds, and no other request has succeeded in that time. */
     synchronized boolean isHanging() {
         long before = System.nanoTime() - HANGING_NANOS;
         return succeededNanos - before < 0
-                && runningSinceNanos.values().stream().anyMatch(since -> since - before < 0);
+                && runningSinceNanos.values().stream().filter(since -> since - before < 0).count() >= HANGING_REQUESTS_MIN;
     }
 
     synchronized int failures(ObjectBlock block) {

@@ -28,6 +28,10 @@ final class MessageBatchReader {
     /** Larger, because only one page is certain to show all subjects at one moment. */
     private static final int MULTI_LAST_PAGE_BYTES = 1 << 20;
 
+    /** After this time, a page of {@code multi_last} waits for no further object. */
+    private static final long FETCH_NANOS_MAX = 1_000_000_000L;
+
+    private final long begunNanos = System.nanoTime();
     private final StreamReader reader;
     private final long id;
     private final BatchQuery query;
@@ -143,14 +147,14 @@ final class MessageBatchReader {
             }
             work.checkInterrupted();
             // A page that waited for many objects would time out, so it ends early if it can.
-            boolean mayEnd = !isMultiLast && page.getMessagesCount() > 0;
+            boolean mayEnd = page.getMessagesCount() > 0 && (!isMultiLast || System.nanoTime() - begunNanos > FETCH_NANOS_MAX);
             StreamReader source = mayEnd ? reader.waiting(WaitingReader.Policy.NEVER) : reader;
             StoredMessage message;
             try {
                 message = loaded.containsKey(sequence) ? loaded.get(sequence) : source.load(id, sequence);
             } catch (NotFetchedException miss) {
                 if (mayEnd) {
-                    return true;
+                    break;
                 }
                 throw miss;
             }

@@ -187,6 +187,7 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
     public void cancel(long member) {
         timers.cancel(member);
         loop.cancelLoad(member);
+        encoder.onMemberGone(member);
         scans.cancel(member);
         watches.remove(member);
     }

@@ -57,6 +57,7 @@ final class JetStreamEncoder {
         final Deque<Runnable> items = new ArrayDeque<>();
 
         boolean isWaiting;
+        boolean isMemberGone;
 
         /** Returns whether all was sent. */
         boolean tryFlush() {
@@ -122,6 +123,11 @@ final class JetStreamEncoder {
             Subject reply = status.reply().isEmpty() ? null : Subject.of(status.reply());
             outbox.items.add(() -> publish(to, reply, block.length, Unpooled.wrappedBuffer(block)));
         }
+    }
+
+    /** What is queued is still sent, unless it waits for object storage. */
+    void onMemberGone(long member) {
+        outboxes.forEach((key, outbox) -> outbox.isMemberGone |= key.member() == member);
     }
 
     /** Publishes all that need not wait. */
@@ -225,6 +231,11 @@ final class JetStreamEncoder {
         @Override
         public void skip() {
             outbox.items.remove();
+        }
+
+        @Override
+        public boolean isAbandoned() {
+            return outbox.isMemberGone || routers.apply(to.account()).destination(subjectOf(to), to.recipient()) == null;
         }
 
         /** Each iteration flushes the outboxes, and the consumers poll a congested destination. */

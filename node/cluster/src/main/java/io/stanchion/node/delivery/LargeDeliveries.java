@@ -44,6 +44,11 @@ final class LargeDeliveries {
         /** The message was deleted, or cannot be sent by this node. */
         void skip();
 
+        /** Whether to skip the message, because nobody waits for it. Asked while object storage does not return its data. */
+        default boolean isAbandoned() {
+            return false;
+        }
+
         /** The target is no longer busy. */
         void onIdle();
     }
@@ -153,11 +158,17 @@ final class LargeDeliveries {
         }
 
         private void afterFetch(NotFetchedException miss, Runnable task) {
-            miss.fetch(owner.account(), owner.account(), () -> loaders.execute(owner.account(), owner, task));
+            miss.fetch(owner.account(), owner, () -> loaders.execute(owner.account(), owner, task));
         }
 
         private void awaitChunk(NotFetchedException miss) {
-            if (byTarget.get(target) == this) {
+            if (byTarget.get(target) != this) {
+                return;
+            }
+            if (receiver.isAbandoned()) {
+                receiver.skip();
+                resume();
+            } else {
                 afterFetch(miss, () -> leader.execute(probe(miss.sequence())));
             }
         }
@@ -166,10 +177,7 @@ final class LargeDeliveries {
         private Runnable probe(long chunk) {
             try {
                 reader.preload(message.record().dataId(), chunk, chunk);
-                return () -> {
-                    isSuspended = false;
-                    end();
-                };
+                return this::resume;
             } catch (NotFetchedException miss) {
                 return () -> awaitChunk(miss);
             } catch (RuntimeException e) {
@@ -192,6 +200,11 @@ final class LargeDeliveries {
             } finally {
                 content.release();
             }
+        }
+
+        private void resume() {
+            isSuspended = false;
+            end();
         }
 
         private void end() {

@@ -30,7 +30,7 @@ final class PageLoader {
 
     record Page(String account, long member, long channelId, long first, long last) {}
 
-    private record Load(Page page, Runnable onEnded) {}
+    private record Load(Page page, Object user, Runnable onEnded) {}
 
     PageLoader(MessageReader reader, Mailbox mailbox) {
         this.reader = reader;
@@ -38,15 +38,15 @@ final class PageLoader {
     }
 
     /** Replaces a load for this member that has not started yet. The callback also runs after a failure. */
-    void load(Page page, Runnable onEnded) {
-        waiting.put(page.member, new Load(page, onEnded));
+    void load(Page page, Object user, Runnable onEnded) {
+        waiting.put(page.member, new Load(page, user, onEnded));
         turns.add(page.account, page.account, page.member);
         startNext();
     }
 
     /** Waits for object storage without a thread. The callback also runs if the message has not arrived after a second. */
-    void fetch(String account, NotFetchedException miss, Runnable onEnded) {
-        miss.fetch(account, account, () -> mailbox.post(onEnded));
+    void fetch(String account, Object user, NotFetchedException miss, Runnable onEnded) {
+        miss.fetch(account, user, () -> mailbox.post(onEnded));
     }
 
     /** The threads, for other reads from the disk. */
@@ -71,18 +71,18 @@ final class PageLoader {
         for (var next = turns.poll(); next != null; next = turns.poll()) {
             var turn = next;
             Load load = Objects.requireNonNull(waiting.remove(turn.item()));
-            threads.execute(load.page.account, () -> preload(load.page, load.onEnded, turn));
+            threads.execute(load.page.account, () -> preload(load.page, load.user, load.onEnded, turn));
         }
     }
 
     /** Runs on a loader thread. After a failure, the leader's thread reads the page itself, and reports the error if it recurs. */
-    private void preload(Page page, Runnable onEnded, FairQueue<Long>.Turn turn) {
+    private void preload(Page page, Object user, Runnable onEnded, FairQueue<Long>.Turn turn) {
         long start = System.nanoTime();
         Runnable next = onEnded;
         try {
             reader.preload(page.channelId, page.first, page.last);
         } catch (NotFetchedException miss) {
-            next = () -> fetch(page.account, miss, onEnded);
+            next = () -> fetch(page.account, user, miss, onEnded);
         } catch (RuntimeException e) {
             log.debug("could not load {}", page, e);
         } finally {

@@ -100,13 +100,18 @@ final class SendLoop {
 
     /** Like {@link #load}, but the member keeps its turns. */
     void loadAhead(Sender sender, PageLoader.Page page) {
-        loader.load(page, () -> resume(sender, page.member()));
+        loader.load(page, userOf(sender, page.member()), () -> resume(sender, page.member()));
     }
 
     /** Like {@link #load}, for a message that a read on this thread has found to be offloaded. */
     void fetch(Sender sender, String account, long member, NotFetchedException miss) {
         loading.add(member);
-        loader.fetch(account, miss, () -> resume(sender, member));
+        loader.fetch(account, userOf(sender, member), miss, () -> resume(sender, member));
+    }
+
+    private static Object userOf(Sender sender, long member) {
+        BudgetOwner owner = sender.ownerOf(member);
+        return owner == null ? "" : owner;
     }
 
     private void resume(Sender sender, long member) {

@@ -48,6 +48,7 @@ public final class StoredMessageReader {
         BooleanSupplier isTimeOver = timeLimit(FETCH_MILLIS_MAX);
         return new WaitingReader(stored, miss -> {
             if (isTimeOver.getAsBoolean() || !fetches.tryAcquire()) {
+                miss.fetch("", this, () -> {}); // for the next attempt
                 return false;
             }
             try {

@@ -172,7 +172,7 @@ public final class StreamInventory {
     /** The wait for a pending message, or for the next one. The index is read only if the stream has a wait at all. */
     private long fetchWaitMillis(StreamConsumerSnapshot consumer, long oldest, BooleanSupplier mayRead) {
         long id = consumer.stream().id();
-        if (oldest == 0 || messages.fetchWaitMillis(id, oldest, Long.MAX_VALUE) == 0) {
+        if (oldest == 0 || !mayRead.getAsBoolean() || messages.fetchWaitMillis(id, oldest, Long.MAX_VALUE) == 0) {
             return 0;
         }
         long delivered = consumer.info().getDelivered().getStreamSeq();

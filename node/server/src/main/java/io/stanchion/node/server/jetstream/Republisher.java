@@ -17,6 +17,8 @@ import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.raftsm.model.ReplicaEvent.MessagesToRepublish;
+import io.stanchion.raftsm.store.MessageReader;
+import io.stanchion.raftsm.store.WaitingReader;
 import io.stanchion.thread.Threads;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,7 +128,8 @@ final class Republisher implements AutoCloseable {
 
     private @Nullable ByteString dataOf(LargeMessageReference large) {
         List<ByteString> chunks = new ArrayList<>();
-        return parts.machine().messages().readData(large, chunks::add) ? ByteString.copyFrom(chunks) : null;
+        MessageReader reader = new WaitingReader(parts.machine().messages(), miss -> miss.await("", this));
+        return reader.readData(large, chunks::add) ? ByteString.copyFrom(chunks) : null;
     }
 
     private void onDropped(MessagesToRepublish stored) {
