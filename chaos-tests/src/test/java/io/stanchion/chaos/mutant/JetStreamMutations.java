@@ -7,6 +7,7 @@ import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;
 import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.raftsm.store.WaitingReader;
 import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
@@ -39,7 +40,7 @@ final class JetStreamMutations {
             BooleanSupplier never = MethodHandleProxies.asInterfaceInstance(
                     BooleanSupplier.class, MethodHandles.constant(boolean.class, false));
             QueryReply reply =
-                    ((LeaderRequestHandler) queries.get(server)).read(request.getAccount(), request.getRead(), never);
+                    ((LeaderRequestHandler) queries.get(server)).read(request.getAccount(), request.getRead(), never, WaitingReader.Policy.NEVER);
             onReply.accept(LeaderReply.newBuilder().setRead(reply).build());
             return true;
         }
