@@ -437,6 +437,15 @@ groups:
           summary: >-
             {{ $labels.job }} cannot move messages to its tiered storage, so the disks of the nodes fill up. The log of the leader has the reason.
 
+      - alert: StanchionTierCollectionFailing
+        expr: sum by (job) (increase(stanchion_tier_collection_failures_total[90m])) > 0
+        for: 2h
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ $labels.job }} cannot list or delete objects in its tiered storage, and may overlook missing ones. The log of the leader has the reason.
+
       - alert: StanchionTierReadsStalled
         expr: max by (job) (stanchion_tier_fetch_wait_seconds) > 60
         labels:

@@ -104,7 +104,7 @@ store:
   tieredStorage:
     url: "" # s3://bucket/prefix
     localAge: "" # like 24h: older messages move
-    localBytes: "" # like 1GB, for each channel and stream
+    localBytes: "" # like 1GB, for all channels and streams together
     gracePeriod: "" # how long a backup stays complete; 168h if empty
     config: "" # more lines for the block "tiered_storage"
     endpoint: "" # like https://s3.example.com, unless it is Amazon S3
@@ -120,6 +120,7 @@ store:
     keep: 48
     storageSize: 20Gi
     s3Path: "" # s3://bucket/path: keep them there instead, below the name of the release
+    test: false # true: download and open each backup in the bucket before older ones are deleted. Needs its size as ephemeral storage
     endpoint: "" # this and the next four are as in tieredStorage
     region: ""
     pathStyle: null

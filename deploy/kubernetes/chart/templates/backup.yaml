@@ -50,7 +50,8 @@ spec:
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
-      backoffLimit: 2
+      {{- /* In a bucket, the lock of a killed pod stays for five minutes. Six retries take longer. */}}
+      backoffLimit: {{ if .s3Path }}6{{ else }}2{{ end }}
       template:
         {{- include "stan.backupPod" $ | nindent 8 }}
           containers:
@@ -61,6 +62,9 @@ spec:
                 - backup
                 {{- if .s3Path }}
                 - {{ printf "%s/%s" (trimSuffix "/" .s3Path) $name | quote }}
+                {{- if .test }}
+                - --test
+                {{- end }}
                 {{- with .endpoint }}
                 - --s3-endpoint={{ . }}
                 {{- end }}

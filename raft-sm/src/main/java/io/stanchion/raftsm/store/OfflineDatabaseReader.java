@@ -4,11 +4,15 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.MachineTotals;
 import io.stanchion.raftsm.model.StreamTotals;
+import io.stanchion.raftsm.model.Tiers;
+import io.stanchion.raftsm.model.row.ObjectId;
 import io.stanchion.raftsm.model.version.NewerVersionException;
 import io.stanchion.raftsm.remote.RemoteStorage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a copy of a database that no node uses, such as a backup. The copy is not changed. */
@@ -19,10 +23,20 @@ public final class OfflineDatabaseReader {
      * What a copy holds.
      *
      * @param position the last entry that was applied to the copy
+     * @param objects those of tiered storage that have messages of the copy
      */
-    public record Content(LogPosition position, MachineTotals totals, StreamTotals streams) {
+    public record Content(LogPosition position, MachineTotals totals, StreamTotals streams, List<Tiers.RecordedObject> objects) {
+        private static final int PAGE_OBJECTS = 1024;
+
         public static Content of(MachineState state, LogPosition position) {
-            return new Content(position, state.totals(), StreamTotals.of(state));
+            Tiers tiers = new Tiers(state);
+            List<Tiers.RecordedObject> objects = new ArrayList<>();
+            List<Tiers.RecordedObject> page = tiers.objectsAfter(ObjectId.NONE, PAGE_OBJECTS);
+            while (!page.isEmpty()) {
+                page.stream().filter(Tiers.RecordedObject::hasMessages).forEach(objects::add);
+                page = tiers.objectsAfter(page.get(page.size() - 1).id(), PAGE_OBJECTS);
+            }
+            return new Content(position, state.totals(), StreamTotals.of(state), objects);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.bench.sizing;
 
+import io.stanchion.chaos.bench.load.AsyncPublisher;
 import io.stanchion.chaos.bench.load.LoadCluster;
 import io.stanchion.chaos.bench.load.RandomPayloads;
 import io.stanchion.chaos.cluster.ClusterException;
@@ -48,6 +49,9 @@ public final class TieredCommand implements Callable<Integer> {
     @Option(names = "--size", paramLabel = "BYTES", description = "The size of a payload (${DEFAULT-VALUE}).")
     private int payloadBytes = 4096;
 
+    @Option(names = "--window", paramLabel = "N", description = "Unacknowledged messages of a publisher; many if this is left out.")
+    private int window;
+
     @Option(names = "--rest", paramLabel = "S", description = "Seconds for the nodes to free disk space before it is measured (${DEFAULT-VALUE}).")
     private int restSeconds = 60;
 
@@ -70,7 +74,7 @@ public final class TieredCommand implements Callable<Integer> {
             Map<String, Double> baseline = run(directory.resolve("baseline"), baselineBytes, "");
             try (S3Server server = url.isEmpty() ? S3Server.start(directory.resolve("objects")) : null) {
                 String storage = server == null ? "url: \"" + url + "\"" : S3Server.settings(server.port(), "bench");
-                String block = "tiered_storage { " + storage + ", local_bytes: " + localBytes / 2 + " }\n";
+                String block = "tiered_storage { " + storage + ", local_bytes: " + localBytes + " }\n";
                 print(baseline, run(directory.resolve("tiered"), storedBytes, block));
             }
         } catch (IOException | ClusterException e) {
@@ -85,7 +89,7 @@ public final class TieredCommand implements Callable<Integer> {
         Path nodes = Files.createDirectories(logs.resolve("nodes"));
         String settings = "jetstream { max_file_store: " + 10 * storedBytes + " }\n" + block;
         try (LoadCluster cluster = LoadCluster.start(nodes, logs, 0, settings)) {
-            TieredRun.Load load = new TieredRun.Load(Math.toIntExact(bytes / 2 / payloadBytes), Math.toIntExact(baselineBytes / 4 / payloadBytes), payloadBytes);
+            TieredRun.Load load = new TieredRun.Load(Math.toIntExact(bytes / 2 / payloadBytes), Math.toIntExact(baselineBytes / 4 / payloadBytes), payloadBytes, window > 0 ? window : AsyncPublisher.wideWindow(payloadBytes));
             return new TieredRun(cluster, load, step -> line("%s: %s", logs.getFileName(), step))
                     .run(block.isEmpty() ? Long.MAX_VALUE : localBytes, Duration.ofSeconds(restSeconds));
         }

@@ -43,7 +43,7 @@ final class TieredRun {
      * @param messages for each protocol
      * @param warmUpMessages the first messages, which do not count for the rate of publishing
      */
-    record Load(int messages, int warmUpMessages, int payloadBytes) {}
+    record Load(int messages, int warmUpMessages, int payloadBytes, int publishWindow) {}
 
     private final LoadCluster cluster;
     private final Load load;
@@ -91,7 +91,7 @@ final class TieredRun {
     }
 
     private void fillChannel() throws InterruptedException {
-        AsyncPublisher publisher = new AsyncPublisher(cluster, List.of(new AckLedger(CHANNEL)), load.payloadBytes(), window);
+        AsyncPublisher publisher = new AsyncPublisher(cluster, List.of(new AckLedger(CHANNEL)), load.payloadBytes(), load.publishWindow());
         publisher.stopAfter(load.warmUpMessages());
         time(publisher, publisher::acknowledged);
         publisher.stopAfter(load.messages());
@@ -106,7 +106,7 @@ final class TieredRun {
     }
 
     private void publish(LoadClient client, int lastNumber) throws IOException, InterruptedException {
-        JetStreamLoadClient jetStream = new JetStreamLoadClient(client, window);
+        JetStreamLoadClient jetStream = new JetStreamLoadClient(client, load.publishWindow());
         while (done.get() < lastNumber) {
             jetStream.publish(SUBJECT, "", RandomPayloads.create(done.incrementAndGet(), load.payloadBytes()));
         }

@@ -37,6 +37,12 @@ public final class ClusterBackupClient {
      */
     public record Result(Manifest backup, long copiedBytes, String warning) {}
 
+    /** To open a backup in a bucket, even an incremental backup must download all files. */
+    public enum OpenTest {
+        ALWAYS,
+        UNLESS_IN_BUCKET
+    }
+
     /** A node that has answered. */
     private record Candidate(PeerAddress address, StatusReply status) {
         boolean leads() {
@@ -68,8 +74,9 @@ public final class ClusterBackupClient {
     /**
      * @param contact a node that has answered
      * @param seen its answer
+     * @param test whether the copy is opened before it counts as a backup
      */
-    public Result take(PeerAddress contact, StatusReply seen) throws IOException {
+    public Result take(PeerAddress contact, StatusReply seen, OpenTest test) throws IOException {
         refuseOtherCluster(seen.getClusterId(), seen.getFoundedNanos());
         BackedUpFiles backedUpFiles = BackedUpFiles.find(directory);
         List<Candidate> candidates = candidates(contact, seen);
@@ -95,7 +102,7 @@ public final class ClusterBackupClient {
                     String caveat = hasLeader
                             ? node.warning()
                             : "the cluster has no leader, so the last messages may be missing";
-                    return new Result(finish(seen.getClusterId(), writer), writer.copiedBytes(), caveat);
+                    return new Result(finish(seen.getClusterId(), writer, test), writer.copiedBytes(), caveat);
                 } catch (IOException e) {
                     if (writer.hasBegun()) {
                         throw new IOException(
@@ -155,7 +162,7 @@ public final class ClusterBackupClient {
         }
     }
 
-    private Manifest finish(String clusterId, BackupWriter writer) throws IOException {
+    private Manifest finish(String clusterId, BackupWriter writer, OpenTest test) throws IOException {
         CheckpointEnd end = writer.end();
         CheckpointOrigin origin = writer.origin();
         LogPosition position = new LogPosition(end.getTerm(), end.getIndex());
@@ -169,8 +176,7 @@ public final class ClusterBackupClient {
                         origin.getEncrypted()),
                 directory.free(Instant.ofEpochMilli(origin.getTimeMillis())),
                 position,
-                // To open a backup in a bucket, each incremental backup would download all files.
-                directory.store().isLocal() ? verifyCopy(writer.files(), position, origin.getEncrypted()) : Manifest.Totals.UNKNOWN,
+                test == OpenTest.ALWAYS || directory.store().isLocal() ? verifyCopy(writer.files(), position, origin.getEncrypted()) : Manifest.Totals.UNKNOWN,
                 writer.files());
         directory.add(made);
         return made;

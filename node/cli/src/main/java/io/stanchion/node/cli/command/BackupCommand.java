@@ -5,6 +5,7 @@ import io.stanchion.node.admin.HumanFormat;
 import io.stanchion.node.cli.backup.BackupDirectory;
 import io.stanchion.node.cli.backup.BackupVerifier;
 import io.stanchion.node.cli.backup.ClusterBackupClient;
+import io.stanchion.node.cli.backup.ClusterBackupClient.OpenTest;
 import io.stanchion.node.cli.backup.Manifest;
 import io.stanchion.node.cli.backup.ProgressListener;
 import io.stanchion.node.config.InvalidConfigException;
@@ -53,6 +54,9 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
             description = "Deletes the oldest backups if there are more. All are kept if this is left out.")
     private int kept = Integer.MAX_VALUE;
 
+    @Option(names = "--test", description = "Downloads and opens a backup in a bucket before it replaces older ones. A backup in a directory is always opened.")
+    private boolean isTested;
+
     @Mixin
     private ConnectionOptions connectionOptions = new ConnectionOptions();
 
@@ -79,8 +83,11 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
             try (BackupDirectory dir = location.openToWrite(target)) {
                 ClusterBackupClient.Result result = new ClusterBackupClient(
                                 dir, connection.calls(), AdminClient.caller(), this::printProgress)
-                        .take(node, seen);
+                        .take(node, seen, isTested ? OpenTest.ALWAYS : OpenTest.UNLESS_IN_BUCKET);
                 printResult(result);
+                if (!isTested && location.resolve(target).isS3()) {
+                    out().println("It was not opened as a test. Add --test for that, or run \"stanchion backup verify\".");
+                }
                 if (!result.warning().isEmpty()) {
                     err().println("This backup may not be usable: " + result.warning() + ". Earlier ones are kept.");
                     return false;
@@ -226,7 +233,7 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
             @Option(
                             names = {"-c", "--config"},
                             paramLabel = "FILE",
-                            description = "The configuration file of a node, for the key of encrypted backups.")
+                            description = "The configuration file of a node, for the key of encrypted backups and for tiered storage.")
                     @Nullable
                     String file) {
         return run(() -> {
@@ -266,6 +273,9 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
         progress.begin("reading all messages of the latest backup", 0);
         OfflineDatabaseReader.Content content = backupVerifier.open(latest, encryption);
         out().println("the backup of " + latest.time() + " can be opened: " + content(Manifest.Totals.of(content)));
+        if (!content.objects().isEmpty()) {
+            TieredObjectsCheck.run(content.objects(), file == null ? null : load(file).tieredStorage(), out());
+        }
     }
 
     static Encryption encryption(String file, String clusterId) throws IOException {

@@ -162,7 +162,7 @@ final class ExportCommand extends BaseCommand implements Callable<Integer> {
         progress.begin("copying the state of the cluster", 0);
         ClusterBackupClient.Result copy = new ClusterBackupClient(
                         directory, connection.calls(), AdminClient.caller(), bytes -> {})
-                .take(node, connection.calls().firstStatus(node.host(), node.port()));
+                .take(node, connection.calls().firstStatus(node.host(), node.port()), ClusterBackupClient.OpenTest.ALWAYS);
         if (!copy.warning().isEmpty()) {
             throw new IOException(
                     copy.warning() + ". Try again; or make a backup nevertheless, and export it with --backup");

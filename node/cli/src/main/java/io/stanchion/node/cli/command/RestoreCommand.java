@@ -81,6 +81,7 @@ public final class RestoreCommand extends BaseCommand implements Callable<Intege
             out().println("restored the backup of " + backup.time() + " into "
                     + config.streaming().directory() + ": "
                     + BackupCommand.content(Manifest.Totals.of(content)));
+            checkObjects(content, config);
             printNextSteps(config);
             return CommandLine.ExitCode.OK;
         } catch (IOException e) {
@@ -123,6 +124,17 @@ public final class RestoreCommand extends BaseCommand implements Callable<Intege
             throw new IllegalStateException("these arguments start a node");
         } catch (InvalidConfigException e) {
             throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Only warns: after a disaster, the local messages are better than none. */
+    private void checkObjects(OfflineDatabaseReader.Content content, NodeConfig config) {
+        try {
+            if (!content.objects().isEmpty()) {
+                TieredObjectsCheck.run(content.objects(), config.tieredStorage(), out());
+            }
+        } catch (IOException e) {
+            err().println("Warning: readers of these messages may wait for ever: " + BackupCommand.reason(e));
         }
     }
 

@@ -91,7 +91,7 @@ class S3BackupIT {
     @Test
     void shouldRestoreAnIncrementalBackupAfterTheFirstWasDeleted() throws IOException {
         try (StoredReplica replica = newReplica()) {
-            run(0, new BackupCommand(), "--peer", "127.0.0.1:" + replica.port());
+            assertThat(run(0, new BackupCommand(), "--test", "--peer", "127.0.0.1:" + replica.port())).contains("1 message in 1 channel");
             replica.publishLarge("alice");
             ClusterBackupClient.Result second = backUp(replica);
             assertThat(second.copiedBytes()).isLessThan(second.backup().bytes());
@@ -124,8 +124,8 @@ class S3BackupIT {
     @Test
     void shouldContinueAnInterruptedFirstBackup() throws IOException {
         try (StoredReplica replica = newReplica()) {
-            int files = replica.backUp(directory.resolve("count")).backup().files().size();
-            replica.partsLeft.set(files - 1);
+            replica.directoryId = "disk"; // real IDs have no blank
+            replica.partsLeft.set(4);
             assertThatThrownBy(() -> backUp(replica)).hasMessageContaining("nearly full");
             assertThat(run(1, new BackupCommand(), "list")).contains("holds no backups");
 
