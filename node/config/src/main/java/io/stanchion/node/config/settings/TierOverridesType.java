@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads {@code { "orders.>": { local_age: "1h" } }}: the channels or streams that keep another amount of messages locally. */
 final class TierOverridesType extends NestedType<Map<String, TierOverridesType.LocalLimits>> {
-    static final ValueType<Duration> AGE = ValueTypes.duration(Duration.ZERO);
-    static final ValueType<Long> BYTES = ValueTypes.size(0, Long.MAX_VALUE);
-
     /** Null for a key that is left out. */
     record LocalLimits(@Nullable Duration age, @Nullable Long bytes) {
+        static final ValueType<Duration> AGE = ValueTypes.duration(Duration.ZERO);
+        static final ValueType<Long> BYTES = ValueTypes.size(0, Long.MAX_VALUE);
+
         TierPolicy.Local orElse(TierPolicy.Local defaults) {
             return new TierPolicy.Local(age == null ? defaults.ageNanos() : age.toNanos(), bytes == null ? defaults.bytes() : bytes);
         }
@@ -50,7 +50,7 @@ final class TierOverridesType extends NestedType<Map<String, TierOverridesType.L
                 faults.add(new Fault(entry.location(), "\"" + entry.key() + "\" must be " + expectedName));
             }
             BlockReader limits = new BlockReader(entry.value(), faults);
-            overrides.put(entry.key(), new LocalLimits(limits.take("local_age", AGE), limits.take("local_bytes", BYTES)));
+            overrides.put(entry.key(), new LocalLimits(limits.take("local_age", LocalLimits.AGE), limits.take("local_bytes", LocalLimits.BYTES)));
             limits.finish();
         }
         return overrides;

@@ -30,8 +30,8 @@ final class TieredStorageSettings {
     private static final Setting<Secret> ACCESS_KEY_ID = Setting.of(Section.TIERED_STORAGE, "access_key_id", ValueTypes.SECRET, Secret.NONE, "the login at the S3 server");
     private static final Setting<Secret> SECRET_ACCESS_KEY = Setting.of(Section.TIERED_STORAGE, "secret_access_key", ValueTypes.SECRET, Secret.NONE, "the secret of that login");
     private static final Setting<Duration> TIMEOUT = Setting.of(Section.TIERED_STORAGE, "timeout", ValueTypes.duration(Duration.ofSeconds(1)), RemoteStorageConfig.DEFAULT_TIMEOUT, "for one S3 request with its retries");
-    private static final Setting<Duration> LOCAL_AGE = Setting.of(Section.TIERED_STORAGE, "local_age", TierOverridesType.AGE, Duration.ZERO, "older messages move");
-    private static final Setting<Long> LOCAL_BYTES = Setting.of(Section.TIERED_STORAGE, "local_bytes", TierOverridesType.BYTES, 0L, "what a node keeps locally");
+    private static final Setting<Duration> LOCAL_AGE = Setting.of(Section.TIERED_STORAGE, "local_age", LocalLimits.AGE, Duration.ZERO, "older messages move");
+    private static final Setting<Long> LOCAL_BYTES = Setting.of(Section.TIERED_STORAGE, "local_bytes", LocalLimits.BYTES, 0L, "what a node keeps locally");
     private static final Setting<Long> OBJECT_BYTES = Setting.of(Section.TIERED_STORAGE, "object_bytes", ValueTypes.size(1024, TierPolicy.OBJECT_BYTES_MAX), (long) TierPolicy.OBJECT_BYTES_MAX, "the size of an object");
     private static final Setting<Duration> GRACE_PERIOD = Setting.of(Section.TIERED_STORAGE, "grace_period", ValueTypes.duration(Duration.ofSeconds(1)), Duration.ofDays(7), "how long unused objects stay");
     private static final Setting<Map<String, LocalLimits>> CHANNELS = Setting.of(Section.TIERED_STORAGE, "channels", new TierOverridesType("a channel, or a pattern like orders.>", QualifiedPattern::isValid), Map.of(), "channels with other local limits");
