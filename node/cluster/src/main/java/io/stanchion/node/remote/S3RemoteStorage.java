@@ -37,7 +37,7 @@ import software.amazon.awssdk.utils.Md5Utils;
 /**
  * Objects in an S3 bucket.
  *
- * <p>Each call runs on a thread {@code s3-N}, and its caller waits until the timeout at most. The timeout of the SDK alone would not do: it ends
+ * <p>Each call runs on a thread {@code s3}, and its caller waits until the timeout at most. The timeout of the SDK alone would not do: it ends
  * neither a DNS lookup nor the search for credentials, and it interrupts the calling thread.
  */
 public final class S3RemoteStorage implements RemoteStorage {
@@ -55,7 +55,7 @@ public final class S3RemoteStorage implements RemoteStorage {
             1,
             TimeUnit.MINUTES,
             new LinkedBlockingQueue<>(), // at most one task for each waiting caller
-            Threads.numberedDaemons("s3"));
+            Threads.daemons("s3"));
 
     /** Created by the first call. */
     private final AtomicReference<@Nullable S3Client> client = new AtomicReference<>();
