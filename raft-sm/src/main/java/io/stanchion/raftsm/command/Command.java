@@ -34,6 +34,7 @@ public sealed interface Command
                 Tick,
                 AssignLinks,
                 Offload,
+                ConfirmLocation,
                 ReleaseObjects,
                 ExpireChannel,
                 DeleteChannel,

@@ -58,6 +58,7 @@ final class CommandCodec {
                         ReplicatedSettings.from(proto.getConfigure().getSettings()),
                         proto.getConfigure().getTerm());
             case TICK -> new Tick();
+            case CONFIRM_LOCATION -> new ConfirmLocation(proto.getConfirmLocation().getTerm());
             case OFFLOAD -> Offload.from(proto.getOffload());
             case RELEASE_OBJECTS -> ReleaseObjects.from(proto.getReleaseObjects());
             case ASSIGN_LINKS -> AssignLinks.from(proto.getAssignLinks());

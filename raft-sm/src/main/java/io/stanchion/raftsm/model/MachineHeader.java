@@ -43,6 +43,9 @@ final class MachineHeader extends StoredRow {
     /** All charges to the memory budget at the last drain. */
     long memoryBytes;
 
+    /** The last term in which a follower has seen the object store of the leader. */
+    long locationConfirmedTerm;
+
     boolean isImportAwaited;
     boolean hasImportEnded;
 
@@ -68,6 +71,7 @@ final class MachineHeader extends StoredRow {
         patternLimits = PatternLimits.from(stored.getPatternLimitsList());
         linkAssignments.restore(stored.getLinkAssignmentsList());
         objects.restore(stored.getObjects());
+        locationConfirmedTerm = stored.getLocationConfirmedTerm();
         lastTerm = stored.getLastTerm();
         leaderlessNanos = stored.getLeaderlessNanos();
         deliveredUntilNanos = stored.getDeliveredUntilNanos();
@@ -180,7 +184,7 @@ final class MachineHeader extends StoredRow {
                 .setSettings(settings.toProto())
                 .addAllPatternLimits(patternLimits.toProto())
                 .addAllLinkAssignments(linkAssignments.toRecords())
-                .setLastTerm(lastTerm)
+                .setLocationConfirmedTerm(locationConfirmedTerm).setLastTerm(lastTerm)
                 .setLeaderlessNanos(leaderlessNanos)
                 .setDeliveredUntilNanos(deliveredUntilNanos)
                 .setDigestsSince(digestsSince)

@@ -162,7 +162,7 @@ public final class MachineState {
     }
 
     /** The size of the other messages, which are in object storage. */
-    long offloadedBytes() {
+    public long offloadedBytes() {
         return storeTotals.offloadedBytes() + streams.offloadedBytes();
     }
 

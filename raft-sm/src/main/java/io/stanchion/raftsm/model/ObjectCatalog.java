@@ -12,6 +12,7 @@ import io.stanchion.raftsm.model.row.ObjectBlock;
 import io.stanchion.raftsm.model.row.ObjectId;
 import io.stanchion.raftsm.model.row.StreamRowCache;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,6 @@ final class ObjectCatalog {
     /** Null until the first object is added. */
     private @Nullable IndexSpace space;
 
-    private long count;
     private ObjectId newest = ObjectId.NONE;
 
     /** The blocks of an object that the log has accepted. */
@@ -40,11 +40,11 @@ final class ObjectCatalog {
         /** The beginning of the grace period; 0 before. */
         long releasedNanos;
 
-        private Row(IndexSpace space, ObjectBlock block) {
-            super(space, keyOf(space, block.object()));
-            id = block.object();
-            channelId = block.channelId();
-            first = block.first();
+        private Row(IndexSpace space, ObjectId id, long channelId, long first) {
+            super(space, keyOf(space, id));
+            this.id = id;
+            this.channelId = channelId;
+            this.first = first;
         }
 
         private Row(IndexSpace space, IndexKey key, IndexRowReader value) {
@@ -77,25 +77,20 @@ final class ObjectCatalog {
 
     void restore(ObjectCatalogRecord stored) {
         space = stored.hasSpace() ? new IndexSpace(stored.getSpace()) : null;
-        count = stored.getCount();
         newest = ObjectId.from(stored.getNewest());
     }
 
     MachineRecord.Builder addTo(MachineRecord.Builder record) {
         return space == null
                 ? record
-                : record.setObjects(ObjectCatalogRecord.newBuilder().setSpace(space.toRow()).setCount(count).setNewest(newest.toProto()));
+                : record.setObjects(ObjectCatalogRecord.newBuilder().setSpace(space.toRow()).setNewest(newest.toProto()));
     }
 
     private static IndexKey keyOf(IndexSpace space, ObjectId id) {
         return IndexKey.of(space, KIND, id.term(), id.number());
     }
 
-    long count() {
-        return count;
-    }
-
-    /** The object that was added last, even if it was removed since. */
+    /** The last object with messages that was added, even if it was removed since. */
     ObjectId newest() {
         return newest;
     }
@@ -114,21 +109,40 @@ final class ObjectCatalog {
         return index.scan(space, keyOf(space, id).successor(), end, Order.ASCENDING, max, Row::new);
     }
 
-    /** Adds an object, or a further block of it. */
-    void add(ObjectBlock block) {
+    /** As {@link #get}, but evicts nothing from the cache. The row must not be changed. */
+    Optional<Row> peek(ObjectId id) {
+        if (space == null) {
+            return Optional.empty();
+        }
+        IndexKey key = keyOf(space, id);
+        return index.scan(space, key, key.successor(), Order.ASCENDING, 1, Row::new).stream().findFirst();
+    }
+
+    /** Adds an object that belongs to no channel. */
+    Row addOrphan(ObjectId id) {
+        return addRow(id, 0, 0);
+    }
+
+    private Row addRow(ObjectId id, long channelId, long first) {
         if (space == null) {
             space = new IndexSpace(spaceIds.getAsLong());
         }
+        Row row = new Row(space, id, channelId, first);
+        index.add(row);
+        return row;
+    }
+
+    /** Adds an object, or a further block of it. */
+    void add(ObjectBlock block) {
         Row row = get(block.object());
         if (row == null) {
-            row = new Row(space, block);
-            index.add(row);
-            count++;
+            row = addRow(block.object(), block.channelId(), block.first());
             newest = row.id;
         }
         row.last = block.last();
         row.bytes += block.length();
-        setReleased(row, 0);
+        index.changed(row);
+        onChanged.run();
     }
 
     void setReleased(Row row, long nanos) {
@@ -139,7 +153,6 @@ final class ObjectCatalog {
 
     void remove(Row row) {
         index.remove(row);
-        count--;
         onChanged.run();
     }
 }

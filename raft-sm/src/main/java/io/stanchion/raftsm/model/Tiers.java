@@ -6,9 +6,11 @@ import io.stanchion.raftsm.model.row.ChunkedData;
 import io.stanchion.raftsm.model.row.ObjectBlock;
 import io.stanchion.raftsm.model.row.ObjectId;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +37,11 @@ public final class Tiers {
     /** @param releasedNanos the beginning of its grace period; 0 before */
     public record RecordedObject(ObjectId id, long bytes, boolean hasMessages, long releasedNanos) {}
 
-    /** @param owner of the objects that this cluster writes */
-    public record Summary(long owner, long objects, ObjectId newest, long localBytes, long offloadedBytes) {}
+    /**
+     * @param owner of the objects that this cluster writes
+     * @param confirmedTerm the last term in which a follower has seen the object store of the leader
+     */
+    public record Summary(long owner, long confirmedTerm, ObjectId newest, long localBytes, long offloadedBytes) {}
 
     public Tiers(MachineState state) {
         this.state = state;
@@ -45,9 +50,19 @@ public final class Tiers {
 
     // Commands
 
+    public void confirmLocation(long term) {
+        MachineHeader header = state.header();
+        if (term == header.lastTerm) {
+            header.locationConfirmedTerm = term;
+            header.changed();
+        }
+    }
+
     /** Returns false, and changes nothing, unless the block has the oldest local runs of its channel. */
     public boolean tryOffload(ObjectBlock block, int runs) {
-        if (block.object().term() != state.header().lastTerm || isOrphan(block.object())) {
+        ObjectCatalog.Row known = objects.get(block.object());
+        boolean mayBeDeleted = known == null ? isOrphan(block.object()) : known.releasedNanos != 0;
+        if (block.object().term() != state.header().lastTerm || mayBeDeleted) {
             return false;
         }
         Channel channel = state.channelById(block.channelId());
@@ -114,9 +129,9 @@ public final class Tiers {
         return bytes;
     }
 
-    /** Begins the grace period of an object without stored messages. After that period, makes the object an {@link #isOrphan orphan}. */
+    /** Begins the grace period of an orphan, or of an object without stored messages; that is final. After the period, forgets the object. */
     public void release(ObjectId id, long graceNanos) {
-        ObjectCatalog.Row row = objects.get(id);
+ ObjectCatalog.Row row = isOrphan(id) ? objects.addOrphan(id) : objects.get(id);
         if (row == null || hasMessages(row.channelId, row.first, row.last)) {
             return;
         }
@@ -129,7 +144,7 @@ public final class Tiers {
 
     // Queries
 
-    /** Whether an object is not recorded, and no later entry can record it. An orphan stays one, so an outdated replica may answer. */
+    /** Whether an object is not recorded, and no later entry can accept a block of it. */
     public boolean isOrphan(ObjectId id) {
         return (id.term() < state.header().lastTerm || !id.isAfter(objects.newest())) && objects.get(id) == null;
     }
@@ -139,8 +154,8 @@ public final class Tiers {
         Channel channel = state.channelById(channelId);
         if (channel == null) {
             return state.largeMessages().byId(channelId) != null;
-        } else if (!channel.isOfJetStream()) {
-            return channel.first() <= last;
+        } else if (last < channel.first() || !channel.isOfJetStream() || contentOf(channel).holes() == 0) {
+ return channel.first() <= last;
         }
         RunManifest run = contentOf(channel).runFrom(first);
         return run != null && run.next(first) <= last;
@@ -189,10 +204,29 @@ public final class Tiers {
                 : new LocalPart(channel.id(), Streams.channelName(stream.account(), stream.config().getName()), stream.config(), bytes);
     }
 
-    /** Whether an object has a stored message. */
-    public boolean isNeeded(ObjectId id) {
+    public Optional<RecordedObject> object(ObjectId id) {
+        return objects.peek(id).map(this::describe);
+    }
+
+    /** Names the messages of an object, for an operator. */
+    public String messagesOf(ObjectId id) {
         ObjectCatalog.Row row = objects.get(id);
-        return row != null && row.id.equals(id) && hasMessages(row.channelId, row.first, row.last);
+        if (row == null) {
+            return "no messages";
+        }
+        ChunkedData data = state.largeMessages().byId(row.channelId);
+        List<String> places = new ArrayList<>();
+        if (data == null) {
+            places.add("messages " + row.first + " to " + row.last + " of " + titleOf(row.channelId));
+        } else {
+            data.forEachMessage((channelId, sequence) -> places.add("message " + sequence + " of " + titleOf(channelId)));
+        }
+        return String.join(" and ", places);
+    }
+
+    private String titleOf(long channelId) {
+        Channel channel = state.channelById(channelId);
+        return channel == null ? "a deleted channel" : (channel.isOfJetStream() ? "stream " : "channel ") + localPartOf(channel).name();
     }
 
     /** At most {@code max} objects, in the order of their uploads. */
@@ -205,6 +239,6 @@ public final class Tiers {
     }
 
     public Summary summary() {
-        return new Summary(state.origin().foundedNanos(), objects.count(), objects.newest(), state.localBytes(), state.offloadedBytes());
+        return new Summary(state.origin().foundedNanos(), state.header().locationConfirmedTerm, objects.newest(), state.localBytes(), state.offloadedBytes());
     }
 }

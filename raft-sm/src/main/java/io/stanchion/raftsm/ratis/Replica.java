@@ -51,6 +51,7 @@ final class Replica {
     private final ChangeFeed feed;
 
     private volatile MachineTotals totals;
+    private volatile long offloadedBytes;
     private volatile long clockNanos;
     private volatile long foundedNanos;
     private volatile int featureLevel;
@@ -105,6 +106,7 @@ final class Replica {
         changing = store.changing();
         feed = new ChangeFeed(state, changing, position().index());
         totals = state.totals();
+        offloadedBytes = state.offloadedBytes();
         clockNanos = state.clockNanos();
         foundedNanos = state.origin().foundedNanos();
         featureLevel = state.featureLevel();
@@ -134,6 +136,7 @@ final class Replica {
         store.applied(state, new LogPosition(entry.getTerm(), entry.getIndex()), content.size());
         feed.onReadable(entry.getIndex());
         totals = state.totals();
+        offloadedBytes = state.offloadedBytes();
         clockNanos = state.clockNanos();
         foundedNanos = state.origin().foundedNanos();
         featureLevel = state.featureLevel();
@@ -238,7 +241,8 @@ final class Replica {
      * @param followers the last index that each follower has confirmed
      */
     long releaseLog(Supplier<long[]> followers) {
-        long index = retention.release(store.oldestOpenCheckpoint(), followers, Store.storedBytes(state));
+        // Offloaded messages count, because their stubs and their index may be most of a checkpoint.
+        long index = retention.release(store.oldestOpenCheckpoint(), followers, Store.storedBytes(state) + state.offloadedBytes());
         if (index > store.position().index()) {
             throw new IllegalStateException(
                     "the log must not be cut at " + index + ": the database is at " + store.position());
@@ -286,6 +290,11 @@ final class Replica {
     ChangeFeed feed() {
         return feed;
     }
+
+    /** May be called from any thread. */
+    long offloadedBytes() {
+ return offloadedBytes;
+ }
 
     TierReader tiers() {
         return store.tiers();

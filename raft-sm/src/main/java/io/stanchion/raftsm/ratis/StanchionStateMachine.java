@@ -478,6 +478,12 @@ public final class StanchionStateMachine extends BaseStateMachine {
         return running().streams();
     }
 
+    /** The size of the messages that are in object storage. Takes no lock. */
+    public long offloadedBytes() {
+        Replica running = replica;
+        return running == null ? 0 : running.offloadedBytes();
+    }
+
     /** The tiers of the database that is open now; null while none is. */
     public @Nullable TierReader tiers() {
         Replica running = replica;

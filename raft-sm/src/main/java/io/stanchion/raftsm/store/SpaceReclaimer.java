@@ -6,6 +6,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -37,9 +38,10 @@ final class SpaceReclaimer implements AutoCloseable {
 
     /**
      * @param storedBytes messages that the channels hold
-     * @param trimmedBytes messages that were trimmed or deleted since the database was opened
+     * @param trimmedBytes messages that were trimmed or deleted since the database was opened, or offloaded
+     * @param offloadedBytes messages of which only stubs and index rows are here
      */
-    record Usage(long storedBytes, long trimmedBytes) {}
+    record Usage(long storedBytes, long trimmedBytes, long offloadedBytes) {}
 
     /**
      * The blob files of a database at one moment. RocksDB deletes a blob file when all of its runs are deleted. Until then, the deleted runs are
@@ -106,6 +108,9 @@ final class SpaceReclaimer implements AutoCloseable {
     /** The trimmed bytes that the last compaction covered. */
     private long compactedBytes;
 
+    /** The most offloaded bytes since stubs were last compacted. */
+    private final AtomicLong offloadedPeak = new AtomicLong();
+
     SpaceReclaimer(
             Database database,
             StoreWriter writer,
@@ -119,7 +124,7 @@ final class SpaceReclaimer implements AutoCloseable {
         this.settings = settings;
         this.freeBytes = freeBytes;
         this.hasOpenCheckpoint = hasOpenCheckpoint;
-        usage = new Usage(storedBytes, 0);
+        usage = new Usage(storedBytes, 0, 0);
         // An earlier process may have left trimmed messages behind.
         compactedBytes = -Math.max(0, database.blobFiles().liveBytes() - storedBytes);
     }
@@ -133,6 +138,7 @@ final class SpaceReclaimer implements AutoCloseable {
     /** The trims that this usage counts have been passed to the writer. Called by the apply thread. */
     void onSubmitted(Usage submitted) {
         usage = submitted;
+        offloadedPeak.accumulateAndGet(submitted.offloadedBytes, Math::max);
     }
 
     /**
@@ -140,7 +146,7 @@ final class SpaceReclaimer implements AutoCloseable {
      * make room for new messages do not count, because apply would wait for the writer under steady load.
      */
     boolean isBehind(Usage applied) {
-        return usage.storedBytes - applied.storedBytes >= settings.reclaimBytesMin();
+        return usage.storedBytes - applied.storedBytes >= settings.reclaimBytesMin() || usage.offloadedBytes - applied.offloadedBytes >= settings.reclaimBytesMin();
     }
 
     private void reclaimOrReport(Consumer<Throwable> onFault) {
@@ -164,8 +170,13 @@ final class SpaceReclaimer implements AutoCloseable {
         long trimmedBytes = now.trimmedBytes - compactedBytes;
         if (trimmedBytes >= settings.reclaimBytesMin()
                 && trimmedBytes >= Math.min(now.storedBytes, freeBytes.getAsLong()) / TRIMMED_PART) {
-            dropTrimmed(trimmedBytes, now.storedBytes);
+            dropTrimmed(trimmedBytes, now.storedBytes + now.offloadedBytes);
             compactedBytes = now.trimmedBytes;
+        }
+        long peakBytes = offloadedPeak.get();
+        if (peakBytes - usage.offloadedBytes >= Math.max(settings.reclaimBytesMin(), peakBytes / TRIMMED_PART)) {
+            offloadedPeak.set(usage.offloadedBytes);
+            dropTrimmed(peakBytes, now.storedBytes + now.offloadedBytes); // frees stubs and index rows
         }
         dropReplaced();
         collectGarbage();

@@ -86,6 +86,7 @@ public final class Store implements AutoCloseable {
         File disk = directory.toFile();
         reclaimer = new SpaceReclaimer(
                 database, writer, settings, appendedBytes, disk::getUsableSpace, checkpoints::hasOpen);
+        reclaimer.onSubmitted(usage(machine));
         reclaimer.start(onFault);
     }
 
@@ -246,7 +247,7 @@ public final class Store implements AutoCloseable {
     private SpaceReclaimer.Usage usage(MachineState state) {
         long storedBytes = storedBytes(state);
         return new SpaceReclaimer.Usage(
-                storedBytes, appendedBytes + state.streams().overheadBytes() - storedBytes);
+                storedBytes, appendedBytes + state.streams().overheadBytes() - storedBytes, state.offloadedBytes());
     }
 
     private void submitChanges(MachineState state) {

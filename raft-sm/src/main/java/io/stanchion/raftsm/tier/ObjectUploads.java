@@ -52,12 +52,8 @@ final class ObjectUploads {
         if (context.leaderTerm().getAsLong() != term) {
             throw new IOException("term " + term + " has ended");
         }
-        Tiers.Summary state = store.query(Tiers::summary);
-        if (lastNumber == 0) {
-            checkLocation(state);
-        }
         lastNumber = Math.max(lastNumber + 1, context.clockNanos().getAsLong());
-        ObjectId id = new ObjectId(state.owner(), term, lastNumber);
+        ObjectId id = new ObjectId(TierContext.ownerOf(store), term, lastNumber);
         List<Offload> blocks = new ArrayList<>();
         byte[] content = packer.finish(id, (block, runs) -> blocks.add(new Offload(block, runs)));
         FutureTask<List<Offload>> upload = new FutureTask<>(() -> {
@@ -66,19 +62,6 @@ final class ObjectUploads {
         });
         uploaders.execute(upload);
         running.add(upload);
-    }
-
-    /** A leader with another location would put messages where the other nodes cannot find them. */
-    private void checkLocation(Tiers.Summary state) throws IOException {
-        ObjectId newest = state.newest();
-        if (newest.owner() == state.owner() && store.query(tiers -> tiers.isNeeded(newest))) {
-            try {
-                context.storage().get(newest.key(), 0, 1);
-            } catch (NoSuchFileException e) {
-                throw new IOException("the object " + newest.key() + " of an earlier leader is not there; give all nodes the same"
-                        + " tiered_storage.url, or restore the object, or purge its messages", e);
-            }
-        }
     }
 
     private void upload(String key, byte[] content, List<Offload> blocks) throws IOException {

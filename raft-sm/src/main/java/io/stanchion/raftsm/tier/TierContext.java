@@ -2,8 +2,10 @@ package io.stanchion.raftsm.tier;
 
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.raftsm.model.Tiers;
 import io.stanchion.raftsm.model.limits.TierPolicy;
 import io.stanchion.raftsm.remote.RemoteStorage;
+import io.stanchion.raftsm.store.TierReader;
 import java.io.IOException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -24,6 +26,15 @@ public record TierContext(
         LongSupplier leaderTerm,
         LongSupplier clockNanos,
         TierMetrics metrics) {
+
+    /** Without a prefix of its own, a cluster could delete the objects of another one. */
+    static long ownerOf(TierReader store) throws IOException {
+        long owner = store.query(Tiers::summary).owner();
+        if (owner == 0) {
+            throw new IOException("the data of this cluster has no founding time; back it up and restore it");
+        }
+        return owner;
+    }
 
     static <T> T await(Future<T> result) throws IOException, InterruptedException {
         try {

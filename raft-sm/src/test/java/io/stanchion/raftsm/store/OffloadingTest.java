@@ -10,8 +10,12 @@ import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.cipher.Encryption;
+import io.stanchion.raftsm.model.Tiers;
 import io.stanchion.raftsm.model.limits.TierPolicy;
 import io.stanchion.raftsm.model.row.ObjectId;
+import io.stanchion.raftsm.remote.DirectoryRemoteStorage;
+import io.stanchion.raftsm.tier.LocationProbe;
+import io.stanchion.raftsm.tier.TierContext;
 import io.stanchion.raftsm.tier.TierMetrics;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,12 +57,19 @@ class OffloadingTest {
 
         assertThat(cluster.summary().localBytes()).isBetween(28L << 10, 64L << 10);
         assertThat(read(CHANNEL)).hasSize((2 << 20) / messageBytes);
+        assertThat(diskBytes()).isLessThan(512 << 10);
+
+        cluster.apply(Tiering.purge(CHANNEL, 0));
+        cluster.leader().store().reclaimSpace();
+        assertThat(diskBytes()).as("without the stubs").isLessThan(16 << 10);
+    }
+
+    private long diskBytes() throws IOException {
         cluster.crashLeader(); // RocksDB deletes files in the background
-        assertThat(FileOperations.list(directory.resolve("node0/db")).stream()
+        return FileOperations.list(directory.resolve("node0/db")).stream()
                         .filter(file -> Checkpoint.isImmutable(file.getFileName().toString()))
                         .mapToLong(file -> file.toFile().length())
-                        .sum())
-                .isLessThan(512 << 10);
+                        .sum();
     }
 
     @Test
@@ -121,6 +132,8 @@ class OffloadingTest {
 
         cluster.elect();
         cluster.collect();
+        assertThat(cluster.keys()).as("the grace period begins now").contains(later);
+        cluster.collectAfterGrace();
         assertThat(cluster.keys()).containsExactlyInAnyOrder(newest.key(), ofSuccessor);
     }
 
@@ -146,16 +159,35 @@ class OffloadingTest {
     }
 
     @Test
-    void shouldNotOffloadToALocationThatLacksTheEarlierObjects() throws Exception {
+    void shouldFindMissingAndTruncatedObjects() throws Exception {
         open(0, 1);
-        publish(1, 100);
+        publish(3, Tiering.OBJECT_BYTES);
         cluster.offload();
-        Files.delete(cluster.objects.resolve(cluster.keys().get(0)));
-        cluster.elect();
-        publish(1, 100);
+        ObjectId newest = cluster.summary().newest();
+        Files.delete(cluster.objects.resolve(newest.key()));
+        Files.write(cluster.objects.resolve(cluster.keys().get(0)), new byte[1]);
 
-        assertThatThrownBy(cluster::offload).hasMessageContaining("the same tiered_storage.url");
-        assertThat(cluster.collect().missing()).isEqualTo(1);
+        assertThat(cluster.collect().missing()).isEqualTo(2);
+        assertThat(new Tiers(cluster.leader().state()).messagesOf(newest)).isEqualTo("messages 3 to 3 of channel orders");
+    }
+
+    @Test
+    void shouldConfirmOnlyALocationThatAFollowerSees() throws Exception {
+        open(0, 1);
+        TierReader store = cluster.leader().store().tiers();
+        TierContext same = cluster.context;
+        TierContext other = new TierContext(same.policy(), new DirectoryRemoteStorage(directory), same.log(), same.leaderTerm(), same.clockNanos(), same.metrics());
+        for (int term = 1; term <= 2; term++) {
+            assertThat(LocationProbe.offer(same, store, term)).isFalse();
+            assertThat(LocationProbe.tryConfirm(other, store, term)).isFalse();
+            assertThat(LocationProbe.offer(same, store, term)).isFalse();
+            assertThat(LocationProbe.tryConfirm(same, store, term)).isTrue();
+            assertThat(LocationProbe.offer(same, store, term)).isTrue();
+            cluster.elect();
+        }
+
+        cluster.collect();
+        assertThat(cluster.keys()).singleElement().asString().endsWith("/term-2");
     }
 
     @Test

@@ -49,8 +49,8 @@ class SpaceReclaimerTest {
     @Test
     void shouldHurryTheWriterAfterAPurgeButNotUnderSteadyTrimming() {
         long trimmed = SETTINGS.reclaimBytesMin();
-        assertThat(reclaimer.isBehind(new Usage(STORED_BYTES, trimmed))).isFalse();
-        assertThat(reclaimer.isBehind(new Usage(STORED_BYTES - trimmed, trimmed)))
+        assertThat(reclaimer.isBehind(new Usage(STORED_BYTES, trimmed, 0))).isFalse();
+        assertThat(reclaimer.isBehind(new Usage(STORED_BYTES - trimmed, trimmed, 0)))
                 .isTrue();
     }
 
@@ -64,12 +64,12 @@ class SpaceReclaimerTest {
         List<String> before = tables();
 
         freeBytes = database.tableBytes(database.messages());
-        reclaimer.onSubmitted(new Usage(STORED_BYTES, STORED_BYTES));
+        reclaimer.onSubmitted(new Usage(STORED_BYTES, STORED_BYTES, 0));
         reclaimer.reclaim();
         assertThat(tables()).containsAll(before);
 
         freeBytes = STORED_BYTES;
-        reclaimer.onSubmitted(new Usage(STORED_BYTES, 2 * STORED_BYTES));
+        reclaimer.onSubmitted(new Usage(STORED_BYTES, 2 * STORED_BYTES, 0));
         reclaimer.reclaim();
         assertThat(before).anyMatch(table -> !tables().contains(table));
     }

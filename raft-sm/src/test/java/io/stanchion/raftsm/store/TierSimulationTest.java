@@ -186,7 +186,7 @@ class TierSimulationTest {
         }
         cluster.collectAfterGrace();
         assertThat(cluster.keys()).isEmpty();
-        assertThat(cluster.summary().objects()).isZero();
+        assertThat(cluster.collect().objects()).isZero();
         assertThat(cluster.summary().offloadedBytes()).isZero();
     }
 

@@ -51,7 +51,7 @@ final class Tiering implements AutoCloseable {
     volatile boolean returnsWrongBytes;
 
     private final RemoteStorage storage;
-    private final TierContext context;
+    final TierContext context;
     private final List<Batch> log = new ArrayList<>();
     private final List<Long> terms = new ArrayList<>();
     private long term;

@@ -10,6 +10,7 @@ import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.model.Tiers;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.store.TierReader;
+import io.stanchion.raftsm.tier.LocationProbe;
 import io.stanchion.raftsm.tier.ObjectCollector;
 import io.stanchion.raftsm.tier.Offloader;
 import io.stanchion.raftsm.tier.TierContext;
@@ -24,6 +25,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +43,11 @@ final class TierService implements AutoCloseable {
     private static final long COLLECTION_MILLIS_MAX = TimeUnit.HOURS.toMillis(1);
     private static final int COLLECTIONS_PER_GRACE_PERIOD = 4;
 
+    /** A probe that is unconfirmed after this many polls counts as a failure. */
+    private static final int PROBE_POLLS_MAX = 15;
+
     private final LocalReplica replica;
+    private final IntSupplier nodes;
     private final BiConsumer<String, Throwable> onCorruption;
     private final TierContext context;
     private final ExecutorService uploaders = Executors.newCachedThreadPool(Threads.numberedDaemons("tier-upload"));
@@ -48,25 +55,39 @@ final class TierService implements AutoCloseable {
     /** For both jobs, and for the gauges. */
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(3, Threads.numberedDaemons("tier"));
 
-    /** Owned by the job that offloads. */
+    // Owned by the job that offloads.
     private @Nullable Offloader offloader;
+    private long confirmedTerm;
+    private int probePolls;
 
     @FunctionalInterface
     private interface Work {
         void run(TierReader store, long term) throws IOException, InterruptedException;
     }
 
-    TierService(TieredStorageConfig config, LocalReplica replica, TierMetrics metrics, BiConsumer<String, Throwable> onCorruption) {
+    TierService(TieredStorageConfig config, LocalReplica replica, IntSupplier nodes, TierMetrics metrics, BiConsumer<String, Throwable> onCorruption) {
         this.replica = replica;
+        this.nodes = nodes;
         this.onCorruption = onCorruption;
         context = new TierContext(config.policy(), RemoteStorages.open(config.storage()), this::propose, this::leaderTerm,
                 replica.machine()::logClockNanos, metrics);
     }
 
+    /** For a node without the block {@code tiered_storage}, which would otherwise look healthy until it leads. */
+    static void watchWithoutStorage(LocalReplica replica, TierMetrics metrics, ScheduledExecutorService timers) {
+        Runnable check = () -> {
+            long bytes = replica.machine().offloadedBytes();
+            if (metrics.offloadedBytes.getAndSet(bytes) == 0 && bytes > 0) {
+                log.error("this node cannot read the messages that are in object storage; add the block tiered_storage to its configuration");
+            }
+        };
+        FailureLoggingTask.schedule(timers, "looking for offloaded messages", check, POLL_MILLIS, RETRY_MILLIS_MAX);
+    }
+
     void start() {
         long collectionMillis = Math.min(COLLECTION_MILLIS_MAX, context.policy().gracePeriod().toMillis() / COLLECTIONS_PER_GRACE_PERIOD);
-        new Job("moving old messages to", this::offload, 0, context.metrics().uploadFailures).schedule();
-        new Job("deleting unused objects in", this::collect, collectionMillis, context.metrics().collectionFailures).schedule();
+        new Job("moving old messages to", this::offload, this::term, 0, context.metrics().uploadFailures).schedule();
+        new Job("deleting unused objects in", this::collect, this::leaderTerm, collectionMillis, context.metrics().collectionFailures).schedule();
         FailureLoggingTask.schedule(threads, "measuring the tiers", this::measure, 0, POLL_MILLIS);
     }
 
@@ -76,12 +97,39 @@ final class TierService implements AutoCloseable {
         return reply;
     }
 
+    /** 0 while there is no leader, or the cluster lacks the feature level. */
+    private long term() {
+        boolean isActive = !threads.isShutdown() && !replica.raft().leader().isEmpty() && replica.machine().featureLevel() >= FeatureLevel.TIERED_STORAGE;
+        return isActive ? replica.raft().term() : 0;
+    }
+
+    /** 0 unless this node leads. */
     private long leaderTerm() {
-        long term = replica.raft().term();
-        return !threads.isShutdown() && replica.raft().isLeaderReady() && replica.machine().featureLevel() >= FeatureLevel.TIERED_STORAGE ? term : 0;
+        long term = term();
+        return replica.raft().isLeaderReady() && replica.raft().term() == term ? term : 0;
+    }
+
+    private boolean isLocationShared(TierReader store, long term) throws IOException, InterruptedException {
+        if (confirmedTerm == term || nodes.getAsInt() == 1) {
+            return true;
+        }
+        boolean isConfirmed = leaderTerm() == term
+                ? LocationProbe.offer(context, store, term)
+                : !replica.raft().isLeader() && LocationProbe.tryConfirm(context, store, term);
+        if (isConfirmed) {
+            confirmedTerm = term;
+            probePolls = 0;
+        } else if (++probePolls > PROBE_POLLS_MAX) {
+            throw new IOException("the leader and its followers do not see the same objects; give all nodes the same"
+                    + " tiered_storage block, and share its directory or bucket");
+        }
+        return isConfirmed;
     }
 
     private void offload(TierReader store, long term) throws IOException, InterruptedException {
+        if (!isLocationShared(store, term) || leaderTerm() != term) {
+            return;
+        }
         Offloader ofTerm = offloader == null || offloader.term() != term ? new Offloader(context, store, term, uploaders) : offloader;
         offloader = ofTerm;
         while (ofTerm.runPass()) {
@@ -89,14 +137,10 @@ final class TierService implements AutoCloseable {
         }
     }
 
-    private void collect(TierReader store, long term) throws IOException, InterruptedException {
+    private void collect(TierReader store, long term) throws IOException {
         TierMetrics.Inventory found = ObjectCollector.collect(context, store);
         if (leaderTerm() == term) {
             context.metrics().setInventory(found);
-            if (found.missing() > 0) {
-                log.error("{} objects with stored messages are missing in {}; check tiered_storage.url, or restore the objects from a copy",
-                        found.missing(), context.storage());
-            }
         }
     }
 
@@ -116,14 +160,16 @@ final class TierService implements AutoCloseable {
     private final class Job {
         private final String activity;
         private final Work work;
+        private final LongSupplier activeTerm;
         private final long pauseMillis;
         private final AtomicLong failures;
         private long retryMillis;
         private long waitMillis;
 
-        Job(String activity, Work work, long pauseMillis, AtomicLong failures) {
+        Job(String activity, Work work, LongSupplier activeTerm, long pauseMillis, AtomicLong failures) {
             this.activity = activity + " " + context.storage();
             this.work = work;
+ this.activeTerm = activeTerm;
             this.pauseMillis = pauseMillis;
             this.failures = failures;
         }
@@ -133,7 +179,7 @@ final class TierService implements AutoCloseable {
         }
 
         private void poll() {
-            long term = leaderTerm();
+            long term = activeTerm.getAsLong();
             TierReader store = replica.machine().tiers();
             waitMillis = term == 0 ? 0 : Math.max(0, waitMillis - POLL_MILLIS);
             if (term == 0 || store == null || waitMillis > 0) {
@@ -156,7 +202,7 @@ final class TierService implements AutoCloseable {
             log.debug("{} has failed", activity, failure);
             if (!CorruptDataException.reasonIn(failure).isEmpty()) { // only the local disk reports corruption
                 onCorruption.accept(activity, failure);
-            } else if (leaderTerm() == term) {
+            } else if (activeTerm.getAsLong() == term) {
                 failures.incrementAndGet();
                 log.warn("{} has failed, and is repeated in {} ms: {}", activity, retryMillis, failure.toString());
             }

@@ -9,6 +9,7 @@ import io.stanchion.raftsm.budget.MemoryCost;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 
 /** The data of a large message. The store has its chunks as runs under {@link #id}, and deletes them with this row. */
 public final class ChunkedData extends StoredRow {
@@ -108,6 +109,11 @@ public final class ChunkedData extends StoredRow {
         writtenNanos = nowNanos;
         changeLog.list(new ChangeSet.PutRun(id, chunks, 1, nowNanos, RunRecordCursor.of(chunk)));
         changed();
+    }
+
+    /** Passes on the channel ID and the sequence of each message that has this data. */
+    public void forEachMessage(BiConsumer<Long, Long> visitor) {
+        messages.forEach(message -> visitor.accept(message.channelId(), message.sequence()));
     }
 
     Collection<LargeMessages.Place> messages() {

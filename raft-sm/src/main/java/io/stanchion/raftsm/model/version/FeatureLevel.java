@@ -81,7 +81,7 @@ public final class FeatureLevel {
         return Map.of(
                 CommandCase.ASSIGN_LINKS,
                 LINKS,
-                CommandCase.OFFLOAD,
+                CommandCase.CONFIRM_LOCATION, TIERED_STORAGE, CommandCase.OFFLOAD,
  TIERED_STORAGE,
  CommandCase.RELEASE_OBJECTS,
  TIERED_STORAGE,
