@@ -19,6 +19,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -90,7 +91,7 @@ class S3BackupIT {
     @Test
     void shouldRestoreAnIncrementalBackupAfterTheFirstWasDeleted() throws IOException {
         try (StoredReplica replica = newReplica()) {
-            run(0, new BackupCommand(), "--peer", "127.0.0.1:" + replica.port());
+            assertThat(run(0, new BackupCommand(), "--test", "--peer", "127.0.0.1:" + replica.port())).contains("1 message in 1 channel");
             replica.publishLarge("alice");
             ClusterBackupClient.Result second = backUp(replica);
             assertThat(second.copiedBytes()).isLessThan(second.backup().bytes());
@@ -110,7 +111,7 @@ class S3BackupIT {
     @Test
     void shouldNoticeWrongBytes() throws IOException {
         try (StoredReplica replica = newReplica()) {
-            BackupFileEntry file = backUp(replica).backup().files().get(0);
+            BackupFileEntry file = backUp(replica).backup().files().stream().max(Comparator.comparingLong(BackupFileEntry::size)).orElseThrow();
             String key = BackupDirectory.fileName(file.sha256());
             bucket.put(key, new byte[(int) file.size()]);
 
@@ -123,6 +124,7 @@ class S3BackupIT {
     @Test
     void shouldContinueAnInterruptedFirstBackup() throws IOException {
         try (StoredReplica replica = newReplica()) {
+            replica.directoryId = "disk"; // real IDs have no blank
             replica.partsLeft.set(4);
             assertThatThrownBy(() -> backUp(replica)).hasMessageContaining("nearly full");
             assertThat(run(1, new BackupCommand(), "list")).contains("holds no backups");
