@@ -1,9 +1,17 @@
 package io.stanchion.raftsm.tier;
 
+import io.stanchion.raftsm.command.ReleaseObjects;
+import io.stanchion.raftsm.model.Tiers;
+import io.stanchion.raftsm.model.row.ObjectId;
 import io.stanchion.raftsm.remote.RemoteStorage;
+import io.stanchion.raftsm.store.TierReader;
+import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -185,3 +193,4 @@ public final class ObjectCollector {
         }
     }
 }
+

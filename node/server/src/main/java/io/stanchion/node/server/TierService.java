@@ -47,7 +47,6 @@ final class TierService implements AutoCloseable {
     private static final int PROBE_POLLS_MAX = 15;
 
     private final LocalReplica replica;
-    private final IntSupplier nodes;
     private final BiConsumer<String, Throwable> onCorruption;
     private final TierContext context;
     private final ExecutorService uploaders = Executors.newCachedThreadPool(Threads.numberedDaemons("tier-upload"));
@@ -65,9 +64,8 @@ final class TierService implements AutoCloseable {
         void run(TierReader store, long term) throws IOException, InterruptedException;
     }
 
-    TierService(TieredStorageConfig config, LocalReplica replica, IntSupplier nodes, TierMetrics metrics, BiConsumer<String, Throwable> onCorruption) {
+    TierService(TieredStorageConfig config, LocalReplica replica, TierMetrics metrics, BiConsumer<String, Throwable> onCorruption) {
         this.replica = replica;
-        this.nodes = nodes;
         this.onCorruption = onCorruption;
         context = new TierContext(config.policy(), RemoteStorages.open(config.storage()), this::propose, this::leaderTerm,
                 replica.machine()::logClockNanos, metrics);
@@ -110,7 +108,7 @@ final class TierService implements AutoCloseable {
     }
 
     private boolean isLocationShared(TierReader store, long term) throws IOException, InterruptedException {
-        if (confirmedTerm == term || nodes.getAsInt() == 1) {
+        if (confirmedTerm == term || replica.raft().members().size() == 1) {
             return true;
         }
         boolean isConfirmed = leaderTerm() == term
