@@ -2,6 +2,7 @@ package io.stanchion.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.raftsm.delivery.jetstream.KeyScan;
 import io.stanchion.proto.command.BeginTermProto;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ReplyProto;
@@ -258,6 +259,11 @@ public final class JetStreamLeader implements JetStreamSink {
         };
     }
 
+    /** @param maxBytes as {@code max_memory} */
+    public void limitMemory(long maxBytes) {
+        dispatchers.limitMemory(maxBytes);
+    }
+
     public void shrinkReservations() {
         dispatchers.dirtyConsumers().shrinkReservations();
     }
@@ -355,6 +361,23 @@ public final class JetStreamLeader implements JetStreamSink {
             if (consumers.ownerOf(member) != null) {
                 ScanRequest request = onStarted.get();
                 otherThreads.add(() -> scan.accept(request));
+            }
+        });
+    }
+
+    @Override
+    public void scanKeys(long member, Supplier<KeyScan> onStarted, Consumer<Map<Long, String>> onResult) {
+        KeyScan request = onStarted.get();
+        unlessGone(member, () -> {
+            Map<Long, String> keys = ConsumerScan.keysOf(request, log.content(), WorkBudget.unlimited());
+            unlessGone(member, () -> onResult.accept(keys));
+        });
+    }
+
+    private void unlessGone(long member, Runnable later) {
+        otherThreads.add(() -> {
+            if (consumers.ownerOf(member) != null) {
+                later.run();
             }
         });
     }

@@ -49,6 +49,7 @@ final class ConsumerApi {
         if (StreamSources.isForCopy(config) || config.getAckPolicy() == ConsumerConfig.AckPolicy.ACK_FLOW_CONTROL) {
             service.requireUpgraded("the consumer of a mirror or a source");
         }
+        requireExtensions(service, config);
         // Without a name in the subject, the body can have one.
         refuseIf(
                 !service.channelAccess().mayConsume(call.channelPermissions(), call.stream(), config.getName()),
@@ -70,6 +71,14 @@ final class ConsumerApi {
                         .setRequester(recipient.toRequester())
                         .setSource(call.source())
                         .setRestrictedUser(call.restrictedUser(config.getName())));
+    }
+
+    /** A leader of an earlier version would ignore these settings. */
+    static void requireExtensions(JetStreamContext service, ConsumerConfig config) throws ApiException {
+        refuseIf(
+                config.getOrderKeyCount() > 0 && !service.hasConsumerExtensions().getAsBoolean(),
+                JetStreamError.UPGRADE_UNFINISHED,
+                ConsumerConfigValidator.ORDER_KEY);
     }
 
     /** Permissions are written against the name and the filter in the subject, so the body must not name others. */

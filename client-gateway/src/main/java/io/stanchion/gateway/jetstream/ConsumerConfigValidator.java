@@ -2,6 +2,8 @@ package io.stanchion.gateway.jetstream;
 
 import static io.stanchion.gateway.jetstream.ApiException.refuseIf;
 
+import io.stanchion.proto.jetstream.MetadataEntry;
+import java.util.Arrays;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.command.JetStreamSettings;
@@ -31,6 +33,9 @@ final class ConsumerConfigValidator {
 
     private static final Pattern GROUP_NAME = Pattern.compile("[A-Za-z0-9/_=-]{1,16}");
     private static final Pattern PERCENTAGE = Pattern.compile("\\d{1,9}%?");
+
+    static final String ORDER_KEY = "stanchion.order_key";
+    private static final Pattern TOKEN_POSITIONS = Pattern.compile("[1-9]\\d?(,[1-9]\\d?){0,15}");
 
     private ConsumerConfigValidator() {}
 
@@ -67,6 +72,11 @@ final class ConsumerConfigValidator {
         checkFilters(config);
         checkStart(config);
         completePriority(config);
+        for (MetadataEntry entry : config.getMetadataList()) {
+            if (entry.getKey().equals(ORDER_KEY)) {
+                completeOrderKey(config, entry.getValue());
+            }
+        }
         refuseIf(
                 !config.getSampleFreq().isEmpty()
                         && !PERCENTAGE.matcher(config.getSampleFreq()).matches(),
@@ -173,6 +183,21 @@ final class ConsumerConfigValidator {
         for (String group : config.getPriorityGroupsList()) {
             checkGroupName(group);
         }
+    }
+
+    private static void completeOrderKey(ConsumerConfig.Builder config, String value) throws ApiException {
+        boolean isSubject = value.equals("subject");
+        refuseIf(
+                !isSubject && !TOKEN_POSITIONS.matcher(value).matches(),
+                JetStreamError.CONSUMER_CREATE_FAILED,
+                "the metadata " + ORDER_KEY + " must be \"subject\", or up to 16 token positions from 1 to 99, such as \"2,3\"");
+        refuseIf(
+                config.getAckPolicy() != AckPolicy.ACK_EXPLICIT
+                        || config.getReplayPolicy() != ConsumerConfig.ReplayPolicy.REPLAY_INSTANT,
+                JetStreamError.CONSUMER_CREATE_FAILED,
+                "the metadata " + ORDER_KEY + " needs ack_policy explicit and replay_policy instant");
+        config.addAllOrderKey(
+                isSubject ? List.of(0) : Arrays.stream(value.split(",", -1)).map(Integer::valueOf).sorted().distinct().toList());
     }
 
     static void checkGroupName(String group) throws ApiException {

@@ -244,6 +244,11 @@ final class StreamRestore extends StreamTransfer implements ArchiveSink {
         ConsumerConfig consumer =
                 LoadedConfigs.consumer(name, configJson, service.settings().get());
         if (consumer != null) {
+            try {
+                ConsumerApi.requireExtensions(service, consumer);
+            } catch (ApiException e) {
+                throw new IOException(e.getMessage(), e);
+            }
             AuthorizedRecipient recipient = ConsumerApi.recipientOf(call, consumer);
             commands.add(LoadProto.newBuilder()
                     .setConsumer(position.toProto(name, consumer, Math.max(state.last(), commands.last())))

@@ -44,6 +44,9 @@ public final class MemoryCost {
     /** Besides its consumer. Includes the prepaid ranges of pending messages and of matches. */
     private static final int JETSTREAM_MEMBER_BYTES = 4_600;
 
+    /** The empty queues of a consumer with order per key, and the one message that they may always have. */
+    public static final int KEY_ORDER_BYTES = 2_000;
+
     /** The ranges of the messages that have reached {@code max_deliver}. */
     public static final int EXHAUSTED_RANGES_BYTES = 6_000;
 

@@ -34,9 +34,18 @@ public final class PendingCharge {
 
     /** How many ranges deliveries may add. They leave a quarter of the owner's share to acks. */
     public int rangesAvailableForDeliveries() {
+        return spareWithin(3);
+    }
+
+    /** How many ranges a look-ahead may add. It leaves a further quarter to the deliveries of the owner's other consumers. */
+    public int rangesAvailableForLookAhead() {
+        return spareWithin(2);
+    }
+
+    private int spareWithin(int quarters) {
         long held = charge.bytesOfOwner();
         long share = held + charge.available(budget.pendingMaxBytes());
-        return spare(RANGES_MAX / 2, share / 4 * 3 - held);
+        return spare(RANGES_MAX / 2, share / 4 * quarters - held);
     }
 
     /** Whether an ack may add a range. */

@@ -27,10 +27,16 @@ public final class PendingIndex implements PendingMessages.Listener {
     private final NavigableSet<Range> byDeadline = new TreeSet<>(BY_DEADLINE);
     private final NavigableSet<Range> redelivered = new TreeSet<>(MOST_REDELIVERED_FIRST);
     private long redeliveredMessages;
+    private PendingMessages.@Nullable Listener observer;
 
     public PendingIndex(PendingCharge charge, UnreportedChanges changes) {
         this.charge = charge;
         this.changes = changes;
+    }
+
+    /** Passes all further changes on. */
+    public void observe(PendingMessages.Listener listener) {
+        observer = listener;
     }
 
     @Override
@@ -38,6 +44,9 @@ public final class PendingIndex implements PendingMessages.Listener {
         charge.addRanges(1);
         changes.add(range.first(), range.last());
         byDeadline.add(range);
+        if (observer != null) {
+            observer.onAdded(range);
+        }
         if (range.redeliveries() > 0) {
             redelivered.add(range);
             redeliveredMessages += range.size();
@@ -49,6 +58,9 @@ public final class PendingIndex implements PendingMessages.Listener {
         charge.addRanges(-1);
         changes.add(range.first(), range.last());
         byDeadline.remove(range);
+        if (observer != null) {
+            observer.onRemoved(range);
+        }
         if (range.redeliveries() > 0) {
             redelivered.remove(range);
             redeliveredMessages -= range.size();

@@ -44,16 +44,20 @@ public final class ConsumerConfigRules {
             Map.entry("heart beats", ConsumerConfig::getIdleHeartbeatNanos),
             Map.entry("flow control", ConsumerConfig::getFlowControl),
             Map.entry("max waiting", config -> config.getDeliverSubject().isEmpty() ? config.getMaxWaiting() : 0L),
+            Map.entry("stanchion.order_key", ConsumerConfig::getOrderKeyList),
+            Map.entry("the filter of a consumer with stanchion.order_key", config -> config.getOrderKeyCount() == 0 ? List.of() : JetStreamMemberState.filtersOf(config).stream().sorted().toList()),
             Map.entry("storage type", ConsumerConfig::getMemStorage),
             Map.entry("durable name", ConsumerConfig::getDurableName));
 
     private final StreamConfig stream;
+    private final boolean isChannel;
     private final JetStreamSettings settings;
     private final JetStreamAccountLimits account;
     private final Collection<JetStreamMember> consumers;
 
     public ConsumerConfigRules(Stream stream, JetStreamLimits limits, Collection<JetStreamMember> consumers) {
         this.stream = stream.config();
+        this.isChannel = stream instanceof ChannelBackedStream;
         this.settings = limits.settings();
         this.account = AccountLimits.forReplicas(
                 limits.of(stream.account()), stream.config().getNumReplicas());
@@ -131,6 +135,9 @@ public final class ConsumerConfigRules {
         } else if (config.getFilterSubjectsCount() > 1 && furtherFilters(name, config) > FURTHER_FILTERS_MAX) {
             return JetStreamError.CONSUMER_CREATE_FAILED.with(
                     "the consumers of this stream have too many subject filters, use wildcards");
+        } else if (isChannel && config.getOrderKeyCount() > 0) {
+            return JetStreamError.CONSUMER_CREATE_FAILED.with(
+                    "this stream is a channel with one subject, so use max_ack_pending 1 instead of stanchion.order_key");
         }
         return stream.getRetention() == StreamConfig.Retention.WORKQUEUE && !StreamSources.isForCopy(config)
                 ? checkWorkQueue(name, config)

@@ -1,5 +1,8 @@
 package io.stanchion.raftsm.model;
 
+import java.util.TreeMap;
+import java.util.Map;
+import io.stanchion.raftsm.delivery.jetstream.KeyScan;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.delivery.jetstream.ScanResult;
@@ -50,6 +53,22 @@ public final class ConsumerScan {
     /** @param work may {@link WorkBudget#until interrupt} the scan, but must not run out */
     public static ScanResult run(ScanRequest request, StreamContent content, WorkBudget work) {
         return new ConsumerScan(request, content, work).run();
+    }
+
+    /** The keys of the messages that are still stored, by sequence. It reads no payload. */
+    public static Map<Long, String> keysOf(KeyScan request, StreamContent content, WorkBudget work) {
+        Map<Long, String> keys = new TreeMap<>();
+        RunManifest run = null;
+        for (long sequence : request.sequences()) {
+            work.checkInterrupted();
+            if (run == null || sequence > run.last()) {
+                run = run != null && sequence == run.last() + 1 ? content.runAfter(run.last()) : content.runFrom(sequence);
+            }
+            if (run != null && run.next(sequence) == sequence) {
+                keys.put(sequence, request.keyOf(run.subjectAt(sequence)));
+            }
+        }
+        return keys;
     }
 
     private ScanResult run() {

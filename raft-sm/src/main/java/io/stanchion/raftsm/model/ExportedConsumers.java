@@ -79,9 +79,10 @@ public final class ExportedConsumers {
             if (ScanRequest.isInferred(range)) {
                 return false;
             }
+            int redeliveries = Math.max(0, range.redeliveries() - (range.isQueued() ? 1 : 0));
             for (long first = range.first(); first <= range.last(); ) {
                 long last = range.span().lastOfRun(first);
-                exported.addPendingBuilder().setFirst(first).setLast(last).setRedeliveries(range.redeliveries());
+                exported.addPendingBuilder().setFirst(first).setLast(last).setRedeliveries(redeliveries);
                 first = range.after(last);
             }
         }
@@ -122,7 +123,7 @@ public final class ExportedConsumers {
                 .setProgress(progress);
     }
 
-    /** The messages are due at once. As after an election, their last delivery does not count against {@code max_deliver}. */
+    /** The messages are due at once, or wait for their keys. As after an election, their last delivery does not count against {@code max_deliver}. */
     static List<Range> pendingOf(ExportedConsumer consumer, long term) {
         return consumer.getPendingList().stream()
                 .map(range -> new Range(
@@ -134,6 +135,7 @@ public final class ExportedConsumers {
                         range.getRedeliveries(),
                         term,
                         false))
+                .map(range -> consumer.getConfig().getOrderKeyCount() == 0 ? range : range.redelivered(PendingMessages.HELD, term))
                 .toList();
     }
 }

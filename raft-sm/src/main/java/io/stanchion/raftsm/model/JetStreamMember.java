@@ -69,6 +69,7 @@ public final class JetStreamMember extends StoredRow {
             lists = MemoryCost.EXHAUSTED_RANGES_BYTES;
         }
         return lists
+                + (config.getOrderKeyCount() > 0 ? MemoryCost.KEY_ORDER_BYTES : 0)
                 + MemoryCost.ofJetStreamMember(
                         record.getName(), record.getRequester().getUser(), config.getSerializedSize(), parts);
     }

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Timeout;
 final class SimulationTest {
     private static final int SEEDS = 1000;
     private static final int JETSTREAM_SEEDS = 150;
+    private static final int KEY_ORDER_SEEDS = 40;
     private static final int BRIDGE_SEEDS = 20;
     private static final int BATCH_SEEDS = 20;
     private static final int REMOTE_COPY_SEEDS = 20;
@@ -45,6 +46,11 @@ final class SimulationTest {
     @Test
     void shouldCopyARemoteOriginOnceWhateverHappens() {
         Seeds.of(REMOTE_COPY_SEEDS).forEach(seed -> run(seed, () -> new RemoteCopySimulation(seed).run()));
+    }
+
+    @Test
+    void shouldKeepTheOrderOfEachKeyWhateverHappens() {
+        Seeds.of(KEY_ORDER_SEEDS).forEach(seed -> run(seed, () -> new KeyOrderSimulation(seed).run()));
     }
 
     private static void run(long seed, Runnable simulation) {

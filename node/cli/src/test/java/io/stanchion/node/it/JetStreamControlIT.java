@@ -6,7 +6,7 @@ import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
 import java.io.IOException;
 
-/** Pauses, priority groups, resets, pedantic requests and overlapping filters. */
+/** Pauses, priority groups, order per key, resets, pedantic requests and overlapping filters. */
 @InSuite(Suite.JETSTREAM)
 class JetStreamControlIT {
     private static final String GROUP = "'group':'g'";
@@ -34,6 +34,33 @@ class JetStreamControlIT {
         JetStreamClient.eventually(() -> events.next().json().has("'paused':false"));
         js.consumerInfo().lacks("/paused").lacks("/config/pause_until");
         js.api("CONSUMER.PAUSE.S.D").fails(404, 10014);
+    }
+
+    private static String orderKey(String value) {
+        return "'metadata':{'stanchion.order_key':'" + value + "'}";
+    }
+
+    @JetStreamCheck(differs = true)
+    void shouldPullOneMessageOfEachKey(JetStreamClient js) throws IOException {
+        js.createStreamOfFive();
+        js.putConsumer("C", "'ack_policy':'all'", orderKey("2")).fails(500, 10012);
+        js.putConsumer("C", "'ack_policy':'explicit'", orderKey("0")).fails(500, 10012);
+        js.createConsumer(orderKey("2"));
+        JetStreamFrame second = js.pull(2).receives(1, 2).get(1);
+        js.assertNothingToPull(js.newInbox());
+        js.consumerInfo().has("'num_pending':3,'num_ack_pending':2");
+        js.ack(second, "+ACK");
+        js.pull(1).next().isDelivery(4, 1);
+    }
+
+    @JetStreamCheck(differs = true)
+    void shouldPushOneMessageOfEachKeyToAGroup(JetStreamClient js) throws IOException {
+        js.createStreamOfFive();
+        JetStreamInbox worker = js.subscribe("work", "g");
+        js.createConsumer("'deliver_subject':'work','deliver_group':'g'", orderKey("subject"));
+        js.ack(worker.receives(1, 2).get(1), "-NAK");
+        js.ack(worker.next().isDelivery(2, 2), "+ACK");
+        worker.next().isDelivery(4, 1);
     }
 
     @JetStreamCheck

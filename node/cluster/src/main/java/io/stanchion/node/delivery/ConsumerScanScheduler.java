@@ -41,6 +41,8 @@ final class ConsumerScanScheduler {
         Runnable run(WorkBudget work);
     }
 
+    private record KeysOf(long member) {}
+
     private static final class Entry {
         final BudgetOwner owner;
         final Object key;
@@ -67,6 +69,11 @@ final class ConsumerScanScheduler {
         enqueue(new Entry(owner, member, onStarted, onInterrupted));
     }
 
+    /** Beside its other scan, a member may have one for the keys of its messages. */
+    void addForKeys(BudgetOwner owner, long member, Supplier<Scan> onStarted) {
+        enqueue(new Entry(owner, new KeysOf(member), onStarted, () -> {}));
+    }
+
     /** Queues an empty scan whose outcome is this task. */
     void afterScans(BudgetOwner owner, Runnable task) {
         enqueue(new Entry(owner, task, () -> work -> task, () -> {}));
@@ -78,9 +85,10 @@ final class ConsumerScanScheduler {
         start(shortScans, TURN_NANOS);
     }
 
-    /** Drops or interrupts the scan of a member. */
+    /** Drops or interrupts the scans of a member. */
     void cancel(long member) {
         drop(member);
+        drop(new KeysOf(member));
     }
 
     private void drop(Object key) {

@@ -1,5 +1,6 @@
 package io.stanchion.node.delivery;
 
+import io.stanchion.raftsm.delivery.jetstream.KeyScan;
 import com.google.protobuf.ByteString;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.gateway.core.Subject;
@@ -205,6 +206,18 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
                     .readSnapshot(request.channelId(), content -> ConsumerScan.run(request, content, work));
             return result == null ? () -> {} : () -> onResult.accept(result);
         };
+    }
+
+    @Override
+    public void scanKeys(long member, Supplier<KeyScan> onStarted, Consumer<Map<Long, String>> onResult) {
+        scans.addForKeys(Objects.requireNonNull(ownerOf(member)), member, () -> {
+            KeyScan request = onStarted.get();
+            return work -> {
+                Map<Long, String> keys = context.streams()
+                        .readSnapshot(request.channelId(), content -> ConsumerScan.keysOf(request, content, work));
+                return keys == null ? () -> {} : () -> onResult.accept(keys);
+            };
+        });
     }
 
     @Override

@@ -180,7 +180,7 @@ public final class AdminCommands {
 
     private String beginImport(ImportRequest request) throws AdminException {
         String account = request.getAccount();
-        String objection = request.getJetstream() ? level.rejectionReason(FeatureLevel.MAPPING_FUNCTIONS) : "";
+        String objection = request.getJetstream() ? level.rejectionReason(FeatureLevel.ORDER_PER_KEY) : "";
         if (!objection.isEmpty()) {
             throw new AdminException(Refused.INVALID, objection);
         } else if (!request.getJetstream()

@@ -3,6 +3,7 @@ package io.stanchion.node.admin;
 import static io.stanchion.node.admin.HumanFormat.count;
 import static io.stanchion.node.admin.HumanFormat.duration;
 
+import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.Wildcards;
 import io.stanchion.proto.admin.Progress;
 import io.stanchion.proto.admin.StreamConsumerSummary;
@@ -81,6 +82,7 @@ final class StreamConsumerDiagnosis {
         }
         diagnosis.explainClients();
         diagnosis.explainPending();
+        diagnosis.explainKeys();
         diagnosis.explainExhausted();
         diagnosis.explainChannel();
         return String.join(" ", diagnosis.sentences);
@@ -186,7 +188,7 @@ final class StreamConsumerDiagnosis {
         } else if (consumer.config().getPriorityPolicy() == PriorityPolicy.PRIORITY_OVERFLOW) {
             say(
                     "Its priority policy is overflow, so a pull waits until its min_pending or min_ack_pending is reached.");
-        } else {
+        } else if (info.getActivity().getBlockedMessages() == 0) {
             say("It is delivering now. Ask again to see whether the number falls.");
         }
     }
@@ -216,6 +218,20 @@ final class StreamConsumerDiagnosis {
                     "Check that the client acknowledges each message within the ack wait of %s, and may publish to $JS.ACK.>."
                             .formatted(duration(TimeUnit.NANOSECONDS.toMillis(
                                     consumer.config().getAckWaitNanos()))));
+        }
+    }
+
+    private void explainKeys() {
+        ConsumerActivity activity = info.getActivity();
+        if (activity.getBlockedMessages() > 0) {
+            say("It keeps the order of each key. Key %s has the longest queue: %s for the ack of message %d."
+                    .formatted(
+                            GoQuote.quote(activity.getBlockingKey()),
+                            count(activity.getBlockedMessages(), "message waits", "messages wait"),
+                            activity.getBlockingSequence()));
+        }
+        if (activity.getLookAheadFull()) {
+            say("Its look-ahead is full, so later messages of other keys wait too. If a key is stuck, delete its first message, or set max_deliver.");
         }
     }
 

@@ -40,6 +40,7 @@ public record StreamConsumerSnapshot(StoredStream stream, ConsumerInfo info) {
 
     /** No message before this sequence counts towards the lag. */
     long lagFrom() {
-        return 1 + (info.getNumAckPending() > 0 ? info.getAckFloor() : info.getDelivered()).getStreamSeq();
+        boolean hasGaps = info.getNumAckPending() + info.getActivity().getLookAheadMessages() > 0;
+        return 1 + (hasGaps ? info.getAckFloor() : info.getDelivered()).getStreamSeq();
     }
 }

@@ -92,6 +92,14 @@ class StreamInventoryTest {
     }
 
     @Test
+    void shouldNameTheKeyThatFillsTheLookAhead() throws Exception {
+        consumer.setNumPending(4).setNumAckPending(1).setNumWaiting(1);
+        consumer.getActivityBuilder().setBlockingKey("alice").setBlockingSequence(1).setBlockedMessages(3).setLookAheadFull(true);
+
+        assertExplained(Progress.BEHIND, "Key \"alice\"", "3 messages wait for the ack of message 1", "look-ahead is full");
+    }
+
+    @Test
     void shouldSayThatFlowControlIsNotAnswered() throws Exception {
         consumer.setNumPending(3).setPushBound(true).getConfigBuilder().setDeliverSubject("_INBOX.secret");
         consumer.getActivityBuilder().setAwaitsFlowControl(true);

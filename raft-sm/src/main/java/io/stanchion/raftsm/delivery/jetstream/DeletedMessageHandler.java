@@ -45,6 +45,7 @@ record DeletedMessageHandler(
             for (int i = 0; i < deleted.ranges(); i++) {
                 pending.addAll(member.pending().within(deleted.first(i), deleted.last(i)));
             }
+            pending.removeIf(KeyOrder::isWaiting);
             advisories.onDeleted(
                     pending,
                     cause == StreamChange.Cause.LIMITS

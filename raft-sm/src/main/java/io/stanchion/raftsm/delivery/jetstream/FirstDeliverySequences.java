@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
+import java.util.LinkedHashMap;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import java.util.Map;
@@ -18,6 +19,9 @@ final class FirstDeliverySequences {
 
     /** By their first stream sequence. */
     private final TreeMap<Long, Run> runs = new TreeMap<>();
+
+    /** With order per key, these replace the runs: the consumer sequence by the stream sequence, in the order of delivery. */
+    private Map<Long, Long> unordered = Map.of();
 
     private int pruneAtSize = PRUNED_SIZE_MIN;
 
@@ -46,6 +50,27 @@ final class FirstDeliverySequences {
         }
     }
 
+    void addUnordered(long sequence, long consumerSequence) {
+        if (unordered.isEmpty()) {
+            unordered = new LinkedHashMap<>();
+        }
+        unordered.put(sequence, consumerSequence);
+    }
+
+    void removeUnordered(long sequence) {
+        if (!unordered.isEmpty() && unordered.remove(sequence) != null && unordered.isEmpty()) {
+            unordered = Map.of(); // a hash table never shrinks
+        }
+    }
+
+    /** Like {@link #floor}. It stays while the first delivery of an unacknowledged message is unknown. */
+    long floorOfUnordered(long unacknowledged, long lastUsed) {
+        if (unordered.size() == unacknowledged) {
+            knownFloor = unordered.isEmpty() ? lastUsed : unordered.values().iterator().next() - 1;
+        }
+        return knownFloor;
+    }
+
     private void join(Run before, SequenceSpan messages) {
         SequenceSpan earlier = before.messages;
         boolean isContiguous = earlier.gaps() == 0 && messages.gaps() == 0 && earlier.last() + 1 == messages.first();
@@ -61,7 +86,7 @@ final class FirstDeliverySequences {
     long firstOf(long sequence) {
         Map.Entry<Long, Run> entry = runs.floorEntry(sequence);
         if (entry == null || !entry.getValue().messages.contains(sequence)) {
-            return 0;
+            return unordered.getOrDefault(sequence, 0L);
         }
         Run run = entry.getValue();
         return run.first + run.messages.part(run.messages.first(), sequence).size() - 1;

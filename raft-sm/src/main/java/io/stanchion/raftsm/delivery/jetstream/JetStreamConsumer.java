@@ -56,6 +56,10 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     private final DeliveryPacer pacer;
     private final MessageSender sender;
     private final ConsumerPrefetch prefetch;
+
+    /** Null without order per key. */
+    private final @Nullable KeyOrder order;
+
     private JetStreamMemberState state;
 
     /** Queries that wait for the count of the cursor. */
@@ -111,13 +115,14 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         redeliveries = new Redeliveries(member, state, advisories, term);
         acks = new Acknowledgements(member, state.config(), redeliveries, firstDeliveries, advisories);
         deleted = new DeletedMessageHandler(member, redeliveries.exhausted(), firstDeliveries, advisories);
-        Supplier<StatusMessage> heartbeat = () -> StatusMessage.heartbeat(sequences.last(), member.position());
+        Supplier<StatusMessage> heartbeat = () -> StatusMessage.heartbeat(sequences.last(), lastDelivered());
         receivers = state.config().getDeliverSubject().isEmpty()
                 ? new WaitingPulls(member.id(), sink, heartbeat)
                 : new PushBinding(state, sink, heartbeat);
         pacer = new DeliveryPacer(state);
         var parts = new MessageSender.Parts(cursor, sequences, firstDeliveries, redeliveries, acks, receivers, pacer);
-        sender = new MessageSender(member, state, sink, parts, isCreated);
+        order = state.config().getOrderKeyCount() == 0 ? null : new KeyOrder(member, state, sink, parts, term);
+        sender = new MessageSender(member, state, sink, parts, order, isCreated);
         prefetch = new ConsumerPrefetch(member, sink, sender, parts);
         acknowledgedNanos = state.record().getProgress().getAcknowledgedNanos();
         unacknowledgedSinceNanos =
@@ -170,7 +175,11 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             cursor.requireCount();
         }
         deleted.dropBelow(member.firstStored());
-        redeliveries.repeatDeliveriesSince(deliveredUntilNanos - PendingMessages.IN_FLIGHT_NANOS, logNanos.getAsLong());
+        if (order != null) {
+            order.start(state.record().getProgress(), logNanos.getAsLong());
+        }
+        long sinceNanos = order == null ? deliveredUntilNanos - PendingMessages.IN_FLIGHT_NANOS : Long.MAX_VALUE;
+        redeliveries.repeatDeliveriesSince(sinceNanos, logNanos.getAsLong());
         onTimer();
     }
 
@@ -295,12 +304,12 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         long last = Acknowledgements.lastOf(acked, others);
         // An ack that may be meant for a predecessor proves no delivery of an earlier leader.
         boolean mayBeStale = now < state.record().getStaleAcksUntilNanos() && !prefetch.hasOpened();
-        if (!mayBeStale && member.inferDelivered(prefetch.onAck(last, now))) {
+        if (order == null && !mayBeStale && member.inferDelivered(prefetch.onAck(last, now))) {
             cursor.verifyPending();
             cursor.requireCount(); // at once, because the filter may change
         }
         long pendingBefore = member.pending().size();
-        long until = acks.apply(acked, others, now);
+        long until = order == null ? acks.apply(acked, others, now) : order.acknowledge(acked, others, now);
         if (member.pending().size() < pendingBefore) {
             unacknowledgedSinceNanos = now;
         }
@@ -372,14 +381,31 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     @Override
     public long backlog() {
+        Range due = sender.nextDue();
         return cursor.window().isCounted()
-                ? cursor.window().count() + (sender.nextDue() == null ? 0 : 1)
+                ? sender.undelivered() + (due == null || KeyOrder.isWaiting(due) ? 0 : 1)
                 : Long.MAX_VALUE;
     }
 
     @Override
     public long unacknowledged() {
-        return member.pending().size();
+        return member.pending().size() - (order == null ? 0 : order.waiting());
+    }
+
+    private long lastDelivered() {
+        return order == null ? member.position() : order.lastDelivered();
+    }
+
+    private long floorConsumerSequence() {
+        if (order == null) {
+            return firstDeliveries.floor(member.pending(), sequences.last());
+        }
+        order.update(logNanos.getAsLong());
+        return firstDeliveries.floorOfUnordered(unacknowledged(), sequences.last());
+    }
+
+    private long ackPendingMax() {
+        return state.config().getMaxAckPending() > 0 ? state.config().getMaxAckPending() : Long.MAX_VALUE;
     }
 
     void onShutdown() {
@@ -390,7 +416,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     }
 
     private @Nullable StatusMessage refusalOfNoWait(PullRequest request) {
-        if (!cursor.window().isCounted() || redeliveries.firstDue() != null) {
+        if (!cursor.window().isCounted() || redeliveries.firstDue() != null || order != null) {
             return null;
         } else if (cursor.window().count() == 0) {
             return request.getExpiresNanos() > 0 ? null : StatusMessage.NO_MESSAGES;
@@ -409,7 +435,6 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     }
 
     private ConsumerInfo info() {
-        PendingMessages pending = member.pending();
         ConsumerInfo.Builder info = ConsumerInfo.newBuilder()
                 .setStream(state.stream())
                 .setName(state.record().getName())
@@ -417,16 +442,16 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
                 .setConfig(state.config())
                 .setDelivered(SequenceInfo.newBuilder()
                         .setConsumerSeq(sequences.last())
-                        .setStreamSeq(member.position())
+                        .setStreamSeq(lastDelivered())
                         .setLastActiveNanos(sender.deliveredNanos()))
                 .setAckFloor(SequenceInfo.newBuilder()
-                        .setConsumerSeq(firstDeliveries.floor(pending, sequences.last()))
+                        .setConsumerSeq(floorConsumerSequence())
                         .setStreamSeq(member.ackFloor())
                         .setLastActiveNanos(acknowledgedNanos))
-                .setNumAckPending(member.pendingOfAll())
+                .setNumAckPending(order == null ? member.pendingOfAll() : unacknowledged())
                 .setNumRedelivered(member.index().redeliveredMessages() + redeliveries.exhaustedMessages())
                 .setPauseRemainingNanos(Math.max(0, state.config().getPauseUntilNanos() - logNanos.getAsLong()))
-                .setNumPending(cursor.window().count() + member.undelivered().size())
+                .setNumPending(sender.undelivered() + member.undelivered().size())
                 .setActivity(activity());
         receivers.addTo(info, touch());
         return info.build();
@@ -434,9 +459,12 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     private ConsumerActivity.Builder activity() {
         ConsumerActivity.Builder activity = ConsumerActivity.newBuilder()
-                .setUnacknowledgedSinceNanos(member.pending().isEmpty() ? 0 : unacknowledgedSinceNanos)
+                .setUnacknowledgedSinceNanos(unacknowledged() == 0 ? 0 : unacknowledgedSinceNanos)
                 .setExhausted(redeliveries.exhaustedMessages());
         redeliveries.exhausted().ranges().forEach(range -> activity.setLastExhausted(range.last()));
+        if (order != null) {
+            order.addTo(activity);
+        }
         Range worst = member.index().mostRedelivered();
         return worst == null
                 ? activity
@@ -459,10 +487,13 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         long now = touch();
         cursor.follow();
         if (cursor.window().isCounted() && !isPaused) {
-            unacknowledgedSinceNanos = member.pending().isEmpty() ? now : unacknowledgedSinceNanos;
+            unacknowledgedSinceNanos = unacknowledged() == 0 ? now : unacknowledgedSinceNanos;
             if (!prefetch.tryTakeTurn(state, now)) {
                 sender.takeTurn(now);
                 requestAcks(state.config().getMaxAckPending() / 2, now);
+            }
+            if (order != null) {
+                order.takeTurn(ackPendingMax(), now);
             }
         }
         proceed();
@@ -521,6 +552,9 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         cursor.follow();
         long now = touch();
         prefetch.check(now);
+        if (order != null) {
+            order.update(now);
+        }
         if (!awaitingCount.isEmpty() && !prefetch.isActive()) {
             answerQueries();
         }
@@ -536,6 +570,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         }
         long timer = Math.min(redeliveries.nextDeadline(), receivers.nextTimer());
         timer = Math.min(timer, prefetch.nextTimer());
+        timer = Math.min(timer, order == null ? Long.MAX_VALUE : order.nextTimer());
         timer = Math.min(timer, isPaused ? state.config().getPauseUntilNanos() : Long.MAX_VALUE);
         timer = Math.min(timer, isPaced ? pacer.waitUntilNanos() : Long.MAX_VALUE);
         sink.armTimer(member.id(), receivers.isActive() ? timer : Math.min(timer, inactiveNanos()));
@@ -559,8 +594,11 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         if (!cursor.window().isCounted()) {
             return;
         }
-        if (cursor.window().count() == 0 && redeliveries.firstDue() == null) {
+        if ((order == null ? cursor.window().count() == 0 : order.isDrained()) && redeliveries.firstDue() == null) {
             receivers.onDrained();
+        }
+        if (order != null && order.needsTurn(ackPendingMax())) {
+            sink.schedule(member.id());
         }
         boolean hasMessages = due != null || sender.hasNew();
         if (hasMessages && sequences.available() > 0) {
@@ -615,7 +653,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         report.setJetStream(JetStreamProgress.newBuilder()
                 .setConsumerSeq(sequences.last())
                 .setReservedConsumerSeq(sequences.reserve(wanted, logNanos.getAsLong()))
-                .setFloorConsumerSeq(firstDeliveries.floor(member.pending(), sequences.last()))
+                .setFloorConsumerSeq(floorConsumerSequence())
                 .setMaybeDelivered(sender.maybeDelivered())
                 .setDeliveredNanos(sender.deliveredNanos())
                 .setAcknowledgedNanos(acknowledgedNanos)
@@ -625,6 +663,9 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
                         SequenceRanges.covering(redeliveries.exhausted().ranges())
                                 .toPairs())
                 .addAllAcknowledged(acks.takeUnreported()));
+        if (order != null) {
+            order.onReport(report.getJetStreamBuilder());
+        }
         if (state.featureLevel() >= FeatureLevel.NATS_2_15) {
             redeliveries.addMergedTo(report.getJetStreamBuilder());
         }
@@ -632,6 +673,9 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     @Override
     public void onReported(ConsumerProgress report) {
+        if (order != null) {
+            order.onReported();
+        }
         sequences.onReserved(report.getJetStream().getReservedConsumerSeq(), logNanos.getAsLong());
     }
 

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
+import java.util.Map;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.jetstream.Advisory;
@@ -33,7 +34,7 @@ public interface JetStreamSink {
     /** Asks for a call of {@link JetStreamConsumers#onTimer} at a time of the log's clock. An earlier time that is set stays in force. */
     void armTimer(long member, long nanos);
 
-    /** Drops the timer, the watch, the turn and the scan of a member that is gone. */
+    /** Drops the timer, the watch, the turn and the scans of a member that is gone. */
     void cancel(long member);
 
     /**
@@ -43,6 +44,9 @@ public interface JetStreamSink {
      * @param onInterrupted runs on the owner's thread if the scan has to wait again. Another call of {@code onStarted} follows
      */
     void scan(long member, Supplier<ScanRequest> onStarted, Runnable onInterrupted, Consumer<ScanResult> onResult);
+
+    /** Like {@link #scan}, and beside it. The result has the key of each of the messages that is still stored. */
+    void scanKeys(long member, Supplier<KeyScan> onStarted, Consumer<Map<Long, String>> onResult);
 
     /** Runs a task later on the owner's thread, when the scans that this user has asked for until now have begun. */
     void afterScans(BudgetOwner user, Runnable task);

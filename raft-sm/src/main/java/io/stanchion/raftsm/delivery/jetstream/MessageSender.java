@@ -34,6 +34,10 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     private final JetStreamSink sink;
     private final Parts parts;
     private final OutgoingMessage message;
+
+    /** Null without order per key. With it, all messages are pending before they are sent, and take the path of redeliveries. */
+    private final @Nullable KeyOrder order;
+
     private ConsumerConfig config;
 
     /** How many of the next messages an earlier leader may have delivered. */
@@ -70,7 +74,8 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
             Receivers receivers,
             DeliveryPacer pacer) {}
 
-    MessageSender(PullMember member, JetStreamMemberState state, JetStreamSink sink, Parts parts, boolean isCreated) {
+    MessageSender(PullMember member, JetStreamMemberState state, JetStreamSink sink, Parts parts, @Nullable KeyOrder order, boolean isCreated) {
+        this.order = order;
         this.member = member;
         this.sink = sink;
         this.parts = parts;
@@ -81,7 +86,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         deliveredNanos = reported.getDeliveredNanos();
         if (member.isShared()) {
             maybeDelivered = Integer.MAX_VALUE; // the reserved sequence of the consumer is the only bound
-        } else if (!isCreated && hasAcks()) {
+        } else if (!isCreated && hasAcks() && order == null) {
             maybeDelivered = Math.max(
                     reported.getMaybeDelivered(), reported.getReservedConsumerSeq() - reported.getConsumerSeq());
             member.markMaybeDeliveredUntil(maybeDelivered > 0 ? state.deliverableUntil() : 0);
@@ -119,8 +124,8 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     /** The next messages to redeliver. A part of a range may need memory, which it gets anyway if no delivery is outstanding. */
     @Nullable
     Range nextDue() {
-        Range first = parts.redeliveries.firstDue();
-        if (first != null && isOneAtATime()) {
+        Range first = order == null ? parts.redeliveries.firstDue() : order.nextCommitted();
+        if (first != null && order == null && isOneAtATime()) {
             first = first.first() == member.pending().first() ? first.part(first.first(), first.first()) : null;
         }
         return first == null || member.rangeLimits().maySplit() || parts.redeliveries.nextDeadline() == Long.MAX_VALUE
@@ -135,7 +140,12 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
 
     /** Whether a new message is known, and may be delivered. */
     boolean hasNew() {
-        return parts.cursor.window().matches().first() <= lastDeliverable() && window() > 0;
+        return order == null && parts.cursor.window().matches().first() <= lastDeliverable() && window() > 0;
+    }
+
+    /** The matches that were never delivered. */
+    long undelivered() {
+        return parts.cursor.window().count() + (order == null ? 0 : order.waiting());
     }
 
     private long lastDeliverable() {
@@ -145,7 +155,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     void takeTurn(long turnNanos) {
         nowNanos = turnNanos;
         bytesLeft = TURN_BYTES;
-        long available = Math.min(parts.cursor.window().count(), window())
+        long available = order != null ? order.granted() : Math.min(parts.cursor.window().count(), window())
                 + (nextDue() == null ? 0 : member.pending().size());
         isStopped = !parts.receivers.begin(Math.min(available, parts.receivers.demand()), nowNanos);
         for (int i = 0; i < TURN_READS_MAX && !isStopped && allowance() > 0; i++) {
@@ -171,8 +181,8 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
 
     private void redeliver(Range range) {
         wanted = range.span().take(range.first(), Math.min(allowance(), READ_SEQUENCES_MAX));
-        deliveries = range.redeliveries() + 1;
-        following = parts.cursor.window().count();
+        deliveries = range.redeliveries() + (range.isQueued() ? 0 : 1);
+        following = undelivered();
         read(wanted.first(), wanted.last(), range.last());
         if (lastDone >= range.first()) {
             member.pending().remove(range.first(), lastDone); // the others are deleted
@@ -268,7 +278,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
             return;
         }
         load(timestampNanos, record, large);
-        long after = due == null ? Math.max(0, following - 1) : following;
+        long after = due == null || deliveries == 0 ? Math.max(0, following - 1) : following;
         message.number(deliveries + 1L, sequence, parts.sequences.last() + 1, after);
         long paced = due == null ? sequence : Long.MAX_VALUE;
         isStopped = bytesLeft <= 0
@@ -283,8 +293,12 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         following = after;
         lastDone = sequence;
         if (due != null) {
-            redelivered.addAfterSettled(parts.redeliveries.outstanding(
-                    SequenceSpan.of(sequence, sequence), deliveries, due.failures(), nowNanos));
+            Range sent = parts.redeliveries.outstanding(
+                    SequenceSpan.of(sequence, sequence), deliveries, due.failures(), nowNanos);
+            redelivered.addAfterSettled(sent);
+            if (order != null) {
+                order.onSent(sent);
+            }
         }
     }
 

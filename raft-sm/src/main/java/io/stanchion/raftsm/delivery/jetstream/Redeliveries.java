@@ -112,7 +112,7 @@ final class Redeliveries {
     }
 
     static boolean isOutstanding(Range range) {
-        return range.term() != 0 && range.deadlineNanos() != DUE;
+        return range.term() != 0 && range.deadlineNanos() != DUE && !range.isQueued();
     }
 
     PendingMessages exhausted() {
@@ -164,7 +164,7 @@ final class Redeliveries {
     /** When the next range becomes due; {@code Long.MAX_VALUE} if all are due already. */
     long nextDeadline() {
         Range next = member.index().firstDueAfter(DUE);
-        return next == null ? Long.MAX_VALUE : next.deadlineNanos();
+        return next == null || next.isQueued() ? Long.MAX_VALUE : next.deadlineNanos();
     }
 
     /** Ends the deliveries whose deadline has passed. */

@@ -33,6 +33,12 @@ public final class PendingMessages {
     /** The deadline of messages that wait until the log has them as dead letters. */
     public static final long EXHAUSTED = Long.MAX_VALUE;
 
+    /** With order per key, the deadline of messages that wait for their key. */
+    public static final long HELD = EXHAUSTED - 1;
+
+    /** Later than any real deadline. Messages with the deadline {@code GRANTED + n} may be sent when the log has the leader's report number n. */
+    public static final long GRANTED = 7L << 60;
+
     private static final Listener NOBODY = new Listener() {
         @Override
         public void onAdded(Range range) {}
@@ -159,7 +165,8 @@ public final class PendingMessages {
             return new Range(first, last, gaps, deadlineNanos, redeliveries, failures + 1, term, false);
         }
 
-        private Range withIgnoredAck() {
+        /** The same messages, whose last delivery does not count as a failure. */
+        public Range withIgnoredAck() {
             return new Range(first, last, gaps, deadlineNanos, redeliveries, failures, term, true);
         }
 
@@ -170,6 +177,11 @@ public final class PendingMessages {
 
         public boolean isExhausted() {
             return deadlineNanos == EXHAUSTED;
+        }
+
+        /** Whether these messages are held or granted. Then {@code redeliveries} counts their next delivery already. */
+        public boolean isQueued() {
+            return deadlineNanos >= GRANTED && !isExhausted();
         }
 
         private boolean isContinuedBy(Range next) {

@@ -1,0 +1,162 @@
+package io.stanchion.raftsm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.jetstream.ConsumerAck.Kind;
+import io.stanchion.proto.jetstream.ConsumerActivity;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.stream.StreamCommand;
+import io.stanchion.raftsm.delivery.jetstream.KeyScan;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Order per key. The key a has the messages 1, 3 and 5, and the key b has 2 and 4. */
+class KeyOrderTest extends JetStreamConsumerFixture {
+    @BeforeEach
+    void upgrade() {
+        leader.apply(StreamLog.upgrade());
+    }
+
+    private static ConsumerConfig.Builder ordered() {
+        return explicit().addOrderKey(2);
+    }
+
+    /** Only the sequence and the count of each delivery. */
+    private List<String> deliveredAfter(long millis) {
+        return after(millis).stream().map(line -> line.replaceAll("^\\S+ | #.*", "")).toList();
+    }
+
+    private void deliverFirstTwo(ConsumerConfig.Builder config) {
+        create(config);
+        pull("i", batch(100));
+        assertThat(after(0)).containsExactly("i 1 x1 #1 +4", "i 2 x1 #2 +3");
+    }
+
+    private void delete(long sequence) {
+        leader.apply(StreamLog.command(StreamCommand.newBuilder().setDeleteMessage(sequence)));
+    }
+
+    @Test
+    void shouldCountWaitingMessagesAsUndelivered() {
+        deliverFirstTwo(ordered().setMaxAckPending(2));
+        assertThat(counters(leader.info("C"))).isEqualTo("delivered 2/2 floor 0/0 unacknowledged 2 pending 3");
+        ack(2);
+        assertThat(after(0)).containsExactly("i 4 x1 #3 +2");
+        ack(1);
+        assertThat(after(0)).containsExactly("i 3 x1 #4 +1");
+        assertThat(counters(leader.info("C"))).isEqualTo("delivered 4/4 floor 2/2 unacknowledged 2 pending 1");
+        publish("s.c");
+        assertThat(after(0)).isEmpty();
+        ack(4);
+        assertThat(after(0)).containsExactly("i 6 x1 #5 +1");
+    }
+
+    @Test
+    void shouldKeepAKeyThroughDelaysAndBackoffUntilMaxDeliver() {
+        deliverFirstTwo(ordered().setMaxDeliver(2).addBackoffNanos(9_000 * MILLIS).addBackoffNanos(500 * MILLIS));
+        ack(Kind.NAK, 1, 200);
+        assertThat(deliveredAfter(190)).isEmpty();
+        assertThat(deliveredAfter(10)).containsExactly("1 x2");
+        assertThat(deliveredAfter(490)).isEmpty();
+        assertThat(deliveredAfter(10)).containsExactly("3 x1");
+        ack(Kind.TERM, 3, 0);
+        assertThat(deliveredAfter(0)).containsExactly("5 x1");
+    }
+
+    @Test
+    void shouldIgnoreAcksOfMessagesThatWereNeverDelivered() {
+        deliverFirstTwo(ordered());
+        ack(3);
+        ack(Kind.NAK, 4, 0);
+        ack(1);
+        assertThat(deliveredAfter(0)).containsExactly("3 x1");
+    }
+
+    @Test
+    void shouldLeaveMessagesWithTheirWorkersAfterAFailoverAndCountNoFailure() {
+        deliverFirstTwo(ordered().setMaxDeliver(1));
+        failOver();
+        pull("i", batch(100));
+        assertThat(deliveredAfter(500)).isEmpty();
+        ack(1);
+        assertThat(deliveredAfter(0)).containsExactly("3 x1");
+        assertThat(deliveredAfter(500)).containsExactly("2 x2");
+    }
+
+    @Test
+    void shouldKeepTheKeyOfADeletedMessageUntilItsAckOrDeadline() {
+        deliverFirstTwo(ordered());
+        List.of(1L, 2L, 3L).forEach(this::delete);
+        assertThat(deliveredAfter(500)).isEmpty();
+        ack(1);
+        assertThat(deliveredAfter(0)).containsExactly("5 x1");
+        assertThat(deliveredAfter(500)).containsExactly("4 x1");
+    }
+
+    @Test
+    void shouldPassAStuckKeyUntilTheLookAheadIsFull() {
+        deliverFirstTwo(ordered());
+        leader.follow(log.publish(Collections.nCopies(7_000, "s.a")));
+        publish("s.c");
+        assertThat(deliveredAfter(0)).containsExactly("7006 x1");
+        leader.follow(log.publish(Collections.nCopies(1_200, "s.a")));
+        publish("s.d");
+        assertThat(deliveredAfter(0)).isEmpty();
+        ConsumerActivity activity = leader.info("C").getActivity();
+        assertThat(activity.getLookAheadFull()).isTrue();
+        assertThat(activity.getBlockingKey()).isEqualTo("a");
+        assertThat(activity.getBlockingSequence()).isEqualTo(1);
+        assertThat(activity.getBlockedMessages()).isBetween(8_000L, 8_192L);
+    }
+
+    @Test
+    void shouldGrantAheadSoThatABusyWorkerDoesNotWaitForTheLog() {
+        create(ordered());
+        leader.follow(log.publish(IntStream.range(0, 50).mapToObj(i -> "s." + i).toList()));
+        pull("i", batch(1));
+        assertThat(deliveredAfter(0)).containsExactly("1 x1");
+        ack(1);
+        pull("i", batch(3));
+        assertThat(deliveredAfter(0)).containsExactly("2 x1", "6 x1", "7 x1");
+    }
+
+    @Test
+    void shouldContinueInOrderFromABackup() {
+        deliverFirstTwo(ordered());
+        ack(2);
+        commit();
+        StreamImage image = StreamImage.of(log);
+        leader.apply(StreamCommands.delete());
+        long id = leader.apply(image.begin(0)).getStream().getStreamId();
+        image.steps().forEach(step -> leader.apply(StreamImage.command(step.setStreamId(id))));
+        after(0);
+        pull("i", batch(100));
+        assertThat(deliveredAfter(0)).containsExactly("1 x2", "4 x2");
+    }
+
+    @Test
+    void shouldRefuseAnotherKeyOrFilter() {
+        create(ordered());
+        for (var changed : List.of(explicit(), ordered().addOrderKey(3), ordered().setFilterSubject("s.a"))) {
+            assertThat(JetStreamError.describe(leader.apply(StreamLog.put("C", changed)).getConsumer().getError()))
+                    .endsWith("stanchion.order_key can not be updated");
+        }
+        put(ordered().setMaxDeliver(3));
+    }
+
+    @Test
+    void shouldMakeShortKeysOfTokens() {
+        assertThat(keyOf("a.b.c", 0)).isEqualTo("a.b.c");
+        assertThat(keyOf("a.b.c", 1, 3, 4)).isEqualTo("a.c.");
+        assertThat(keyOf("x".repeat(999), 0)).hasSizeLessThan(120).isNotEqualTo(keyOf("x".repeat(998), 0));
+    }
+
+    private static String keyOf(String subject, Integer... tokens) {
+        return new KeyScan(1, List.of(tokens), List.of()).keyOf(ByteString.copyFromUtf8(subject));
+    }
+}
