@@ -1,5 +1,7 @@
 package io.stanchion.chaos.bench;
 
+import java.util.ArrayList;
+import java.util.List;
 import com.google.protobuf.ByteString;
 import io.stanchion.chaos.bench.load.AsyncPublisher;
 import io.stanchion.chaos.bench.load.ClientLoop;
@@ -23,6 +25,12 @@ final class JetStreamLoad {
     private static final int BACKLOG_PER_SECOND = 25_000;
     private static final int BACKLOG_SUBJECTS = 100;
     private static final int KEYS_MAX = 10_000;
+    private static final int ORDER_KEYS = 1_000;
+    private static final Duration WORK = Duration.ofMillis(10);
+
+    /** A worker asks for its next message before it begins with the present one. */
+    private static final int WORKER_BATCH = 4;
+
     private static final int PULL_BATCH = 500;
     private static final int ACK_PENDING_MAX = 4000;
     private static final int CONSUMERS_PER_STREAM = 10;
@@ -79,6 +87,41 @@ final class JetStreamLoad {
             }
         });
         meter.measure("deliveries", backlog);
+    }
+
+    /** The single worker comes last, so that cold nodes cannot improve the ratio. */
+    void orderPerKey(BenchTable out) throws IOException, InterruptedException {
+        long perWorker = settings.warmUp().plus(settings.time()).dividedBy(WORK);
+        createStream("");
+        setUp(wideWindow(), client -> {
+            for (long i = 0; i < 2 * perWorker * settings.count(); i++) {
+                client.publish(randomSubject(ORDER_KEYS), "", payload());
+            }
+        });
+        double ofAll = workInOrder(WORKERS, settings.count());
+        double ofOne = workInOrder("single", 1);
+        out.row("speedup", String.format(Locale.ROOT, "%.1f", ofAll / Math.max(1, ofOne)));
+    }
+
+    private double workInOrder(String consumer, int workers) throws IOException, InterruptedException {
+        setUp(client -> client.createKeyedConsumer(stream, consumer, ACK_PENDING_MAX));
+        List<ClientLoop> running = new ArrayList<>();
+        for (int i = 0; i < workers; i++) {
+            running.add(start(1, client -> {
+                while (!Thread.interrupted()) {
+                    LoadInbox.Item message = client.fetch(stream, consumer, WORKER_BATCH);
+                    LoadCluster.pass(WORK);
+                    client.ack(message);
+                    client.flush();
+                    meter.count();
+                }
+            }));
+        }
+        double rate = meter.measure("messages of " + (workers == 1 ? "one worker" : "all workers"), Long.MAX_VALUE);
+        for (ClientLoop worker : running) {
+            worker.close();
+        }
+        return rate;
     }
 
     void putKeys() throws IOException, InterruptedException {

@@ -55,8 +55,8 @@ final class OperationMeter {
         measure(counted, Long.MAX_VALUE);
     }
 
-    /** Ends early when the clients have used up a backlog of this many operations. */
-    void measure(String counted, long backlog) throws InterruptedException {
+    /** Ends early when the clients have used up a backlog of this many operations. Returns the operations per second. */
+    double measure(String counted, long backlog) throws InterruptedException {
         bystander.takeLongestMillis(); // the pauses during the preparation are not reported
         cluster.awaitSetUp(
                 "the first operation",
@@ -68,7 +68,8 @@ final class OperationMeter {
         long start = System.nanoTime();
         LoadCluster.await(settings.time(), () -> operations.sum() >= backlog);
         long done = operations.sum() - before;
-        out.row(counted, BenchTable.perSecond(done / WorkloadRun.secondsSince(start)));
+        double rate = done / WorkloadRun.secondsSince(start);
+        out.row(counted, BenchTable.perSecond(rate));
         double cpuMicros = (cluster.cpuSeconds() - cpuSecondsBefore) * 1e6;
         Histogram latency = micros.getIntervalHistogram();
         if (latency.getTotalCount() > 0) {
@@ -77,5 +78,6 @@ final class OperationMeter {
         if (done > 0) {
             out.row("CPU time of all nodes for each", String.format(Locale.ROOT, "%.1f us", cpuMicros / done));
         }
+        return rate;
     }
 }

@@ -18,6 +18,7 @@ enum Workload {
     JOBS("%d workers of a work queue fetch one message and wait for the ack", 8, 512),
     SUB1("%d push consumers with max_ack_pending 1", 1, 128),
     PULL("%d workers share a pull consumer", 4, 512),
+    KEYS("%d workers need 10 ms for each message, with order per key on 1 000 keys", 16, 128),
     KVPUT("%d clients put keys, one at a time", 16, 256),
     KVGET("%d clients get keys, one at a time", 16, 256),
     E2E("publish to delivery at %d messages a second", 500, 128),

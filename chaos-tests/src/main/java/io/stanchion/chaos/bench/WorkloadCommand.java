@@ -45,6 +45,7 @@ import picocli.CommandLine.Spec;
             "  jobs       COUNT workers fetch one message and wait for the ack (8, 512)",
             "  sub1       COUNT push consumers with max_ack_pending 1 (1, 128)",
             "  pull       COUNT workers share a pull consumer (4, 512)",
+            "  keys       COUNT workers of 10 ms with order per key, and one (16, 128)",
             "  kvput      COUNT clients put keys (16, 256)",
             "  kvget      COUNT clients get keys (16, 256)",
             "  e2e        publish to delivery at COUNT messages a second (500, 128)",

@@ -66,6 +66,7 @@ final class WorkloadRun {
             case JOBS -> jetStream.workQueue();
             case SUB1 -> jetStream.pushOneAtATime();
             case PULL -> jetStream.sharedPull();
+            case KEYS -> jetStream.orderPerKey(out);
             case KVPUT -> jetStream.putKeys();
             case KVGET -> jetStream.getKeys();
             case E2E -> jetStream.publishToDelivery();

@@ -66,6 +66,17 @@ final class JetStreamMutations {
         }
     }
 
+    /** No two messages have the same key, so none waits for another. */
+    static final class MakeKeysUnique {
+        private MakeKeysUnique() {}
+
+        @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable") // what is assigned to it is returned
+        static void exit(@Advice.Return(readOnly = false) String key) {
+            key = Long.toString(System.nanoTime());
+        }
+    }
+
     /** No message ID is known. */
     static final class ForgetIds {
         private ForgetIds() {}

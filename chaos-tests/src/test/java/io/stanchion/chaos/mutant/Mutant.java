@@ -152,6 +152,14 @@ enum Mutant {
             1,
             300,
             "stream-deduplication"),
+    KEYS_IGNORED(
+            "io.stanchion.raftsm.delivery.jetstream.KeyScan",
+            "keyOf",
+            JetStreamMutations.MakeKeysUnique.class,
+            "kill-leader",
+            20,
+            300,
+            "consumer-key-order"),
     VIEW_STORES_TWICE(
             "io.stanchion.proto.StreamRecordCursor",
             "withSubject",

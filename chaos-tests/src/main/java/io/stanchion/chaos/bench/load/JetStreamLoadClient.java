@@ -34,6 +34,12 @@ public final class JetStreamLoadClient {
         createConsumer("$JS.API.CONSUMER.DURABLE.CREATE." + stream + "." + name, stream, config, ackPendingMax);
     }
 
+    /** Creates a pull consumer that keeps the order of each subject. */
+    public void createKeyedConsumer(String stream, String name, int ackPendingMax) throws IOException, InterruptedException {
+        String config = "\"durable_name\":\"%s\",\"metadata\":{\"stanchion.order_key\":\"subject\"}".formatted(name);
+        createConsumer("$JS.API.CONSUMER.DURABLE.CREATE." + stream + "." + name, stream, config, ackPendingMax);
+    }
+
     /** Creates an ephemeral consumer, whose messages {@link #receive} returns. */
     public void createPushConsumer(String stream, int ackPendingMax) throws IOException, InterruptedException {
         String config = "\"deliver_subject\":\"" + deliveries.subject() + "\"";

@@ -17,6 +17,7 @@ public final class JetStreamCheckers {
             new SkippedMessages(),
             new Redeliveries(),
             new Pins(),
+            new OrderPerKey(),
             new OrderedConsumers(),
             new Watches(),
             new TimedMessages(),

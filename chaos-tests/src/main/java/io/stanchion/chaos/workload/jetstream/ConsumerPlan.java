@@ -24,11 +24,15 @@ public record ConsumerPlan(String name, String stream, int writer) {
      */
     public static final ConsumerPlan PINNED = new ConsumerPlan("pinned", Streams.LOG, 0);
 
+    /** Has order per key, if the server knows it. Each writer is a key. */
+    public static final ConsumerPlan KEYED = new ConsumerPlan("keyed", Streams.LOG, ANY_WRITER);
+
     /** All client processes pull from each of these. */
     static final List<ConsumerPlan> PULL = List.of(
             new ConsumerPlan("pull", Streams.LOG, ANY_WRITER),
             new ConsumerPlan("workers", Streams.JOBS, ANY_WRITER),
-            PINNED);
+            PINNED,
+            KEYED);
 
     /** A push consumer with a window of one, so that its node prefetches. The first client process reads it. */
     static final ConsumerPlan SERIAL = new ConsumerPlan("serial", Streams.LOG, ANY_WRITER);

@@ -2,6 +2,7 @@ package io.stanchion.chaos.workload.jetstream;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import java.util.Map;
 import io.nats.client.Connection;
 import io.nats.client.ConsumerContext;
 import io.nats.client.FetchConsumeOptions;
@@ -40,6 +41,7 @@ final class DurableReader {
     private static final int REJECTED_PERCENT = 3;
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final String GROUP = "chaos";
+    private static final String ORDER_KEY = "stanchion.order_key";
     private static final int PRIORITIES = 3;
     private static final int MESSAGES_PER_PAUSE = 200;
     private static final Duration PAUSE = Duration.ofMillis(200);
@@ -68,6 +70,7 @@ final class DurableReader {
     private final boolean hasLaterApi;
 
     private boolean isAwaitingBacklog = true;
+    private boolean hasKeyOrder;
 
     /** Empty unless this client believes that it is pinned. */
     private String pinId = "";
@@ -92,6 +95,7 @@ final class DurableReader {
     /** Creates the consumer unless it exists, and receives until the process exits. */
     void start(Executor threads) throws IOException, JetStreamApiException {
         StreamContext stream = connection.getStreamContext(plan.stream(), options);
+        hasKeyOrder = plan.equals(ConsumerPlan.KEYED) && knowsKeyOrder(stream);
         ConsumerContext consumer = plan.equals(ConsumerPlan.SHARED)
                 ? stream.getConsumerContext(plan.name())
                 : stream.createOrUpdateConsumer(configuration());
@@ -110,12 +114,27 @@ final class DurableReader {
         }
     }
 
+    /** The baseline of an upgrade ignores the metadata, so it accepts an invalid value. */
+    private static boolean knowsKeyOrder(StreamContext stream) throws IOException, JetStreamApiException {
+        try {
+            stream.createOrUpdateConsumer(ConsumerConfiguration.builder().metadata(Map.of(ORDER_KEY, "invalid")).build());
+            return false;
+        } catch (JetStreamApiException e) {
+            if (!e.getErrorDescription().contains(ORDER_KEY)) {
+                throw e;
+            }
+            return true;
+        }
+    }
+
     private boolean hasPin() {
         return hasLaterApi && plan.equals(ConsumerPlan.PINNED);
     }
 
     private ConsumerConfiguration configuration() {
-        if (hasPin()) {
+        if (hasKeyOrder) {
+            return ConsumerConfiguration.builder(plan.toConfiguration()).metadata(Map.of(ORDER_KEY, "2")).build();
+        } else if (hasPin()) {
             return ConsumerConfiguration.builder(plan.toConfiguration())
                     .priorityGroups(GROUP)
                     .priorityPolicy(PriorityPolicy.PinnedClient)
@@ -236,9 +255,10 @@ final class DurableReader {
     private void onMessage(Message message, long pullNanos) {
         long sequence = message.metaData().streamSequence();
         boolean isRedelivered = message.metaData().deliveredCount() > 1;
+        String note = hasKeyOrder ? Long.toString(message.metaData().consumerSequence()) : pinId;
         recorder.note(
                 Action.STREAM_DELIVER,
-                event -> Recorder.withStampOf(message.getData(), event.withNote(pinId))
+                event -> Recorder.withStampOf(message.getData(), event.withNote(note))
                         .on(Streams.channelOf(plan.stream(), message.getSubject()), plan.name())
                         .stored(sequence, pullNanos, isRedelivered));
         pauseSometimes();

@@ -75,6 +75,26 @@ class JetStreamCheckersTest {
         assertThat(round.checkedBy(new Pins())).containsExactly("two clients got the pin 2");
     }
 
+    @Test
+    void shouldFindAKeyThatOverlapsOrGoesBack() {
+        deliverWithKey(1.2, 1, 1);
+        deliverWithKey(4.2, 4, 3);
+        deliverWithKey(9, 1, 2); // to a slow client
+        assertThat(round.checkedBy(new OrderPerKey())).isEmpty();
+
+        deliverWithKey(4.25, 7, 4);
+        deliverWithKey(10, 4, 5);
+        assertThat(round.checkedBy(new OrderPerKey()))
+                .containsExactly(
+                        "keyed delivered 7 before the ack of 4, which has the same key",
+                        "keyed delivered 4 after 7, which has the same key");
+    }
+
+    private void deliverWithKey(double at, long sequence, long consumerSequence) {
+        round.deliver(at, ConsumerPlan.KEYED.name(), LOG, sequence, 2);
+        round.events.add(round.events.remove(round.events.size() - 1).withNote(Long.toString(consumerSequence)));
+    }
+
     private void deliverWithPin(String process, String pin) {
         round.events.add(Event.now(process, Phase.INFO, Action.STREAM_DELIVER, 0)
                 .on(LOG, ConsumerPlan.PINNED.name())
