@@ -171,6 +171,8 @@ public final class JetStreamLeader implements JetStreamSink {
             consumers.onMemberLeft(left.member(), left.isMoved());
         } else if (effect instanceof Effect.StreamMessagesChanged changed) {
             consumers.onStreamChanged(changed.change());
+        } else if (effect instanceof Effect.MessagesResent resent) {
+            consumers.onResent(resent.consumer(), resent.index(), resent.sequences());
         } else if (effect instanceof Effect.TrimUnfinished) {
             otherThreads.add(() -> apply(CommandProto.newBuilder()
                     .setTick(TickProto.getDefaultInstance())
@@ -262,6 +264,10 @@ public final class JetStreamLeader implements JetStreamSink {
     /** @param maxBytes as {@code max_memory} */
     public void limitMemory(long maxBytes) {
         dispatchers.limitMemory(maxBytes);
+    }
+
+    Dispatchers dispatchers() {
+        return dispatchers;
     }
 
     public void shrinkReservations() {

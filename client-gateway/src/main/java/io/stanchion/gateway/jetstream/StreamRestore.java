@@ -14,6 +14,7 @@ import io.stanchion.gateway.jetstream.archive.ConsumerPosition;
 import io.stanchion.gateway.jetstream.archive.JsonFields;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Refusals;
@@ -245,9 +246,10 @@ final class StreamRestore extends StreamTransfer implements ArchiveSink {
                 LoadedConfigs.consumer(name, configJson, service.settings().get());
         if (consumer != null) {
             try {
-                ConsumerApi.requireExtensions(service, consumer);
+                ConsumerApi.checkOrderKey(service, consumer);
+                ConsumerApi.checkDeadLetters(call, name, consumer);
             } catch (ApiException e) {
-                throw new IOException(e.getMessage(), e);
+                throw new IOException("consumer " + GoQuote.quote(name) + ": " + e.getMessage(), e);
             }
             AuthorizedRecipient recipient = ConsumerApi.recipientOf(call, consumer);
             commands.add(LoadProto.newBuilder()

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.command;
 
+import io.stanchion.raftsm.DeadLetterSimulation;
 import io.stanchion.testkit.Seeds;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,7 @@ final class SimulationTest {
     private static final int KEY_ORDER_SEEDS = 40;
     private static final int BRIDGE_SEEDS = 20;
     private static final int BATCH_SEEDS = 20;
+    private static final int DEAD_LETTER_SEEDS = 30;
     private static final int REMOTE_COPY_SEEDS = 20;
     private static final long IMPORT_SKIPS_SEQUENCES = 3691900214320407616L;
     private static final long ACK_AFTER_FAILOVER_AND_CLOSE = 5176542298811791730L;
@@ -51,6 +53,11 @@ final class SimulationTest {
     @Test
     void shouldKeepTheOrderOfEachKeyWhateverHappens() {
         Seeds.of(KEY_ORDER_SEEDS).forEach(seed -> run(seed, () -> new KeyOrderSimulation(seed).run()));
+    }
+
+    @Test
+    void shouldLoseNoDeadLetterWhateverHappens() {
+        Seeds.of(DEAD_LETTER_SEEDS).forEach(seed -> run(seed, () -> new DeadLetterSimulation(seed).run()));
     }
 
     private static void run(long seed, Runnable simulation) {

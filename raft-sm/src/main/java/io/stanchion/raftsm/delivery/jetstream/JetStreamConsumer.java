@@ -51,6 +51,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     private final FirstDeliverySequences firstDeliveries;
     private final Redeliveries redeliveries;
     private final Acknowledgements acks;
+    private final DeadLetterBacklog deadLetters;
     private final DeletedMessageHandler deleted;
     private final Receivers receivers;
     private final DeliveryPacer pacer;
@@ -112,8 +113,10 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         sequences = new ConsumerSequences(state.record().getProgress(), isCreated);
         firstDeliveries =
                 new FirstDeliverySequences(state.record().getProgress().getFloorConsumerSeq());
-        redeliveries = new Redeliveries(member, state, advisories, term);
-        acks = new Acknowledgements(member, state.config(), redeliveries, firstDeliveries, advisories);
+        deadLetters = new DeadLetterBacklog(member, this.state, logNanos, this::endWithoutDeadLetter);
+        member.setDeadLetterSource(deadLetters);
+        redeliveries = new Redeliveries(member, state, advisories, deadLetters, term);
+        acks = new Acknowledgements(member, state.config(), redeliveries, firstDeliveries, advisories, deadLetters);
         deleted = new DeletedMessageHandler(member, redeliveries.exhausted(), firstDeliveries, advisories);
         Supplier<StatusMessage> heartbeat = () -> StatusMessage.heartbeat(sequences.last(), lastDelivered());
         receivers = state.config().getDeliverSubject().isEmpty()
@@ -193,6 +196,8 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             prefetch.abandon(logNanos.getAsLong()); // these changes apply at the present position
         }
         state = changed.withoutPending();
+        deadLetters.configure(state);
+        sender.skip(state);
         redeliveries.configure(config);
         acks.configure(config);
         pacer.configure(config);
@@ -239,6 +244,21 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             asCreated = info();
         }
         sink.armTimer(member.id(), 0); // not at once: the dispatcher may not know the latest change yet
+    }
+
+    /** The log has made these messages pending again. */
+    void onResent(long index, List<Long> sequences) {
+        member.reopen(index, sequences);
+        onChanged();
+    }
+
+    private void endWithoutDeadLetter(Range message) {
+        if (DeadLetterBacklog.isTerminated(message)) {
+            member.settleDeadLetter(message.first());
+            acks.add(message.first(), message.last());
+        } else {
+            redeliveries.giveUp(message);
+        }
     }
 
     /** The consumer was deleted or replaced. */
@@ -465,6 +485,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         if (order != null) {
             order.addTo(activity);
         }
+        deadLetters.addTo(activity);
         Range worst = member.index().mostRedelivered();
         return worst == null
                 ? activity
@@ -518,6 +539,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             retryDeferredAcks();
         }
         redeliveries.expire(now);
+        deadLetters.onTimer(now);
         if (isPaused && now >= state.config().getPauseUntilNanos()) {
             onPauseChanged(now);
         }
@@ -571,6 +593,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         long timer = Math.min(redeliveries.nextDeadline(), receivers.nextTimer());
         timer = Math.min(timer, prefetch.nextTimer());
         timer = Math.min(timer, order == null ? Long.MAX_VALUE : order.nextTimer());
+        timer = Math.min(timer, deadLetters.nextTimer());
         timer = Math.min(timer, isPaused ? state.config().getPauseUntilNanos() : Long.MAX_VALUE);
         timer = Math.min(timer, isPaced ? pacer.waitUntilNanos() : Long.MAX_VALUE);
         sink.armTimer(member.id(), receivers.isActive() ? timer : Math.min(timer, inactiveNanos()));
@@ -676,6 +699,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         if (order != null) {
             order.onReported();
         }
+        deadLetters.onReported(report.getLastSent());
         sequences.onReserved(report.getJetStream().getReservedConsumerSeq(), logNanos.getAsLong());
     }
 

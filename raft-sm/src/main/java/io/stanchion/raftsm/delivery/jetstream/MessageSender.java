@@ -11,6 +11,7 @@ import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -39,6 +40,9 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     private final @Nullable KeyOrder order;
 
     private ConsumerConfig config;
+
+    /** Copies of dead letters for other consumers. They are passed like deleted messages. */
+    private SequenceRanges skipped = SequenceRanges.EMPTY;
 
     /** How many of the next messages an earlier leader may have delivered. */
     private long maybeDelivered;
@@ -82,6 +86,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         config = state.config();
         message = new OutgoingMessage(
                 state.stream(), state.channel(), state.record().getName());
+        skip(state);
         JetStreamProgress reported = state.record().getProgress();
         deliveredNanos = reported.getDeliveredNanos();
         if (member.isShared()) {
@@ -95,6 +100,10 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
 
     void configure(ConsumerConfig changed) {
         config = changed;
+    }
+
+    void skip(JetStreamMemberState state) {
+        skipped = SequenceRanges.fromPairs(state.record().getResentToOthersList());
     }
 
     boolean hasAcks() {
@@ -169,6 +178,9 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
             } else {
                 break;
             }
+        }
+        if (skipped.ranges() > 0 && member.pending().settle(skipped, member.rangeLimits()::maySplit) > 0) {
+            member.markChanged();
         }
         message.clear();
     }
@@ -307,7 +319,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
             Range next = parts.cursor.window().matches().atOrAfter(sequence);
             wanted = next == null ? wanted : next.span();
         }
-        return wanted.contains(sequence);
+        return wanted.contains(sequence) && (skipped.ranges() == 0 || !skipped.encloses(sequence, sequence));
     }
 
     private void load(long timestampNanos, ByteString record, @Nullable LargeMessageReference large) {
@@ -354,7 +366,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         long room = Math.min(limit, PrefetchBuffer.MESSAGES_MAX) - held.size();
         PendingMessages matches = parts.cursor.window().matches();
         long first = held.isEmpty() ? matches.first() : held.getLast() + 1;
-        long last = lastDeliverable();
+        long last = Math.min(lastDeliverable(), skipped.nextPresent(first) - 1);
         Deque<Long> next = new ArrayDeque<>();
         for (Range range : matches.within(first, first + READ_SEQUENCES_MAX - 1)) {
             long end = Math.min(last, range.last());
