@@ -2,6 +2,8 @@ package io.stanchion.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.model.JetStreamMembers;
 import io.stanchion.proto.command.ResendReply;
 import io.stanchion.proto.jetstream.ConsumerAck;
 import io.stanchion.proto.jetstream.ConsumerConfig;
@@ -59,6 +61,9 @@ public final class DeadLetterSimulation {
     }
 
     private void create(String name, ConsumerConfig.Builder config) {
+        if (random.nextInt(3) == 0) {
+            config.addOrderKey(random.nextInt(1, 3)); // one key for all messages, or one for each
+        }
         leader.apply(StreamLog.put(name, config.setDurableName(name).setDeliverSubject("to." + name).setMaxAckPending(random.nextInt(2, 20))));
         done.put(name, new HashSet<>());
     }
@@ -97,6 +102,14 @@ public final class DeadLetterSimulation {
             assertThat(sent.subject()).as("%s is no copy", sent).isEqualTo("s." + sent.sequence());
         }
         unanswered.add(sent);
+        var stream = log.state().streams().get(StreamLog.ACCOUNT, StreamLog.STREAM);
+        var inLog = JetStreamMembers.of(log.state(), stream).get(sent.consumer());
+        if (inLog.config().getOrderKeyList().contains(1)) {
+            assertThat(inLog.pending().ranges())
+                    .as("the other messages with the key of %s", sent)
+                    .filteredOn(range -> range.deadlineNanos() != PendingMessages.HELD)
+                    .allMatch(range -> range.size() == 1 && range.first() == sent.sequence());
+        }
     }
 
     /** @param kind 0 for an ack */

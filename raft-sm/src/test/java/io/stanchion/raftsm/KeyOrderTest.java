@@ -2,6 +2,8 @@ package io.stanchion.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.ConsumerAck.Kind;
@@ -137,6 +139,30 @@ class KeyOrderTest extends JetStreamConsumerFixture {
         after(0);
         pull("i", batch(100));
         assertThat(deliveredAfter(0)).containsExactly("1 x2", "4 x2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldFreeAKeyWithItsDeadLetterAndLetAResentMessageWaitForIt(boolean failsOver) {
+        DeadLetterStream dead = new DeadLetterStream(log);
+        dead.put(leader, DeadLetterStream.config());
+        deliverFirstTwo(ordered().setDeadLetterSubject("dead.>"));
+        ack(Kind.TERM, 1, 0);
+        commit();
+        assertThat(deliveredAfter(0)).isEmpty();
+        dead.propose(leader).run();
+        assertThat(deliveredAfter(0)).containsExactly("3 x1");
+
+        dead.resend(leader);
+        if (failsOver) {
+            failOver();
+            pull("i", batch(100));
+        }
+        assertThat(deliveredAfter(0)).isEmpty();
+        ack(3);
+        assertThat(deliveredAfter(0)).containsExactly("1 x2");
+        ack(1);
+        assertThat(deliveredAfter(0)).containsExactly("5 x1");
     }
 
     @Test

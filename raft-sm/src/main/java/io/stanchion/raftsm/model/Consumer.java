@@ -403,7 +403,8 @@ public final class Consumer extends StoredRow {
         if (hasSubscriptions()) {
             members.get(0).addUnsent(due);
         } else {
-            Objects.requireNonNull(jetStream).pending().add(due);
+            JetStreamMember member = Objects.requireNonNull(jetStream);
+            member.pending().add(member.config().getOrderKeyCount() == 0 ? due : due.held());
         }
     }
 

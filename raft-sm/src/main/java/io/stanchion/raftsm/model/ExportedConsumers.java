@@ -135,7 +135,7 @@ public final class ExportedConsumers {
                         range.getRedeliveries(),
                         term,
                         false))
-                .map(range -> consumer.getConfig().getOrderKeyCount() == 0 ? range : range.redelivered(PendingMessages.HELD, term))
+                .map(range -> consumer.getConfig().getOrderKeyCount() == 0 ? range : range.held())
                 .toList();
     }
 }

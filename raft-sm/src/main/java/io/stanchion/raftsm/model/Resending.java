@@ -125,7 +125,7 @@ public final class Resending {
                     .sum();
         }
         long window = Math.min(Integer.MAX_VALUE, member.config().getMaxAckPending());
-        return window <= 0 || member.config().getDeliverSubject().isEmpty() ? LETTERS_MAX : 2 * window - member.pending().size();
+        return window <= 0 || member.config().getOrderKeyCount() > 0 || member.config().getDeliverSubject().isEmpty() ? LETTERS_MAX : 2 * window - member.pending().size();
     }
 
     /** Returns false if this letter and the later ones must wait. */

@@ -249,6 +249,9 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     /** The log has made these messages pending again. */
     void onResent(long index, List<Long> sequences) {
         member.reopen(index, sequences);
+        if (order != null) {
+            sequences.forEach(order::onResent);
+        }
         onChanged();
     }
 

@@ -148,6 +148,12 @@ final class KeyLookAhead {
         sink.schedule(member.id());
     }
 
+    /** This message is held once more. */
+    void readAgain(long sequence) {
+        remove(sequence);
+        knownUntil = Math.min(knownUntil, sequence - 1);
+    }
+
     private boolean hasUnknown() {
         long first = unknownAfter(knownUntil);
         knownUntil = Math.min(first - 1, member.position());

@@ -83,6 +83,12 @@ final class KeyOrder implements PendingMessages.Listener {
         }
     }
 
+    /** A dead letter is pending again. A later message may occupy its key by now. */
+    void onResent(long sequence) {
+        pending.within(sequence, sequence).forEach(due -> replace(due.held()));
+        lookAhead.readAgain(sequence);
+    }
+
     private void replace(Range range) {
         pending.remove(range.first(), range.last());
         pending.add(range);

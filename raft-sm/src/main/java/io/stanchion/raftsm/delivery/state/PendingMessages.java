@@ -179,6 +179,11 @@ public final class PendingMessages {
             return deadlineNanos == EXHAUSTED;
         }
 
+        /** The same messages, whose redelivery waits for their keys. */
+        public Range held() {
+            return redelivered(HELD, term);
+        }
+
         /** Whether these messages are held or granted. Then {@code redeliveries} counts their next delivery already. */
         public boolean isQueued() {
             return deadlineNanos >= GRANTED && !isExhausted();
