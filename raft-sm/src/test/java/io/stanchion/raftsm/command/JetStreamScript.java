@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.command;
 
+import io.stanchion.raftsm.delivery.jetstream.KeyScan;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.RunRecordCursor;
@@ -349,6 +350,11 @@ final class JetStreamScript implements JetStreamSink {
                 onResult.accept(ConsumerScan.run(request, stream.content(), WorkBudget.unlimited()));
             }
         });
+    }
+
+    @Override
+    public void scanKeys(long member, Supplier<KeyScan> onStarted, Consumer<Map<Long, String>> onResult) {
+        throw new AssertionError("no scenario has order per key");
     }
 
     @Override
