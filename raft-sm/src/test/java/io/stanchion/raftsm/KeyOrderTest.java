@@ -2,8 +2,6 @@ package io.stanchion.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.ConsumerAck.Kind;
@@ -16,6 +14,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Order per key. The key a has the messages 1, 3 and 5, and the key b has 2 and 4. */
 class KeyOrderTest extends JetStreamConsumerFixture {
@@ -30,7 +30,9 @@ class KeyOrderTest extends JetStreamConsumerFixture {
 
     /** Only the sequence and the count of each delivery. */
     private List<String> deliveredAfter(long millis) {
-        return after(millis).stream().map(line -> line.replaceAll("^\\S+ | #.*", "")).toList();
+        return after(millis).stream()
+                .map(line -> line.replaceAll("^\\S+ | #.*", ""))
+                .toList();
     }
 
     private void deliverFirstTwo(ConsumerConfig.Builder config) {
@@ -60,7 +62,8 @@ class KeyOrderTest extends JetStreamConsumerFixture {
 
     @Test
     void shouldKeepAKeyThroughDelaysAndBackoffUntilMaxDeliver() {
-        deliverFirstTwo(ordered().setMaxDeliver(2).addBackoffNanos(9_000 * MILLIS).addBackoffNanos(500 * MILLIS));
+        deliverFirstTwo(
+                ordered().setMaxDeliver(2).addBackoffNanos(9_000 * MILLIS).addBackoffNanos(500 * MILLIS));
         ack(Kind.NAK, 1, 200);
         assertThat(deliveredAfter(190)).isEmpty();
         assertThat(deliveredAfter(10)).containsExactly("1 x2");
@@ -168,8 +171,11 @@ class KeyOrderTest extends JetStreamConsumerFixture {
     @Test
     void shouldRefuseAnotherKeyOrFilter() {
         create(ordered());
-        for (var changed : List.of(explicit(), ordered().addOrderKey(3), ordered().setFilterSubject("s.a"))) {
-            assertThat(JetStreamError.describe(leader.apply(StreamLog.put("C", changed)).getConsumer().getError()))
+        for (var changed :
+                List.of(explicit(), ordered().addOrderKey(3), ordered().setFilterSubject("s.a"))) {
+            assertThat(JetStreamError.describe(leader.apply(StreamLog.put("C", changed))
+                            .getConsumer()
+                            .getError()))
                     .endsWith("stanchion.order_key can not be updated");
         }
         put(ordered().setMaxDeliver(3));

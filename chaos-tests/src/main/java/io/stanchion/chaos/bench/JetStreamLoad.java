@@ -1,7 +1,5 @@
 package io.stanchion.chaos.bench;
 
-import java.util.ArrayList;
-import java.util.List;
 import com.google.protobuf.ByteString;
 import io.stanchion.chaos.bench.load.AsyncPublisher;
 import io.stanchion.chaos.bench.load.ClientLoop;
@@ -13,6 +11,8 @@ import io.stanchion.chaos.bench.load.RandomPayloads;
 import io.stanchion.chaos.cluster.NodeProcess;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;

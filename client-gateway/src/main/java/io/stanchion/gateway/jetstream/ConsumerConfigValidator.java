@@ -2,8 +2,6 @@ package io.stanchion.gateway.jetstream;
 
 import static io.stanchion.gateway.jetstream.ApiException.refuseIf;
 
-import io.stanchion.proto.jetstream.MetadataEntry;
-import java.util.Arrays;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.proto.DeadLetterSubject;
 import io.stanchion.proto.JetStreamError;
@@ -13,6 +11,7 @@ import io.stanchion.proto.jetstream.ConsumerConfig.AckPolicy;
 import io.stanchion.proto.jetstream.ConsumerConfig.DeliverPolicy;
 import io.stanchion.proto.jetstream.ConsumerConfig.PriorityPolicy;
 import io.stanchion.proto.jetstream.MetadataEntry;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -90,14 +89,22 @@ final class ConsumerConfigValidator {
 
     private static void completeDeadLetters(ConsumerConfig.Builder config) throws ApiException {
         for (MetadataEntry entry : config.getMetadataList()) {
-            if (entry.getKey().equals(DeadLetterSubject.METADATA_KEY) && !entry.getValue().isEmpty()) {
+            if (entry.getKey().equals(DeadLetterSubject.METADATA_KEY)
+                    && !entry.getValue().isEmpty()) {
                 String what = "metadata " + DeadLetterSubject.METADATA_KEY;
-                refuseIf(!DeadLetterSubject.isValid(entry.getValue()), JetStreamError.CONSUMER_CREATE_FAILED,
+                refuseIf(
+                        !DeadLetterSubject.isValid(entry.getValue()),
+                        JetStreamError.CONSUMER_CREATE_FAILED,
                         what + " must be " + DeadLetterSubject.SYNTAX);
                 Subject subject = Subject.of(entry.getValue());
-                refuseIf(SubjectAuthorizer.isInternal(subject) || entry.getValue().startsWith("$"), JetStreamError.CONSUMER_CREATE_FAILED,
+                refuseIf(
+                        SubjectAuthorizer.isInternal(subject)
+                                || entry.getValue().startsWith("$"),
+                        JetStreamError.CONSUMER_CREATE_FAILED,
                         what + " names a reserved subject; choose another one");
-                refuseIf(config.getAckPolicy() != AckPolicy.ACK_EXPLICIT, JetStreamError.CONSUMER_CREATE_FAILED,
+                refuseIf(
+                        config.getAckPolicy() != AckPolicy.ACK_EXPLICIT,
+                        JetStreamError.CONSUMER_CREATE_FAILED,
                         what + " requires the ack policy explicit");
                 config.setDeadLetterSubject(entry.getValue());
             }
@@ -209,14 +216,21 @@ final class ConsumerConfigValidator {
         refuseIf(
                 !isSubject && !TOKEN_POSITIONS.matcher(value).matches(),
                 JetStreamError.CONSUMER_CREATE_FAILED,
-                "the metadata " + ORDER_KEY + " must be \"subject\", or up to 16 token positions from 1 to 99, such as \"2,3\"");
+                "the metadata " + ORDER_KEY
+                        + " must be \"subject\", or up to 16 token positions from 1 to 99, such as \"2,3\"");
         refuseIf(
                 config.getAckPolicy() != AckPolicy.ACK_EXPLICIT
                         || config.getReplayPolicy() != ConsumerConfig.ReplayPolicy.REPLAY_INSTANT,
                 JetStreamError.CONSUMER_CREATE_FAILED,
                 "the metadata " + ORDER_KEY + " needs ack_policy explicit and replay_policy instant");
         config.addAllOrderKey(
-                isSubject ? List.of(0) : Arrays.stream(value.split(",", -1)).map(Integer::valueOf).sorted().distinct().toList());
+                isSubject
+                        ? List.of(0)
+                        : Arrays.stream(value.split(",", -1))
+                                .map(Integer::valueOf)
+                                .sorted()
+                                .distinct()
+                                .toList());
     }
 
     static void checkGroupName(String group) throws ApiException {

@@ -46,7 +46,13 @@ public final class ConsumerConfigRules {
             Map.entry("flow control", ConsumerConfig::getFlowControl),
             Map.entry("max waiting", config -> config.getDeliverSubject().isEmpty() ? config.getMaxWaiting() : 0L),
             Map.entry("stanchion.order_key", ConsumerConfig::getOrderKeyList),
-            Map.entry("the filter of a consumer with stanchion.order_key", config -> config.getOrderKeyCount() == 0 ? List.of() : JetStreamMemberState.filtersOf(config).stream().sorted().toList()),
+            Map.entry(
+                    "the filter of a consumer with stanchion.order_key",
+                    config -> config.getOrderKeyCount() == 0
+                            ? List.of()
+                            : JetStreamMemberState.filtersOf(config).stream()
+                                    .sorted()
+                                    .toList()),
             Map.entry("storage type", ConsumerConfig::getMemStorage),
             Map.entry("durable name", ConsumerConfig::getDurableName));
 
@@ -128,10 +134,11 @@ public final class ConsumerConfigRules {
                 && PatternOverlapIndex.of(List.of(deliverSubject)).overlapsAny(stream.getSubjectsList())) {
             return JetStreamError.DELIVER_SUBJECT_CYCLE.toProto();
         } else if (!config.getDeadLetterSubject().isEmpty()
-                && PatternOverlapIndex.of(List.of(DeadLetterSubject.of(config.getDeadLetterSubject(), stream.getName(), name)))
+                && PatternOverlapIndex.of(
+                                List.of(DeadLetterSubject.of(config.getDeadLetterSubject(), stream.getName(), name)))
                         .overlapsAny(stream.getSubjectsList())) {
-            return JetStreamError.CONSUMER_CREATE_FAILED.with("metadata " + DeadLetterSubject.METADATA_KEY
-                    + " forms a cycle; name a subject of another stream");
+            return JetStreamError.CONSUMER_CREATE_FAILED.with(
+                    "metadata " + DeadLetterSubject.METADATA_KEY + " forms a cycle; name a subject of another stream");
         } else if (settings.getMaxRequestBatch() > 0 && config.getMaxBatch() > settings.getMaxRequestBatch()) {
             return JetStreamError.MAX_BATCH_EXCEEDED.with(settings.getMaxRequestBatch());
         } else if (config.getMaxAckPending() > ackPendingLimit()) {

@@ -1,9 +1,7 @@
 package io.stanchion.raftsm.model;
 
-import java.util.TreeMap;
-import java.util.Map;
-import io.stanchion.raftsm.delivery.jetstream.KeyScan;
 import io.stanchion.proto.SubjectFilter;
+import io.stanchion.raftsm.delivery.jetstream.KeyScan;
 import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.delivery.jetstream.ScanResult;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
@@ -12,6 +10,8 @@ import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /** Finds the next messages of a consumer in one version of its stream. It may read the disk, so the leader runs it on another thread. */
@@ -62,7 +62,9 @@ public final class ConsumerScan {
         for (long sequence : request.sequences()) {
             work.checkInterrupted();
             if (run == null || sequence > run.last()) {
-                run = run != null && sequence == run.last() + 1 ? content.runAfter(run.last()) : content.runFrom(sequence);
+                run = run != null && sequence == run.last() + 1
+                        ? content.runAfter(run.last())
+                        : content.runFrom(sequence);
             }
             if (run != null && run.next(sequence) == sequence) {
                 keys.put(sequence, request.keyOf(run.subjectAt(sequence)));

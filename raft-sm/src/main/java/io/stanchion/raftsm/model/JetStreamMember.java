@@ -73,7 +73,9 @@ public final class JetStreamMember extends StoredRow {
         }
         return lists
                 + (config.getOrderKeyCount() > 0 ? MemoryCost.KEY_ORDER_BYTES : 0)
-                + (record.hasDeadLetters() ? MemoryCost.ofRanges(1) + MemoryCost.ofDeadLetters(record.getDeadLetters()) : 0)
+                + (record.hasDeadLetters()
+                        ? MemoryCost.ofRanges(1) + MemoryCost.ofDeadLetters(record.getDeadLetters())
+                        : 0)
                 + MemoryCost.ofSequences(record.getResentToOthersCount())
                 + MemoryCost.ofJetStreamMember(
                         record.getName(), record.getRequester().getUser(), config.getSerializedSize(), parts);
@@ -215,7 +217,10 @@ public final class JetStreamMember extends StoredRow {
 
     void setResentToOthers(SequenceRanges copies) {
         resentToOthers = copies;
-        record = record.toBuilder().clearResentToOthers().addAllResentToOthers(copies.toPairs()).build();
+        record = record.toBuilder()
+                .clearResentToOthers()
+                .addAllResentToOthers(copies.toPairs())
+                .build();
         recharge();
         changed();
     }

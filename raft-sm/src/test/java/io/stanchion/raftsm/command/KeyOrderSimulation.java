@@ -54,7 +54,8 @@ final class KeyOrderSimulation {
         keys = pick(List.of(1, 4, 30));
         leader = new JetStreamLeader(log, this::receive);
         leader.apply(StreamLog.upgrade());
-        leader.apply(StreamLog.command(StreamCommand.newBuilder().setCreate(StreamLog.streamConfig().setRetention(retention))));
+        leader.apply(StreamLog.command(
+                StreamCommand.newBuilder().setCreate(StreamLog.streamConfig().setRetention(retention))));
         leader.apply(StreamLog.put(
                 NAME,
                 ConsumerConfig.newBuilder()
@@ -207,7 +208,8 @@ final class KeyOrderSimulation {
 
     private void checkSuccessor(Delivery last, Sent sent) {
         long before = last.sent.sequence();
-        assertThat(sent.sequence() > before || (sent.sequence() == before && sent.deliveries() > last.sent.deliveries()))
+        assertThat(sent.sequence() > before
+                        || (sent.sequence() == before && sent.deliveries() > last.sent.deliveries()))
                 .as("%s follows %s", sent, last)
                 .isTrue();
         boolean isKeyUnknown = deleted.contains(before) && log.term > 1; // a new leader cannot read it any more
@@ -244,11 +246,14 @@ final class KeyOrderSimulation {
         }
         leader.beginReport().accept(true);
         leader.runUntilIdle();
-        assertThat(info.getAckFloor().getConsumerSeq()).isEqualTo(info.getDelivered().getConsumerSeq());
+        assertThat(info.getAckFloor().getConsumerSeq())
+                .isEqualTo(info.getDelivered().getConsumerSeq());
         log.published.forEach((sequence, message) -> {
             if (matches(message.subject()) && !deleted.contains(sequence)) {
                 assertThat(acknowledged).contains(sequence);
-                assertThat(log.content().contains(sequence)).as("%d is stored", sequence).isEqualTo(retention == Retention.LIMITS);
+                assertThat(log.content().contains(sequence))
+                        .as("%d is stored", sequence)
+                        .isEqualTo(retention == Retention.LIMITS);
             }
         });
     }

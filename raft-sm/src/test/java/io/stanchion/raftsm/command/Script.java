@@ -113,12 +113,20 @@ final class Script {
     }
 
     private static Resend resend(List<String> names, Map<String, String> options) {
-        ResendProto.Builder resend = ResendProto.newBuilder().setChannel(names.get(0))
-                .setClientId(options.getOrDefault("client", "")).setDurableName(options.getOrDefault("durable", ""))
-                .setQueueGroup(options.getOrDefault("queue", "")).setAgain(options.containsKey("again"))
-                .setLettersId(1).setFirst(1).setLast(names.size() - 1L);
+        ResendProto.Builder resend = ResendProto.newBuilder()
+                .setChannel(names.get(0))
+                .setClientId(options.getOrDefault("client", ""))
+                .setDurableName(options.getOrDefault("durable", ""))
+                .setQueueGroup(options.getOrDefault("queue", ""))
+                .setAgain(options.containsKey("again"))
+                .setLettersId(1)
+                .setFirst(1)
+                .setLast(names.size() - 1L);
         for (int i = 1; i < names.size(); i++) {
-            resend.addLettersBuilder().setLetterSequence(i).setSequence(Long.parseLong(names.get(i))).setTimeNanos(Long.MAX_VALUE);
+            resend.addLettersBuilder()
+                    .setLetterSequence(i)
+                    .setSequence(Long.parseLong(names.get(i)))
+                    .setTimeNanos(Long.MAX_VALUE);
         }
         return new Resend(resend.build());
     }

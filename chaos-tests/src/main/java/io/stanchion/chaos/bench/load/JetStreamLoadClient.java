@@ -35,7 +35,8 @@ public final class JetStreamLoadClient {
     }
 
     /** Creates a pull consumer that keeps the order of each subject. */
-    public void createKeyedConsumer(String stream, String name, int ackPendingMax) throws IOException, InterruptedException {
+    public void createKeyedConsumer(String stream, String name, int ackPendingMax)
+            throws IOException, InterruptedException {
         String config = "\"durable_name\":\"%s\",\"metadata\":{\"stanchion.order_key\":\"subject\"}".formatted(name);
         createConsumer("$JS.API.CONSUMER.DURABLE.CREATE." + stream + "." + name, stream, config, ackPendingMax);
     }

@@ -28,7 +28,8 @@ final class OrderPerKey implements Checker {
         String consumer = ConsumerPlan.KEYED.name();
         Map<Long, Long> firstAckNanos = new HashMap<>();
         input.history()
-                .select(event -> event.action() == Action.STREAM_ACK && event.party().equals(consumer))
+                .select(event ->
+                        event.action() == Action.STREAM_ACK && event.party().equals(consumer))
                 .forEach(ack -> firstAckNanos.merge(ack.sequence(), ack.nanos(), Math::min));
         List<Event> deliveries = input.history()
                 .select(Action.STREAM_DELIVER, Phase.INFO)
@@ -52,7 +53,8 @@ final class OrderPerKey implements Checker {
     }
 
     private Finding finding(Event next, String when, Event last) {
-        String what = "%s delivered %d %s %d, which has the same key".formatted(next.party(), next.sequence(), when, last.sequence());
+        String what = "%s delivered %d %s %d, which has the same key"
+                .formatted(next.party(), next.sequence(), when, last.sequence());
         return new Finding(name(), what, List.of(last, next));
     }
 }

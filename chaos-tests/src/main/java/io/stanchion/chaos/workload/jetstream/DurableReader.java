@@ -2,7 +2,6 @@ package io.stanchion.chaos.workload.jetstream;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import java.util.Map;
 import io.nats.client.Connection;
 import io.nats.client.ConsumerContext;
 import io.nats.client.FetchConsumeOptions;
@@ -21,6 +20,7 @@ import io.stanchion.chaos.history.Phase;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.Executor;
@@ -117,7 +117,9 @@ final class DurableReader {
     /** The baseline of an upgrade ignores the metadata, so it accepts an invalid value. */
     private static boolean knowsKeyOrder(StreamContext stream) throws IOException, JetStreamApiException {
         try {
-            stream.createOrUpdateConsumer(ConsumerConfiguration.builder().metadata(Map.of(ORDER_KEY, "invalid")).build());
+            stream.createOrUpdateConsumer(ConsumerConfiguration.builder()
+                    .metadata(Map.of(ORDER_KEY, "invalid"))
+                    .build());
             return false;
         } catch (JetStreamApiException e) {
             if (!e.getErrorDescription().contains(ORDER_KEY)) {
@@ -133,7 +135,9 @@ final class DurableReader {
 
     private ConsumerConfiguration configuration() {
         if (hasKeyOrder) {
-            return ConsumerConfiguration.builder(plan.toConfiguration()).metadata(Map.of(ORDER_KEY, "2")).build();
+            return ConsumerConfiguration.builder(plan.toConfiguration())
+                    .metadata(Map.of(ORDER_KEY, "2"))
+                    .build();
         } else if (hasPin()) {
             return ConsumerConfiguration.builder(plan.toConfiguration())
                     .priorityGroups(GROUP)

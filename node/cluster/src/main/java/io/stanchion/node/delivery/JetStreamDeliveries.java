@@ -1,6 +1,5 @@
 package io.stanchion.node.delivery;
 
-import io.stanchion.raftsm.delivery.jetstream.KeyScan;
 import com.google.protobuf.ByteString;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.gateway.core.Subject;
@@ -14,6 +13,7 @@ import io.stanchion.raftsm.delivery.SkippedMessages;
 import io.stanchion.raftsm.delivery.jetstream.Destination;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamSink;
+import io.stanchion.raftsm.delivery.jetstream.KeyScan;
 import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
 import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.delivery.jetstream.ScanResult;

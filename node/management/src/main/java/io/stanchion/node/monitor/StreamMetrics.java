@@ -262,8 +262,16 @@ final class StreamMetrics {
         collectDeliveries(items);
         List<Labelled<StreamConsumerSummary>> ordered =
                 items.stream().filter(each -> each.item().getOrderedByKey()).toList();
-        add("blocked_messages", "With order per key, the most messages that wait for one key", ordered, StreamConsumerSummary::getBlockedMessages);
-        add("look_ahead_full", "With order per key, 1 if the look-ahead is full, so that busy keys delay the others", ordered, consumer -> consumer.getLookAheadFull() ? 1 : 0);
+        add(
+                "blocked_messages",
+                "With order per key, the most messages that wait for one key",
+                ordered,
+                StreamConsumerSummary::getBlockedMessages);
+        add(
+                "look_ahead_full",
+                "With order per key, 1 if the look-ahead is full, so that busy keys delay the others",
+                ordered,
+                consumer -> consumer.getLookAheadFull() ? 1 : 0);
     }
 
     private void collectDeliveries(List<Labelled<StreamConsumerSummary>> items) {

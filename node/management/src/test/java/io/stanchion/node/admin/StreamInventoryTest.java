@@ -94,9 +94,14 @@ class StreamInventoryTest {
     @Test
     void shouldNameTheKeyThatFillsTheLookAhead() throws Exception {
         consumer.setNumPending(4).setNumAckPending(1).setNumWaiting(1);
-        consumer.getActivityBuilder().setBlockingKey("alice").setBlockingSequence(1).setBlockedMessages(3).setLookAheadFull(true);
+        consumer.getActivityBuilder()
+                .setBlockingKey("alice")
+                .setBlockingSequence(1)
+                .setBlockedMessages(3)
+                .setLookAheadFull(true);
 
-        assertExplained(Progress.BEHIND, "Key \"alice\"", "3 messages wait for the ack of message 1", "look-ahead is full");
+        assertExplained(
+                Progress.BEHIND, "Key \"alice\"", "3 messages wait for the ack of message 1", "look-ahead is full");
     }
 
     @Test

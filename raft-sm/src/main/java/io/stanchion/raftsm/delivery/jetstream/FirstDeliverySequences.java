@@ -1,8 +1,8 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
-import java.util.LinkedHashMap;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.SequenceSpan;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -66,7 +66,9 @@ final class FirstDeliverySequences {
     /** Like {@link #floor}. It stays while the first delivery of an unacknowledged message is unknown. */
     long floorOfUnordered(long unacknowledged, long lastUsed) {
         if (unordered.size() == unacknowledged) {
-            knownFloor = unordered.isEmpty() ? lastUsed : unordered.values().iterator().next() - 1;
+            knownFloor = unordered.isEmpty()
+                    ? lastUsed
+                    : unordered.values().iterator().next() - 1;
         }
         return knownFloor;
     }

@@ -1,12 +1,12 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
-import java.util.Map;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -72,7 +72,8 @@ final class KeyLookAhead {
 
     /** How many messages may be added. Some memory stays free, because grants split ranges. One message is always allowed. */
     private int room() {
-        int whileShort = Math.min(SHORT_MESSAGES - queues.size(), member.rangeLimits().available());
+        int whileShort =
+                Math.min(SHORT_MESSAGES - queues.size(), member.rangeLimits().available());
         int ranges = Math.max(whileShort, member.rangeLimits().charge.rangesAvailableForLookAhead());
         int byMemory = (ranges - queues.size() / 4) / 2;
         return Math.max(queues.size() == 0 ? 1 : 0, Math.min(MESSAGES_MAX - queues.size(), byMemory));

@@ -179,7 +179,8 @@ final class KeyOrder implements PendingMessages.Listener {
     }
 
     private boolean mayGrant(long activeMax) {
-        boolean hasRoom = active() == 0 || (active() < activeMax && member.rangeLimits().available() > 0);
+        boolean hasRoom =
+                active() == 0 || (active() < activeMax && member.rangeLimits().available() > 0);
         return granted < demand() + ahead() && (parts.redeliveries().firstDue() != null || (hasRoom && hasReady()));
     }
 
@@ -197,7 +198,8 @@ final class KeyOrder implements PendingMessages.Listener {
         long deadline = GRANTED + writtenReport + 1;
         while (mayGrant(activeMax)) {
             Range due = parts.redeliveries().firstDue();
-            Range grant = due != null ? due.redelivered(deadline, term) : nextReady().withDeadline(deadline);
+            Range grant =
+                    due != null ? due.redelivered(deadline, term) : nextReady().withDeadline(deadline);
             replace(grant);
             unreportedGrants += grant.size();
         }
@@ -227,7 +229,8 @@ final class KeyOrder implements PendingMessages.Listener {
         lastDelivered = Math.max(lastDelivered, message.first());
         lookAhead.onBusy(message.first(), message.deadlineNanos());
         if (message.redeliveries() == 0 && queues.contains(message.first())) {
-            parts.firstDeliveries().addUnordered(message.first(), parts.sequences().last());
+            parts.firstDeliveries()
+                    .addUnordered(message.first(), parts.sequences().last());
         }
     }
 
@@ -281,7 +284,8 @@ final class KeyOrder implements PendingMessages.Listener {
         long sequence = ack.getStreamSeq();
         switch (ack.getKind()) {
             case NAK, TERM -> lookAhead.onAnswered(sequence, sequence);
-            case PROGRESS -> lookAhead.onProgress(sequence, nowNanos + parts.redeliveries().waitNanos(redeliveries));
+            case PROGRESS ->
+                lookAhead.onProgress(sequence, nowNanos + parts.redeliveries().waitNanos(redeliveries));
             default -> {}
         }
     }

@@ -78,7 +78,13 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
             Receivers receivers,
             DeliveryPacer pacer) {}
 
-    MessageSender(PullMember member, JetStreamMemberState state, JetStreamSink sink, Parts parts, @Nullable KeyOrder order, boolean isCreated) {
+    MessageSender(
+            PullMember member,
+            JetStreamMemberState state,
+            JetStreamSink sink,
+            Parts parts,
+            @Nullable KeyOrder order,
+            boolean isCreated) {
         this.order = order;
         this.member = member;
         this.sink = sink;
@@ -164,8 +170,10 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     void takeTurn(long turnNanos) {
         nowNanos = turnNanos;
         bytesLeft = TURN_BYTES;
-        long available = order != null ? order.granted() : Math.min(parts.cursor.window().count(), window())
-                + (nextDue() == null ? 0 : member.pending().size());
+        long available = order != null
+                ? order.granted()
+                : Math.min(parts.cursor.window().count(), window())
+                        + (nextDue() == null ? 0 : member.pending().size());
         isStopped = !parts.receivers.begin(Math.min(available, parts.receivers.demand()), nowNanos);
         for (int i = 0; i < TURN_READS_MAX && !isStopped && allowance() > 0; i++) {
             due = nextDue();
