@@ -8,7 +8,8 @@ public final class DeadLetterSubject {
     public static final String METADATA_KEY = "stanchion.dead_letter";
 
     /** What {@link #isValid} accepts, for error messages. */
-    public static final String SYNTAX = "a subject without wildcards, or end with .> for a subject per consumer, like dead.>";
+    public static final String SYNTAX =
+            "a subject without wildcards, or end with .> for a subject per consumer, like dead.>";
 
     private static final String REST = ".>";
     private static final int LENGTH_MAX = 255;
@@ -18,7 +19,8 @@ public final class DeadLetterSubject {
 
     public static boolean isValid(String target) {
         return target.length() <= LENGTH_MAX
-                && Arrays.stream(of(target, "stream", "consumer").split("\\.", -1)).allMatch(TOKEN.asMatchPredicate());
+                && Arrays.stream(of(target, "stream", "consumer").split("\\.", -1))
+                        .allMatch(TOKEN.asMatchPredicate());
     }
 
     /** A {@code >} at the end of the target stands for the names of the stream and the consumer. */

@@ -48,10 +48,12 @@ public final class DeadLetterSimulation {
         random = new SplittableRandom(seed);
         log = new StreamLog(random.split());
         dead = new DeadLetterStream(log);
-        retention = List.of(Retention.LIMITS, Retention.INTEREST, Retention.WORKQUEUE).get(random.nextInt(3));
+        retention = List.of(Retention.LIMITS, Retention.INTEREST, Retention.WORKQUEUE)
+                .get(random.nextInt(3));
         leader = new JetStreamLeader(log, this::receive);
         leader.apply(StreamLog.upgrade());
-        leader.apply(StreamLog.command(StreamCommand.newBuilder().setCreate(StreamLog.streamConfig().setRetention(retention))));
+        leader.apply(StreamLog.command(
+                StreamCommand.newBuilder().setCreate(StreamLog.streamConfig().setRetention(retention))));
         create("C", JetStreamConsumerFixture.explicit().setMaxDeliver(2).setDeadLetterSubject("dead.>"));
         if (retention != Retention.WORKQUEUE) {
             create("other", JetStreamConsumerFixture.explicit());
@@ -59,7 +61,9 @@ public final class DeadLetterSimulation {
     }
 
     private void create(String name, ConsumerConfig.Builder config) {
-        leader.apply(StreamLog.put(name, config.setDurableName(name).setDeliverSubject("to." + name).setMaxAckPending(random.nextInt(2, 20))));
+        leader.apply(StreamLog.put(
+                name,
+                config.setDurableName(name).setDeliverSubject("to." + name).setMaxAckPending(random.nextInt(2, 20))));
         done.put(name, new HashSet<>());
     }
 
@@ -74,7 +78,10 @@ public final class DeadLetterSimulation {
                 case 11 -> disturb();
                 default -> {
                     while (random.nextInt(12) > 0
-                            && (leader.takeEntry() || leader.runOtherThread() || leader.fireTimers() || leader.takeTurn())) {}
+                            && (leader.takeEntry()
+                                    || leader.runOtherThread()
+                                    || leader.fireTimers()
+                                    || leader.takeTurn())) {}
                 }
             }
             checkLetters();
@@ -110,7 +117,9 @@ public final class DeadLetterSimulation {
             done.get(sent.consumer()).add(sent.subject());
             request.addAcked(sent.sequence()).addAcked(0);
         } else {
-            request.addAcksBuilder().setStreamSeq(sent.sequence()).setKind(kind == 1 ? ConsumerAck.Kind.NAK : ConsumerAck.Kind.TERM);
+            request.addAcksBuilder()
+                    .setStreamSeq(sent.sequence())
+                    .setKind(kind == 1 ? ConsumerAck.Kind.NAK : ConsumerAck.Kind.TERM);
         }
         leader.request(sent.consumer(), request, reply -> {});
     }
@@ -139,12 +148,15 @@ public final class DeadLetterSimulation {
             log.term++;
             leader = new JetStreamLeader(log, this::receive);
         } else {
-            dead.put(leader, DeadLetterStream.config().setMaxMsgs(random.nextBoolean() ? -1 : dead.letters.size() + 1L));
+            dead.put(
+                    leader, DeadLetterStream.config().setMaxMsgs(random.nextBoolean() ? -1 : dead.letters.size() + 1L));
         }
     }
 
     private List<String> waitingLetters() {
-        return IntStream.rangeClosed(resentUntil + 1, dead.letters.size()).mapToObj(i -> dead.originalOf(i).subject()).toList();
+        return IntStream.rangeClosed(resentUntil + 1, dead.letters.size())
+                .mapToObj(i -> dead.originalOf(i).subject())
+                .toList();
     }
 
     private void checkLetters() {
@@ -157,7 +169,11 @@ public final class DeadLetterSimulation {
         }
         dead.put(leader, DeadLetterStream.config());
         unanswered.clear();
-        for (int rounds = 0; rounds == 0 || !waitingLetters().isEmpty() || done.keySet().stream().anyMatch(this::isBehind); rounds++) {
+        for (int rounds = 0;
+                rounds == 0
+                        || !waitingLetters().isEmpty()
+                        || done.keySet().stream().anyMatch(this::isBehind);
+                rounds++) {
             assertThat(rounds).as("rounds").isLessThan(200);
             log.nowNanos += SECOND;
             resend();

@@ -35,9 +35,12 @@ final class DeadLetterStream {
     }
 
     void put(JetStreamLeader leader, StreamConfig.Builder config) {
-        StreamCommand.Builder command = StreamCommand.newBuilder().setAccount(StreamLog.ACCOUNT).setName(NAME);
+        StreamCommand.Builder command =
+                StreamCommand.newBuilder().setAccount(StreamLog.ACCOUNT).setName(NAME);
         boolean isNew = log.state().streams().get(StreamLog.ACCOUNT, NAME) == null;
-        leader.apply(CommandProto.newBuilder().setStream(isNew ? command.setCreate(config) : command.setUpdate(config)).build());
+        leader.apply(CommandProto.newBuilder()
+                .setStream(isNew ? command.setCreate(config) : command.setUpdate(config))
+                .build());
     }
 
     /** Applies the letters that are due. The result gives the reply to the leader. */
@@ -46,17 +49,26 @@ final class DeadLetterStream {
         DeadLettersProto.Builder command = DeadLettersProto.newBuilder().setTerm(log.term);
         for (ExhaustedMessage message : messages) {
             ByteString subject = ByteString.copyFromUtf8(message.stream().target());
-            command.addLettersBuilder().setConsumer(message.consumer()).setSequence(message.sequence())
+            command.addLettersBuilder()
+                    .setConsumer(message.consumer())
+                    .setSequence(message.sequence())
                     .setRecord(RunRecordCursor.of(StreamRecordCursor.of(subject, ByteString.EMPTY, subject)));
         }
-        DeadLettersReply reply = leader.apply(CommandProto.newBuilder().setDeadLetters(command).build()).getDeadLetters();
-        IntStream.range(0, messages.size()).filter(i -> reply.getLetters(i).getSequence() > 0).forEach(i -> letters.add(messages.get(i)));
+        DeadLettersReply reply = leader.apply(
+                        CommandProto.newBuilder().setDeadLetters(command).build())
+                .getDeadLetters();
+        IntStream.range(0, messages.size())
+                .filter(i -> reply.getLetters(i).getSequence() > 0)
+                .forEach(i -> letters.add(messages.get(i)));
         return () -> {
             leader.takeEffects();
             for (int i = 0; i < messages.size(); i++) {
                 DeadLetterReply answer = reply.getLetters(i);
                 if (answer.hasError() || answer.getLoop()) {
-                    leader.dispatchers().onDeadLetterRefused(messages.get(i), answer.getLoop() ? "" : JetStreamError.describe(answer.getError()));
+                    leader.dispatchers()
+                            .onDeadLetterRefused(
+                                    messages.get(i),
+                                    answer.getLoop() ? "" : JetStreamError.describe(answer.getError()));
                 } else {
                     leader.dispatchers().onDeadLetterSettled(messages.get(i));
                 }
@@ -71,13 +83,25 @@ final class DeadLetterStream {
     /** Offers all letters to the consumer {@code C}, so the log must leave out those that it has sent back. */
     ResendReply resend(JetStreamLeader leader) {
         ResendProto.Builder command = ResendProto.newBuilder()
-                .setStreamId(log.state().streams().get(StreamLog.ACCOUNT, StreamLog.STREAM).channel().id())
-                .setName("C").setLettersId(1).setFirst(1).setLast(letters.size());
+                .setStreamId(log.state()
+                        .streams()
+                        .get(StreamLog.ACCOUNT, StreamLog.STREAM)
+                        .channel()
+                        .id())
+                .setName("C")
+                .setLettersId(1)
+                .setFirst(1)
+                .setLast(letters.size());
         for (int i = 1; i <= letters.size(); i++) {
-            command.addLettersBuilder().setLetterSequence(i).setSequence(letters.get(i - 1).sequence())
-                    .setTimeNanos(originalOf(i).timestampNanos()).setRecord(RunRecordCursor.of(originalOf(i).record()));
+            command.addLettersBuilder()
+                    .setLetterSequence(i)
+                    .setSequence(letters.get(i - 1).sequence())
+                    .setTimeNanos(originalOf(i).timestampNanos())
+                    .setRecord(RunRecordCursor.of(originalOf(i).record()));
         }
-        ResendReply reply = leader.apply(CommandProto.newBuilder().setResend(command).build()).getResend();
+        ResendReply reply = leader.apply(
+                        CommandProto.newBuilder().setResend(command).build())
+                .getResend();
         long last = log.content().last();
         for (long copy = log.published.size() + 1L; copy <= last; copy++) {
             log.published.put(copy, originalOf((int) (reply.getNext() - 1 - last + copy)));

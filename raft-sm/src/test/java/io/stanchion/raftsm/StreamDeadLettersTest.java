@@ -46,7 +46,8 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
             assertThat(after(1_100)).hasSize(1);
             assertThat(after(1_100)).isEmpty();
             moveLetters();
-            assertThat(leader.info("C").getActivity().getDeadLetters().getMessages()).isEqualTo(round);
+            assertThat(leader.info("C").getActivity().getDeadLetters().getMessages())
+                    .isEqualTo(round);
             assertThat(leader.info("C").getNumAckPending()).isZero();
             assertThat(log.content().messages()).isEqualTo(retention == Retention.LIMITS ? 1 : 0);
 
@@ -78,7 +79,9 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
         dead.put(leader, DeadLetterStream.config());
         assertThat(after(2_000)).isEmpty();
         moveLetters();
-        assertThat(dead.letters).singleElement().matches(letter -> letter.stream().isTerminated());
+        assertThat(dead.letters)
+                .singleElement()
+                .matches(letter -> letter.stream().isTerminated());
         assertThat(problem()).isEmpty();
         assertThat(log.content().messages()).isZero();
     }
@@ -131,6 +134,10 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
     void shouldRefuseATargetInTheSameStream() {
         deliverOne(Retention.LIMITS);
 
-        assertThat(leader.apply(StreamLog.put("C", failing().setDeadLetterSubject("s.>"))).getConsumer().getError().getArgument()).contains("cycle");
+        assertThat(leader.apply(StreamLog.put("C", failing().setDeadLetterSubject("s.>")))
+                        .getConsumer()
+                        .getError()
+                        .getArgument())
+                .contains("cycle");
     }
 }

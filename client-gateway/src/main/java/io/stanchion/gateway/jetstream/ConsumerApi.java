@@ -82,14 +82,18 @@ final class ConsumerApi {
         String what = "metadata " + DeadLetterSubject.METADATA_KEY;
         refuseIf(!service.hasConsumerExtensions().getAsBoolean(), JetStreamError.UPGRADE_UNFINISHED, what);
         // The log gives such a consumer another name than the one that is checked here.
-        refuseIf(StreamSources.isForCopy(config), JetStreamError.CONSUMER_CREATE_FAILED, what + " is not for mirrors and sources");
+        refuseIf(
+                StreamSources.isForCopy(config),
+                JetStreamError.CONSUMER_CREATE_FAILED,
+                what + " is not for mirrors and sources");
         String subject = DeadLetterSubject.of(config.getDeadLetterSubject(), call.stream(), name);
         refuseIf(
                 call.login().equals(Login.FOREIGN)
                         || !call.permissions().publish().permits(Subject.of(subject))
                         || !service.channelAccess().mayNameInSchedule(call.channelPermissions(), subject),
                 JetStreamError.CONSUMER_CREATE_FAILED,
-                "permissions violation for " + what + "; the user must belong to this account, and needs the permission to publish to "
+                "permissions violation for " + what
+                        + "; the user must belong to this account, and needs the permission to publish to "
                         + GoQuote.quote(subject));
     }
 

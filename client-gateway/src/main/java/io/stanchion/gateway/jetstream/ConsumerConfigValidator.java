@@ -80,14 +80,22 @@ final class ConsumerConfigValidator {
 
     private static void completeDeadLetters(ConsumerConfig.Builder config) throws ApiException {
         for (MetadataEntry entry : config.getMetadataList()) {
-            if (entry.getKey().equals(DeadLetterSubject.METADATA_KEY) && !entry.getValue().isEmpty()) {
+            if (entry.getKey().equals(DeadLetterSubject.METADATA_KEY)
+                    && !entry.getValue().isEmpty()) {
                 String what = "metadata " + DeadLetterSubject.METADATA_KEY;
-                refuseIf(!DeadLetterSubject.isValid(entry.getValue()), JetStreamError.CONSUMER_CREATE_FAILED,
+                refuseIf(
+                        !DeadLetterSubject.isValid(entry.getValue()),
+                        JetStreamError.CONSUMER_CREATE_FAILED,
                         what + " must be " + DeadLetterSubject.SYNTAX);
                 Subject subject = Subject.of(entry.getValue());
-                refuseIf(SubjectAuthorizer.isInternal(subject) || entry.getValue().startsWith("$"), JetStreamError.CONSUMER_CREATE_FAILED,
+                refuseIf(
+                        SubjectAuthorizer.isInternal(subject)
+                                || entry.getValue().startsWith("$"),
+                        JetStreamError.CONSUMER_CREATE_FAILED,
                         what + " names a reserved subject; choose another one");
-                refuseIf(config.getAckPolicy() != AckPolicy.ACK_EXPLICIT, JetStreamError.CONSUMER_CREATE_FAILED,
+                refuseIf(
+                        config.getAckPolicy() != AckPolicy.ACK_EXPLICIT,
+                        JetStreamError.CONSUMER_CREATE_FAILED,
                         what + " requires the ack policy explicit");
                 config.setDeadLetterSubject(entry.getValue());
             }

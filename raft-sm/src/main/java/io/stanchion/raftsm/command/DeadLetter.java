@@ -69,9 +69,10 @@ record DeadLetter(long term, List<Letter> letters) implements Command {
             Consumer consumer = state.consumer(letter.consumer);
             JetStreamMember member = consumer == null ? null : consumer.jetStreamMember();
             boolean isForStream = letter.channel.isEmpty() && !letter.record.isEmpty();
-            replies.addLetters(isForStream && member != null && !member.isShared()
-                    ? streams.move(member, letter.sequence, letter.record)
-                    : apply(letter, context, state, out));
+            replies.addLetters(
+                    isForStream && member != null && !member.isShared()
+                            ? streams.move(member, letter.sequence, letter.record)
+                            : apply(letter, context, state, out));
         }
         streams.finish();
         return CommandResult.of(ReplyProto.newBuilder().setDeadLetters(replies).build(), out);
@@ -83,7 +84,10 @@ record DeadLetter(long term, List<Letter> letters) implements Command {
         Consumer consumer = state.consumer(letter.consumer);
         LargeMessageReference large = LargeMessageReference.tryParseRun(letter.record);
         ChunkedData data = large == null ? null : state.largeMessages().dataOf(large);
-        if (consumer == null || !consumer.hasSubscriptions() || !consumer.isUnsettled(letter.sequence) || (large != null && data == null)) {
+        if (consumer == null
+                || !consumer.hasSubscriptions()
+                || !consumer.isUnsettled(letter.sequence)
+                || (large != null && data == null)) {
             return reply.setLate(true).build();
         }
         if (!letter.channel.isEmpty()) {

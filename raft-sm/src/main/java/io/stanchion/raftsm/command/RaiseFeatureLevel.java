@@ -34,7 +34,8 @@ public record RaiseFeatureLevel(int level, String version) implements Command {
 
     @Override
     public CommandResult apply(EntryMetadata context, MachineState state) {
-        boolean enablesDeadLetters = state.featureLevel() < FeatureLevel.DEAD_LETTERS && level >= FeatureLevel.DEAD_LETTERS;
+        boolean enablesDeadLetters =
+                state.featureLevel() < FeatureLevel.DEAD_LETTERS && level >= FeatureLevel.DEAD_LETTERS;
         state.raiseFeatureLevel(level, version);
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         if (enablesDeadLetters) { // the leader's rules apply to the existing consumers from now on

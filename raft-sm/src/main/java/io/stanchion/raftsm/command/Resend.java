@@ -20,8 +20,11 @@ import org.jspecify.annotations.Nullable;
 record Resend(ResendProto proto) implements Command {
     static String check(ResendProto proto) {
         boolean areValid = proto.getLettersList().stream()
-                .allMatch(letter -> letter.getRecord().isEmpty() || StreamRecordCursor.isOneMessage(letter.getRecord()));
-        return areValid && proto.getLettersCount() <= Resending.LETTERS_MAX ? "" : "too many dead letters, or a malformed one";
+                .allMatch(
+                        letter -> letter.getRecord().isEmpty() || StreamRecordCursor.isOneMessage(letter.getRecord()));
+        return areValid && proto.getLettersCount() <= Resending.LETTERS_MAX
+                ? ""
+                : "too many dead letters, or a malformed one";
     }
 
     @Override
@@ -42,7 +45,8 @@ record Resend(ResendProto proto) implements Command {
             return channel == null ? null : channel.consumer(name);
         }
         Stream stream = state.streams().byId(proto.getStreamId());
-        JetStreamMember member = stream == null ? null : JetStreamMembers.of(state, stream).get(proto.getName());
+        JetStreamMember member =
+                stream == null ? null : JetStreamMembers.of(state, stream).get(proto.getName());
         return member == null ? null : member.consumer();
     }
 }

@@ -422,7 +422,9 @@ public final class Consumer extends StoredRow {
 
     /** The number of dead letters, and the last of them. */
     public DeadLetterStatsRecord deadLetters() {
-        return jetStream == null || jetStream.isShared() ? deadLetters : jetStream.record().getDeadLetters();
+        return jetStream == null || jetStream.isShared()
+                ? deadLetters
+                : jetStream.record().getDeadLetters();
     }
 
     void restoreDeadLetters(DeadLetterStatsRecord stored) {

@@ -124,10 +124,11 @@ public final class ConsumerConfigRules {
                 && PatternOverlapIndex.of(List.of(deliverSubject)).overlapsAny(stream.getSubjectsList())) {
             return JetStreamError.DELIVER_SUBJECT_CYCLE.toProto();
         } else if (!config.getDeadLetterSubject().isEmpty()
-                && PatternOverlapIndex.of(List.of(DeadLetterSubject.of(config.getDeadLetterSubject(), stream.getName(), name)))
+                && PatternOverlapIndex.of(
+                                List.of(DeadLetterSubject.of(config.getDeadLetterSubject(), stream.getName(), name)))
                         .overlapsAny(stream.getSubjectsList())) {
-            return JetStreamError.CONSUMER_CREATE_FAILED.with("metadata " + DeadLetterSubject.METADATA_KEY
-                    + " forms a cycle; name a subject of another stream");
+            return JetStreamError.CONSUMER_CREATE_FAILED.with(
+                    "metadata " + DeadLetterSubject.METADATA_KEY + " forms a cycle; name a subject of another stream");
         } else if (settings.getMaxRequestBatch() > 0 && config.getMaxBatch() > settings.getMaxRequestBatch()) {
             return JetStreamError.MAX_BATCH_EXCEEDED.with(settings.getMaxRequestBatch());
         } else if (config.getMaxAckPending() > ackPendingLimit()) {

@@ -72,7 +72,9 @@ public final class JetStreamMember extends StoredRow {
             lists = MemoryCost.EXHAUSTED_RANGES_BYTES;
         }
         return lists
-                + (record.hasDeadLetters() ? MemoryCost.ofRanges(1) + MemoryCost.ofDeadLetters(record.getDeadLetters()) : 0)
+                + (record.hasDeadLetters()
+                        ? MemoryCost.ofRanges(1) + MemoryCost.ofDeadLetters(record.getDeadLetters())
+                        : 0)
                 + MemoryCost.ofSequences(record.getResentToOthersCount())
                 + MemoryCost.ofJetStreamMember(
                         record.getName(), record.getRequester().getUser(), config.getSerializedSize(), parts);
@@ -214,7 +216,10 @@ public final class JetStreamMember extends StoredRow {
 
     void setResentToOthers(SequenceRanges copies) {
         resentToOthers = copies;
-        record = record.toBuilder().clearResentToOthers().addAllResentToOthers(copies.toPairs()).build();
+        record = record.toBuilder()
+                .clearResentToOthers()
+                .addAllResentToOthers(copies.toPairs())
+                .build();
         recharge();
         changed();
     }

@@ -78,7 +78,10 @@ public final class Resending {
         }
         if (!reopened.isEmpty() && out.isDelivering()) {
             stats.addReopened(ReopenedMessages.newBuilder()
-                    .setConsumer(consumer.id()).setTerm(term).setIndex(index).addAllSequences(reopened));
+                    .setConsumer(consumer.id())
+                    .setTerm(term)
+                    .setIndex(index)
+                    .addAllSequences(reopened));
             out.add(new Effect.MessagesResent(consumer.id(), index, List.copyOf(reopened)));
         }
         consumer.setDeadLetters(stats.build());
@@ -98,11 +101,14 @@ public final class Resending {
         if (stats.getReopenedCount() == 0) {
             return;
         }
-        List<ReopenedMessages> unseen = unconfirmed(consumer, term).stream().filter(each -> each.getIndex() > resendIndex).toList();
+        List<ReopenedMessages> unseen = unconfirmed(consumer, term).stream()
+                .filter(each -> each.getIndex() > resendIndex)
+                .toList();
         for (ReopenedMessages each : unseen) {
             each.getSequencesList().forEach(sequence -> consumer.reopen(sequence, term));
         }
-        consumer.setDeadLetters(stats.toBuilder().clearReopened().addAllReopened(unseen).build());
+        consumer.setDeadLetters(
+                stats.toBuilder().clearReopened().addAllReopened(unseen).build());
     }
 
     /** A later leader, or the successor of a moved consumer, begins with the state of the log. */
@@ -121,11 +127,14 @@ public final class Resending {
             return 0;
         } else if (member == null) {
             return consumer.members().stream()
-                    .mapToLong(each -> 2L * Math.max(1, each.maxInFlight()) - each.pending().size())
+                    .mapToLong(each -> 2L * Math.max(1, each.maxInFlight())
+                            - each.pending().size())
                     .sum();
         }
         long window = Math.min(Integer.MAX_VALUE, member.config().getMaxAckPending());
-        return window <= 0 || member.config().getDeliverSubject().isEmpty() ? LETTERS_MAX : 2 * window - member.pending().size();
+        return window <= 0 || member.config().getDeliverSubject().isEmpty()
+                ? LETTERS_MAX
+                : 2 * window - member.pending().size();
     }
 
     /** Returns false if this letter and the later ones must wait. */
@@ -174,7 +183,9 @@ public final class Resending {
         if (!state.streams().copies().targetsOf(stream).isEmpty()
                 || !stream.channel().views().isEmpty()
                 || (stream.config().getRetention() == StreamConfig.Retention.WORKQUEUE && !matching.isEmpty())) {
-            return refuse(stream, "is read by a mirror, a source or a channel, which would get the message too; publish it again instead");
+            return refuse(
+                    stream,
+                    "is read by a mirror, a source or a channel, which would get the message too; publish it again instead");
         }
         for (JetStreamMember other : matching) {
             if (others.add(other)) {
@@ -204,7 +215,8 @@ public final class Resending {
         SequenceRanges skipped = other.resentToOthers();
         List<Long> kept = new ArrayList<>();
         for (int i = 0; i < skipped.ranges(); i++) {
-            FilterMatches stored = other.stream().content()
+            FilterMatches stored = other.stream()
+                    .content()
                     .matches(SubjectFilter.ALL, skipped.first(i), skipped.last(i), 1, WorkBudget.unlimited());
             if (stored.ranges().ranges() > 0) {
                 kept.addAll(List.of(skipped.first(i), skipped.last(i) - skipped.first(i)));

@@ -45,22 +45,25 @@ public final class StreamDeadLetters {
         }
         Stream target = targetOf(member.stream().account(), StreamRecordCursor.firstSubject(letter));
         if (target == null) {
-            return reply.setError(JetStreamError.STORE_FAILED.with("no stream has this subject; create one")).build();
+            return reply.setError(JetStreamError.STORE_FAILED.with("no stream has this subject; create one"))
+                    .build();
         } else if (target.equals(member.stream())) {
             return reply.setLoop(true).build();
         } else if (target.config().hasSubjectTransform()) {
-            return reply.setError(errorOf(target, "has a subject transform; use a stream without one")).build();
+            return reply.setError(errorOf(target, "has a subject transform; use a stream without one"))
+                    .build();
         }
         StreamReply stored = store(target, letter, appender -> appender.apply(List.of()));
         if (stored.hasError()) {
             return reply.setError(stored.getError()).build();
         }
-        member.consumer().recordDeadLetter(DeadLetterStatsRecord.newBuilder()
-                .setSequence(sequence)
-                .setTimeNanos(out.timeNanos())
-                .setChannel(target.config().getName())
-                .setChannelSequence(stored.getFirstSequence())
-                .build());
+        member.consumer()
+                .recordDeadLetter(DeadLetterStatsRecord.newBuilder()
+                        .setSequence(sequence)
+                        .setTimeNanos(out.timeNanos())
+                        .setChannel(target.config().getName())
+                        .setChannelSequence(stored.getFirstSequence())
+                        .build());
         JetStreamMembers.of(member.stream()).release(member, SequenceRanges.of(sequence, sequence), out);
         changed.add(member);
         return reply.setSequence(stored.getFirstSequence()).build();
@@ -75,9 +78,11 @@ public final class StreamDeadLetters {
         if (!stream.content().contains(sequence)) {
             return false;
         }
-        return filter.matches(stream instanceof ChannelBackedStream
-                ? stream.channel().subject()
-                : Objects.requireNonNull(stream.content().runFrom(sequence)).subjectAt(sequence));
+        return filter.matches(
+                stream instanceof ChannelBackedStream
+                        ? stream.channel().subject()
+                        : Objects.requireNonNull(stream.content().runFrom(sequence))
+                                .subjectAt(sequence));
     }
 
     private @Nullable Stream targetOf(String account, ByteString subject) {
@@ -98,7 +103,11 @@ public final class StreamDeadLetters {
             return StreamReply.newBuilder().setError(error).build();
         }
         StreamReply reply = target.publish(run, state.settings().jetStream(), out, action);
-        return reply.getExceptionsCount() == 0 ? reply : StreamReply.newBuilder().setError(reply.getExceptions(0).getError()).build();
+        return reply.getExceptionsCount() == 0
+                ? reply
+                : StreamReply.newBuilder()
+                        .setError(reply.getExceptions(0).getError())
+                        .build();
     }
 
     private static @Nullable ApiError checkTarget(Stream target, ByteString run) {
@@ -107,10 +116,12 @@ public final class StreamDeadLetters {
         record.next();
         if (config.getSealed() || config.hasMirror() || target.hasCounters() || target instanceof ChannelBackedStream) {
             return errorOf(target, "is sealed, a mirror, a counter or a channel; use an ordinary stream");
-        } else if (config.getMaxBytes() > 0 && StreamAppender.sizeOfMessage(config, record.subject(), record) > config.getMaxBytes()) {
+        } else if (config.getMaxBytes() > 0
+                && StreamAppender.sizeOfMessage(config, record.subject(), record) > config.getMaxBytes()) {
             return errorOf(target, "is smaller than the message; raise its max_bytes");
         } else if (config.getRetention() == StreamConfig.Retention.INTEREST
-                && !target.neededOf(record.subject(), target.askingWork()).test(target.content().last() + 1)) {
+                && !target.neededOf(record.subject(), target.askingWork())
+                        .test(target.content().last() + 1)) {
             return errorOf(target, "has interest retention, and would drop the message; create a consumer for it");
         }
         return null;
@@ -122,7 +133,8 @@ public final class StreamDeadLetters {
         if (data == null) {
             return large == null ? null : JetStreamError.STORE_FAILED.with("the message was deleted meanwhile");
         }
-        Refusal refusal = state.budget().refusal(data.owner(), MemoryCost.ofLargeMessage(data.owner().user()));
+        Refusal refusal = state.budget()
+                .refusal(data.owner(), MemoryCost.ofLargeMessage(data.owner().user()));
         return refusal == null ? null : JetStreamError.ofRefusal(refusal);
     }
 

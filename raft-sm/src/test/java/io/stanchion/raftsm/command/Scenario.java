@@ -372,7 +372,10 @@ final class Scenario {
             case CREATE -> reply.getCreate().getExisted() ? "was there" : "created";
             case LIMIT -> text(reply.getLimit());
             case DEAD_LETTERS -> text(reply.getDeadLetters().getLetters(0));
-            case RESEND -> "resent " + reply.getResend().getResent() + ", missing " + reply.getResend().getMissing() + ", next letter " + reply.getResend().getNext();
+            case RESEND ->
+                "resent " + reply.getResend().getResent() + ", missing "
+                        + reply.getResend().getMissing() + ", next letter "
+                        + reply.getResend().getNext();
             case CLOSE_SUBSCRIPTION, CLOSE_SESSION, STREAM, CONSUMER, DETAIL_NOT_SET -> "ok";
         };
     }

@@ -55,7 +55,7 @@ import java.util.TreeMap;
  * restore orders 5 10s,10s,12s follows=9s    messages 5 to 7 of another store, sent at these times, behind one that was sent at 9s
  * restore-durable orders alice durable=d group=g sent=7 pending=5,7
  * dead-letter 1 5 dead.orders of-term=1      message 5 of consumer 1 becomes a dead letter; without a channel it is only settled
- * resend orders 3 5 client=bob durable=d     the dead letters 1 and 2 are the messages 3 and 5; also queue=q, again=1
+ * resend orders 3 5 client=bob durable=d     the dead letters 1 and 2 are the messages 3 and 5; also group=q, again=1
  * assign hub b replaces=1                    node b serves the links named hub, if their epoch is still 1
  * publish bob@2 orders                       bob is behind a link that was served under epoch 2
  * </pre>
@@ -113,12 +113,20 @@ final class Script {
     }
 
     private static Resend resend(List<String> names, Map<String, String> options) {
-        ResendProto.Builder resend = ResendProto.newBuilder().setChannel(names.get(0))
-                .setClientId(options.getOrDefault("client", "")).setDurableName(options.getOrDefault("durable", ""))
-                .setQueueGroup(options.getOrDefault("queue", "")).setAgain(options.containsKey("again"))
-                .setLettersId(1).setFirst(1).setLast(names.size() - 1L);
+        ResendProto.Builder resend = ResendProto.newBuilder()
+                .setChannel(names.get(0))
+                .setClientId(options.getOrDefault("client", ""))
+                .setDurableName(options.getOrDefault("durable", ""))
+                .setQueueGroup(options.getOrDefault("group", ""))
+                .setAgain(options.containsKey("again"))
+                .setLettersId(1)
+                .setFirst(1)
+                .setLast(names.size() - 1L);
         for (int i = 1; i < names.size(); i++) {
-            resend.addLettersBuilder().setLetterSequence(i).setSequence(Long.parseLong(names.get(i))).setTimeNanos(Long.MAX_VALUE);
+            resend.addLettersBuilder()
+                    .setLetterSequence(i)
+                    .setSequence(Long.parseLong(names.get(i)))
+                    .setTimeNanos(Long.MAX_VALUE);
         }
         return new Resend(resend.build());
     }

@@ -44,7 +44,10 @@ final class MovedMessages implements Checker {
         for (Operation publish : publishes) {
             int count = copies.getOrDefault(publish.stamp(), 0);
             if (count > (publish.isRefused() ? 0 : 1) || (count == 0 && publish.isOk())) {
-                findings.add(new Finding(checker, "node " + store.node() + " has " + count + " copies of " + publish.stamp(), Operation.evidence(publish)));
+                findings.add(new Finding(
+                        checker,
+                        "node " + store.node() + " has " + count + " copies of " + publish.stamp(),
+                        Operation.evidence(publish)));
             }
         }
         return findings;

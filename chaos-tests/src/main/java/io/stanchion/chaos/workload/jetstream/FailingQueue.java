@@ -30,11 +30,19 @@ public final class FailingQueue {
         if (!knowsDeadLetters(management)) {
             return false;
         }
-        management.addStream(Streams.stream(QUEUE).retentionPolicy(RetentionPolicy.WorkQueue).build());
-        management.addOrUpdateConsumer(QUEUE, ConsumerConfiguration.builder()
-                .durable(CONSUMER).deliverSubject(DELIVER_SUBJECT).deliverGroup(CONSUMER)
-                .ackPolicy(AckPolicy.Explicit).ackWait(Duration.ofSeconds(1)).maxDeliver(2)
-                .metadata(Map.of(DeadLetterSubject.METADATA_KEY, LETTERS + "." + CONSUMER)).build());
+        management.addStream(
+                Streams.stream(QUEUE).retentionPolicy(RetentionPolicy.WorkQueue).build());
+        management.addOrUpdateConsumer(
+                QUEUE,
+                ConsumerConfiguration.builder()
+                        .durable(CONSUMER)
+                        .deliverSubject(DELIVER_SUBJECT)
+                        .deliverGroup(CONSUMER)
+                        .ackPolicy(AckPolicy.Explicit)
+                        .ackWait(Duration.ofSeconds(1))
+                        .maxDeliver(2)
+                        .metadata(Map.of(DeadLetterSubject.METADATA_KEY, LETTERS + "." + CONSUMER))
+                        .build());
         connection.createDispatcher(FailingQueue::fail).subscribe(DELIVER_SUBJECT, CONSUMER);
         return true;
     }
@@ -42,8 +50,12 @@ public final class FailingQueue {
     /** Other versions accept any metadata. */
     private static boolean knowsDeadLetters(JetStreamManagement management) throws IOException, JetStreamApiException {
         try {
-            management.addOrUpdateConsumer(LETTERS,
-                    ConsumerConfiguration.builder().durable("probe").metadata(Map.of(DeadLetterSubject.METADATA_KEY, "*")).build());
+            management.addOrUpdateConsumer(
+                    LETTERS,
+                    ConsumerConfiguration.builder()
+                            .durable("probe")
+                            .metadata(Map.of(DeadLetterSubject.METADATA_KEY, "*"))
+                            .build());
             return false;
         } catch (JetStreamApiException e) {
             if (!e.getErrorDescription().contains(DeadLetterSubject.METADATA_KEY)) {

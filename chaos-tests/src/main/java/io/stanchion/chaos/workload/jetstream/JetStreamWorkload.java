@@ -125,7 +125,9 @@ public final class JetStreamWorkload {
             publishers.put(channel, new StreamPublisher(jetStream, api, channel, writer, recorder));
         }
         if (untilSuccess(() -> FailingQueue.tryStart(connection, options))) {
-            publishers.put(FailingQueue.QUEUE, new StreamPublisher(jetStream, api, FailingQueue.QUEUE, plan.number(), recorder));
+            publishers.put(
+                    FailingQueue.QUEUE,
+                    new StreamPublisher(jetStream, api, FailingQueue.QUEUE, plan.number(), recorder));
         }
         timed = timedStreams.stream()
                 .map(stream -> new StreamPublisher(jetStream, api, stream, plan.number(), recorder))
@@ -289,7 +291,7 @@ public final class JetStreamWorkload {
             }
             JetStreamManagement streams = connection.jetStreamManagement(options);
             if ((!timed.isEmpty() && !TimedStreams.haveAllFired(streams))
- || (publishers.containsKey(FailingQueue.QUEUE) && !FailingQueue.isEmpty(streams))) {
+                    || (publishers.containsKey(FailingQueue.QUEUE) && !FailingQueue.isEmpty(streams))) {
                 return false;
             }
             long published = streams.getStreamInfo(Streams.LOG).getStreamState().getLastSequence();

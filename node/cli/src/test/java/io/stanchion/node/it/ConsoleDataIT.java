@@ -146,15 +146,19 @@ class ConsoleDataIT {
     void shouldResendDeadLetters() throws Exception {
         createOrders("failing", 1);
         createOrders("letters", 0);
-        ConsumerContext worker = nats.getStreamContext("failing").createOrUpdateConsumer(
-                ConsumerConfiguration.builder().durable("worker").metadata(Map.of("stanchion.dead_letter", "letters.>")).build());
+        ConsumerContext worker = nats.getStreamContext("failing")
+                .createOrUpdateConsumer(ConsumerConfiguration.builder()
+                        .durable("worker")
+                        .metadata(Map.of("stanchion.dead_letter", "letters.>"))
+                        .build());
         worker.next(Timeouts.TIMEOUT).term();
         try (Browser browser = Browser.start()) {
             logIn(browser, "consumer/failing/worker");
             browser.click("Resend dead letters…");
             browser.click("Resend dead letters");
             browser.awaitText("sent 1 dead letter");
-            assertThat(worker.next(Timeouts.TIMEOUT).metaData().streamSequence()).isOne();
+            assertThat(worker.next(Timeouts.TIMEOUT).metaData().streamSequence())
+                    .isOne();
         } finally {
             streams.deleteStream("failing");
             streams.deleteStream("letters");

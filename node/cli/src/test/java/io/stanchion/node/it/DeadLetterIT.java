@@ -74,7 +74,9 @@ class DeadLetterIT {
                 .startsWith("{\"reason\":\"max_deliveries\",\"deliveries\":3,\"channel\":\"orders.eu\",\"sequence\":2,")
                 .endsWith(",\"client\":\"shop\",\"durable\":\"billing\"}");
 
-        await().untilAsserted(() -> assertThat(Shell.run(cluster.awaitLeader(), "resend", "orders.eu", "billing").out()).startsWith("sent 1 dead letter"));
+        await().untilAsserted(() -> assertThat(Shell.run(cluster.awaitLeader(), "resend", "orders.eu", "billing")
+                        .out())
+                .startsWith("sent 1 dead letter"));
         await().untilAsserted(() -> assertThat(received.texts()).containsSubsequence("good too", "bad"));
     }
 

@@ -61,7 +61,8 @@ class StreamDeadLetterIT {
         cluster = TestCluster.startWith(SETTINGS, 3);
         shop = logIn("shop", "$JS.API");
         createStream("dead", RetentionPolicy.Limits);
-        await().ignoreExceptions().until(() -> shop.addOrUpdateConsumer("dead", consumer("upgraded", "nowhere")) != null);
+        await().ignoreExceptions()
+                .until(() -> shop.addOrUpdateConsumer("dead", consumer("upgraded", "nowhere")) != null);
     }
 
     @AfterAll
@@ -73,18 +74,32 @@ class StreamDeadLetterIT {
     }
 
     private JetStreamManagement logIn(String user, String api) throws Exception {
-        Connection connection = Nats.connect(Options.builder().server("nats://127.0.0.1:" + cluster.awaitFollower().clientPort())
-                .userInfo(user, "pw").connectionTimeout(Timeouts.TIMEOUT).build());
+        Connection connection = Nats.connect(Options.builder()
+                .server("nats://127.0.0.1:" + cluster.awaitFollower().clientPort())
+                .userInfo(user, "pw")
+                .connectionTimeout(Timeouts.TIMEOUT)
+                .build());
         connections.add(connection);
-        return connection.jetStreamManagement(JetStreamOptions.builder().prefix(api).requestTimeout(Timeouts.TIMEOUT).build());
+        return connection.jetStreamManagement(JetStreamOptions.builder()
+                .prefix(api)
+                .requestTimeout(Timeouts.TIMEOUT)
+                .build());
     }
 
     private void createStream(String name, RetentionPolicy retention) throws Exception {
-        shop.addStream(StreamConfiguration.builder().name(name).subjects(name + ".>").retentionPolicy(retention).build());
+        shop.addStream(StreamConfiguration.builder()
+                .name(name)
+                .subjects(name + ".>")
+                .retentionPolicy(retention)
+                .build());
     }
 
     private static ConsumerConfiguration consumer(String name, String target) {
-        return ConsumerConfiguration.builder().durable(name).maxDeliver(1).metadata(Map.of("stanchion.dead_letter", target)).build();
+        return ConsumerConfiguration.builder()
+                .durable(name)
+                .maxDeliver(1)
+                .metadata(Map.of("stanchion.dead_letter", target))
+                .build();
     }
 
     private ConsumerContext create(String stream, String name, String target) throws Exception {
@@ -109,15 +124,21 @@ class StreamDeadLetterIT {
         ConsumerContext other = create(stream, "other", "dead.>");
         byte[] data = new byte[bytes];
         new Random(1).nextBytes(data);
-        shop.jetStream().publish(stream + ".a", new Headers().add("Nats-Msg-Id", "1").add("Nats-Expected-Stream", stream), data);
+        shop.jetStream()
+                .publish(
+                        stream + ".a", new Headers().add("Nats-Msg-Id", "1").add("Nats-Expected-Stream", stream), data);
         other.next(Timeouts.TIMEOUT).ackSync(Timeouts.TIMEOUT);
-        connections.get(0).publish(failing.next(Timeouts.TIMEOUT).getReplyTo(), "+TERM no total".getBytes(StandardCharsets.UTF_8));
+        connections
+                .get(0)
+                .publish(
+                        failing.next(Timeouts.TIMEOUT).getReplyTo(), "+TERM no total".getBytes(StandardCharsets.UTF_8));
 
         MessageInfo letter = awaitLetter("dead." + stream + ".failing");
         assertThat(letter.getData()).isEqualTo(data);
         assertThat(letter.getHeaders().getFirst("Stanchion-Dead-Detail")).isEqualTo("no total");
         assertThat(run("resend", stream, "other", "--letters", "dead")).startsWith("sent 0 dead letters");
-        assertThat(run("resend", stream, "failing")).startsWith("sent 1 dead letter in SHOP/dead back to consumer failing");
+        assertThat(run("resend", stream, "failing"))
+                .startsWith("sent 1 dead letter in SHOP/dead back to consumer failing");
 
         Message again = failing.next(Timeouts.TIMEOUT);
         assertThat(again.getData()).isEqualTo(data);
@@ -135,11 +156,13 @@ class StreamDeadLetterIT {
         shop.jetStream().publish("jobs.a", new byte[1]);
         create("jobs", "ruled", "").next(Timeouts.TIMEOUT).nak();
 
-        assertThat(awaitLetter("dead.jobs.ruled").getHeaders().getFirst("Stanchion-Dead-Reason")).isEqualTo("max_deliver");
+        assertThat(awaitLetter("dead.jobs.ruled").getHeaders().getFirst("Stanchion-Dead-Reason"))
+                .isEqualTo("max_deliver");
         assertThat(shop.getStreamInfo("jobs").getStreamState().getMsgCount()).isZero();
 
         create("dead", "ruled", "").next(Timeouts.TIMEOUT).nak();
-        await().untilAsserted(() -> assertThat(run("explain", "dead", "ruled")).contains("1 message has reached max_deliver"));
+        await().untilAsserted(() ->
+                assertThat(run("explain", "dead", "ruled")).contains("1 message has reached max_deliver"));
     }
 
     @Test
@@ -147,13 +170,17 @@ class StreamDeadLetterIT {
         createStream("many", RetentionPolicy.Limits);
         ConsumerContext consumer = create("many", "C", "late.>");
         JetStream publisher = shop.jetStream();
-        IntStream.range(0, 600).mapToObj(i -> publisher.publishAsync("many.a", new byte[1])).toList().forEach(CompletableFuture::join);
+        IntStream.range(0, 600)
+                .mapToObj(i -> publisher.publishAsync("many.a", new byte[1]))
+                .toList()
+                .forEach(CompletableFuture::join);
         try (var all = consumer.fetchMessages(600)) {
             for (int i = 0; i < 600; i++) {
                 all.nextMessage().term();
             }
         }
-        await().untilAsserted(() -> assertThat(run("explain", "many", "C")).contains("late.many.C: no stream has this subject"));
+        await().untilAsserted(() ->
+                assertThat(run("explain", "many", "C")).contains("late.many.C: no stream has this subject"));
 
         createStream("late", RetentionPolicy.Limits);
         await().untilAsserted(() -> assertThat(run("explain", "many", "C")).contains("It has had 600 dead letters"));
@@ -167,8 +194,10 @@ class StreamDeadLetterIT {
         JetStreamManagement clerk = logIn("clerk", "$JS.API");
 
         clerk.addOrUpdateConsumer("rights", consumer("own", "dead.>"));
-        assertThatThrownBy(() -> clerk.addOrUpdateConsumer("rights", consumer("own", "dead.other"))).hasMessageContaining("permissions violation");
-        assertThatThrownBy(() -> logIn("guest", "shop").addOrUpdateConsumer("rights", consumer("guest", "dead.>"))).hasMessageContaining("permissions violation");
+        assertThatThrownBy(() -> clerk.addOrUpdateConsumer("rights", consumer("own", "dead.other")))
+                .hasMessageContaining("permissions violation");
+        assertThatThrownBy(() -> logIn("guest", "shop").addOrUpdateConsumer("rights", consumer("guest", "dead.>")))
+                .hasMessageContaining("permissions violation");
         assertThatThrownBy(() -> create("rights", "C", "$KV.bucket.key")).hasMessageContaining("reserved");
         assertThatThrownBy(() -> create("rights", "C", "dead.*")).hasMessageContaining("without wildcards");
     }

@@ -26,7 +26,11 @@ public final class DeadLetterRules implements DeliveryLimit {
     /** A rule for consumers of JetStream. In the names, {@code *} stands for any text. An empty target means no dead letters. */
     public record StreamRule(String account, String stream, String consumer, String target) {}
 
-    private record StreamMatcher(@Nullable Pattern accounts, @Nullable Pattern streams, @Nullable Pattern consumers, String target) {}
+    private record StreamMatcher(
+            @Nullable Pattern accounts,
+            @Nullable Pattern streams,
+            @Nullable Pattern consumers,
+            String target) {}
 
     /**
      * @param channel the channels that the rule applies to
@@ -83,7 +87,10 @@ public final class DeadLetterRules implements DeliveryLimit {
         matchers = rules.stream().map(Matcher::of).toList();
         ofStreams = streamRules.stream()
                 .map(rule -> new StreamMatcher(
-                        Matcher.pattern(rule.account), Matcher.pattern(rule.stream), Matcher.pattern(rule.consumer), rule.target))
+                        Matcher.pattern(rule.account),
+                        Matcher.pattern(rule.stream),
+                        Matcher.pattern(rule.consumer),
+                        rule.target))
                 .toList();
     }
 
@@ -91,7 +98,9 @@ public final class DeadLetterRules implements DeliveryLimit {
     @Override
     public String deadLetterTarget(String account, String stream, String consumer) {
         for (StreamMatcher rule : ofStreams) {
-            if (Matcher.fits(rule.accounts, account) && Matcher.fits(rule.streams, stream) && Matcher.fits(rule.consumers, consumer)) {
+            if (Matcher.fits(rule.accounts, account)
+                    && Matcher.fits(rule.streams, stream)
+                    && Matcher.fits(rule.consumers, consumer)) {
                 return stream.startsWith("$MQTT") ? "" : rule.target;
             }
         }

@@ -153,7 +153,8 @@ final class DeadLetters {
         Refusal.Code refusal = log.publishRefusal();
         if (refusal != Refusal.Code.NONE) {
             counters.onDeadLetterRefused();
-            dispatchers.onDeadLetterRefused(message, StanErrors.of(Refusal.newBuilder().setCode(refusal).build()));
+            dispatchers.onDeadLetterRefused(
+                    message, StanErrors.of(Refusal.newBuilder().setCode(refusal).build()));
             return null;
         }
         List<ByteString> found = new ArrayList<>(1);
@@ -172,11 +173,18 @@ final class DeadLetters {
             dispatchers.onDeadLetterSettled(message); // it was deleted meanwhile
             return null;
         } else if (found.get(0).isEmpty()) {
-            warn(message, stream, "gets no dead letter, because it has been one " + StreamDeadLetter.HOPS_MAX + " times");
+            warn(
+                    message,
+                    stream,
+                    "gets no dead letter, because it has been one " + StreamDeadLetter.HOPS_MAX + " times");
             dispatchers.onDeadLetterRefused(message, "");
             return null;
         }
-        return DeadLetterProto.newBuilder().setConsumer(message.consumer()).setSequence(message.sequence()).setRecord(found.get(0)).build();
+        return DeadLetterProto.newBuilder()
+                .setConsumer(message.consumer())
+                .setSequence(message.sequence())
+                .setRecord(found.get(0))
+                .build();
     }
 
     /** On any thread. Also called if another node leads by then, so that each letter is logged. */
@@ -207,18 +215,29 @@ final class DeadLetters {
     private void logResult(ExhaustedMessage message, ExhaustedMessage.OfStream stream, DeadLetterReply answer) {
         if (answer.hasError()) {
             counters.onDeadLetterRefused();
-            warn(message, stream, "waits, because its dead letter cannot be stored on " + stream.target() + ": "
-                    + JetStreamError.describe(answer.getError()));
+            warn(
+                    message,
+                    stream,
+                    "waits, because its dead letter cannot be stored on " + stream.target() + ": "
+                            + JetStreamError.describe(answer.getError()));
         } else if (answer.getLoop()) {
-            warn(message, stream, "gets no dead letter, because " + stream.target() + " is a subject of the same stream");
+            warn(
+                    message,
+                    stream,
+                    "gets no dead letter, because " + stream.target() + " is a subject of the same stream");
         } else if (!answer.getLate()) {
             counters.onStreamDeadLetter();
         }
     }
 
     private static void warn(ExhaustedMessage message, ExhaustedMessage.OfStream stream, String what) {
-        warnings.write("Message {} of stream {}/{} has failed at consumer {}. It {}",
-                message.sequence(), stream.account(), stream.name(), message.durableName(), what);
+        warnings.write(
+                "Message {} of stream {}/{} has failed at consumer {}. It {}",
+                message.sequence(),
+                stream.account(),
+                stream.name(),
+                message.durableName(),
+                what);
     }
 
     private void warnRefused(ExhaustedMessage message, String channel, String reason) {
@@ -265,7 +284,9 @@ final class DeadLetters {
 
     private void conclude(List<ExhaustedMessage> messages, ReplyProto reply) {
         for (int i = 0; i < messages.size(); i++) {
-            DeadLetterReply answer = i < reply.getDeadLetters().getLettersCount() ? reply.getDeadLetters().getLetters(i) : null;
+            DeadLetterReply answer = i < reply.getDeadLetters().getLettersCount()
+                    ? reply.getDeadLetters().getLetters(i)
+                    : null;
             if (answer == null || answer.hasRefusal()) {
                 dispatchers.onDeadLetterRefused(messages.get(i), "the log has refused it");
             } else if (answer.hasError()) {

@@ -128,11 +128,7 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
         this.tasks = new TimeSlicedQueue<>(clocks, () -> true, Runnable::run);
         this.counters = context.counters();
         this.rules = settings.deadLetters();
-        this.dispatchers = new Dispatchers(
-                term.number(),
-                clocks::logNanos,
-                this,
-                new PresentRules());
+        this.dispatchers = new Dispatchers(term.number(), clocks::logNanos, this, new PresentRules());
         dispatchers.limitMemory(settings.machine().getMaxMemoryBytes());
         DeadLetters deadLetters = new DeadLetters(term.number(), () -> rules, dispatchers, proposer, context);
         this.isPending = dispatchers::isPending;

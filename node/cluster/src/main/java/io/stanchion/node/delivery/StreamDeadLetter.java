@@ -79,7 +79,9 @@ public final class StreamDeadLetter {
 
     /** The sequence and the time of the original of this letter. */
     public ResentLetter.Builder origin() {
-        return ResentLetter.newBuilder().setSequence(number("Sequence")).setTimeNanos(TimerHeaders.parseTime(headers.text(OWN + "Time")));
+        return ResentLetter.newBuilder()
+                .setSequence(number("Sequence"))
+                .setTimeNanos(TimerHeaders.parseTime(headers.text(OWN + "Time")));
     }
 
     /** A copy of the original of this letter, as a run. Of the renamed headers, only the message ID gets its name back. */
@@ -87,7 +89,8 @@ public final class StreamDeadLetter {
         return toRun(
                 headers.value(OWN + "Subject"),
                 otherLines().stream()
-                        .map(line -> line.startsWith(RENAMED + "Nats-Msg-Id:") ? line.substring(RENAMED.length()) : line)
+                        .map(line ->
+                                line.startsWith(RENAMED + "Nats-Msg-Id:") ? line.substring(RENAMED.length()) : line)
                         .toList());
     }
 
@@ -102,7 +105,8 @@ public final class StreamDeadLetter {
     }
 
     private List<String> otherLines() {
-        return Arrays.stream(stored.headers().toString(StandardCharsets.ISO_8859_1).split(LINE_END, -1))
+        return Arrays.stream(
+                        stored.headers().toString(StandardCharsets.ISO_8859_1).split(LINE_END, -1))
                 .skip(1)
                 .filter(line -> !line.isEmpty() && !line.startsWith(OWN))
                 .map(line -> line.startsWith("Nats-") ? RENAMED + line : line)
@@ -112,7 +116,9 @@ public final class StreamDeadLetter {
     private ByteString toRun(ByteString subject, List<String> lines) {
         ByteString block = lines.isEmpty() ? ByteString.EMPTY : toBlock(lines);
         ByteString record = StreamRecordCursor.of(subject, block, stored.data());
-        return large == null ? RunRecordCursor.of(record) : new LargeMessageReference(large.dataId(), large.dataBytes(), record).toRun();
+        return large == null
+                ? RunRecordCursor.of(record)
+                : new LargeMessageReference(large.dataId(), large.dataBytes(), record).toRun();
     }
 
     private static ByteString toBlock(List<String> lines) {

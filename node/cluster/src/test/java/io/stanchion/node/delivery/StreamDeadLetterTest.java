@@ -11,14 +11,19 @@ import org.junit.jupiter.api.Test;
 
 /** The headers of a dead letter of JetStream, and of the copy that a resend makes. */
 class StreamDeadLetterTest {
-    private static final ExhaustedMessage.OfStream ORIGIN = new ExhaustedMessage.OfStream("A", "S", "", "dead.S.C", true, "bad\r\nNats-Rollup: all");
+    private static final ExhaustedMessage.OfStream ORIGIN =
+            new ExhaustedMessage.OfStream("A", "S", "", "dead.S.C", true, "bad\r\nNats-Rollup: all");
 
     private static ByteString message(String headers) {
-        return StreamRecordCursor.of(ByteString.copyFromUtf8("s.a"), ByteString.copyFromUtf8("NATS/1.0\r\n" + headers + "\r\n"), ByteString.copyFromUtf8("x"));
+        return StreamRecordCursor.of(
+                ByteString.copyFromUtf8("s.a"),
+                ByteString.copyFromUtf8("NATS/1.0\r\n" + headers + "\r\n"),
+                ByteString.copyFromUtf8("x"));
     }
 
     private static ByteString letterOf(ByteString record) {
-        return RunRecordCursor.first(new StreamDeadLetter(record, null).toLetter(new ExhaustedMessage(1, "C", "", 1, 9, "", 17, 3, ORIGIN), ORIGIN, 5));
+        return RunRecordCursor.first(new StreamDeadLetter(record, null)
+                .toLetter(new ExhaustedMessage(1, "C", "", 1, 9, "", 17, 3, ORIGIN), ORIGIN, 5));
     }
 
     private static String headersOf(ByteString record) {
@@ -27,14 +32,23 @@ class StreamDeadLetterTest {
 
     @Test
     void shouldHaveNoHeaderThatAStreamObeysOrThatAClientHasForged() {
-        ByteString letter = letterOf(message("Nats-Msg-Id: 7\r\nNats-TTL: 1s\r\nStanchion-Dead-Consumer: other\r\nTrace: t\r\n"));
+        ByteString letter =
+                letterOf(message("Nats-Msg-Id: 7\r\nNats-TTL: 1s\r\nStanchion-Dead-Consumer: other\r\nTrace: t\r\n"));
         StreamDeadLetter parsed = new StreamDeadLetter(letter, null);
 
-        assertThat(headersOf(letter)).doesNotContain("\nNats-", "other").contains("Trace: t", "Stanchion-Original-Nats-Msg-Id: 7");
+        assertThat(headersOf(letter))
+                .doesNotContain("\nNats-", "other")
+                .contains("Trace: t", "Stanchion-Original-Nats-Msg-Id: 7");
         assertThat(parsed.isOf("S", "C")).isTrue();
         assertThat(parsed.isOf("S", "other")).isFalse();
-        assertThat(parsed.origin().build()).isEqualTo(ResentLetter.newBuilder().setSequence(17).setTimeNanos(5).build());
-        assertThat(parsed.toCopy()).isEqualTo(RunRecordCursor.of(message("Nats-Msg-Id: 7\r\nStanchion-Original-Nats-TTL: 1s\r\nTrace: t\r\n")));
+        assertThat(parsed.origin().build())
+                .isEqualTo(ResentLetter.newBuilder()
+                        .setSequence(17)
+                        .setTimeNanos(5)
+                        .build());
+        assertThat(parsed.toCopy())
+                .isEqualTo(RunRecordCursor.of(
+                        message("Nats-Msg-Id: 7\r\nStanchion-Original-Nats-TTL: 1s\r\nTrace: t\r\n")));
     }
 
     @Test
@@ -49,6 +63,8 @@ class StreamDeadLetterTest {
 
     @Test
     void shouldDropHeadersThatDoNotFit() {
-        assertThat(headersOf(letterOf(message("Nats-A: 1\r\n".repeat(5_000))))).hasSizeLessThan(65_536).contains("Dropped-Headers");
+        assertThat(headersOf(letterOf(message("Nats-A: 1\r\n".repeat(5_000)))))
+                .hasSizeLessThan(65_536)
+                .contains("Dropped-Headers");
     }
 }

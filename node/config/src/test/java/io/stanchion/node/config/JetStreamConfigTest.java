@@ -217,8 +217,14 @@ class JetStreamConfigTest {
 
     @Test
     void shouldReadRulesForDeadLetters() throws Exception {
-        assertThat(file.load("jetstream { dead_letters: [{ consumer: audit, to: \"\" }, { account: A, stream: \"ORD*\" }] }").jetStream().deadLetters())
-                .containsExactly(new JetStreamConfig.DeadLetterRule("*", "*", "audit", ""), new JetStreamConfig.DeadLetterRule("A", "ORD*", "*", "dead.>"));
-        assertThatThrownBy(() -> file.load("jetstream { dead_letters: [{ to: \"a.*\" }] }")).hasMessageContaining("without wildcards");
+        assertThat(file.load(
+                                "jetstream { dead_letters: [{ consumer: audit, to: \"\" }, { account: A, stream: \"ORD*\" }] }")
+                        .jetStream()
+                        .deadLetters())
+                .containsExactly(
+                        new JetStreamConfig.DeadLetterRule("*", "*", "audit", ""),
+                        new JetStreamConfig.DeadLetterRule("A", "ORD*", "*", "dead.>"));
+        assertThatThrownBy(() -> file.load("jetstream { dead_letters: [{ to: \"a.*\" }] }"))
+                .hasMessageContaining("without wildcards");
     }
 }

@@ -447,19 +447,24 @@ public final class AdminCommands {
         return "skipped message " + sequence + " for " + durable + " of channel " + channel;
     }
 
-    private String resend(ResendRequest request, AdminReply.Builder answer) throws AdminException, InterruptedException {
+    private String resend(ResendRequest request, AdminReply.Builder answer)
+            throws AdminException, InterruptedException {
         String channel = request.getChannel();
         // An exposed channel and its stream may have the same name, and each has consumers of its own.
         boolean isStream = channel.isEmpty()
                 || (new StreamQueries(inventory).exists(channel)
-                        && replica.subscriptionsOn(channel).stream().noneMatch(each -> DurableName.of(each).isCalled(request.getName())));
+                        && replica.subscriptionsOn(channel).stream()
+                                .noneMatch(each -> DurableName.of(each).isCalled(request.getName())));
         if (!isStream && replica.channel(channel) == null) {
             throw NameSuggestions.unknownChannel(replica, channel);
         }
-        ResendPlan plan = isStream ? ResendPlan.ofStream(request, inventory) : ResendPlan.ofChannel(request, replica, reader);
+        ResendPlan plan =
+                isStream ? ResendPlan.ofStream(request, inventory) : ResendPlan.ofChannel(request, replica, reader);
         DeadLetterResender.Log log = command -> {
             checkPublishing();
-            ReplyProto reply = append(isStream ? ReplicatedLog.NO_CHANNEL : channel, CommandProto.newBuilder().setResend(command));
+            ReplyProto reply = append(
+                    isStream ? ReplicatedLog.NO_CHANNEL : channel,
+                    CommandProto.newBuilder().setResend(command));
             refuse(reply, channel, plan.title());
             return reply.getResend();
         };

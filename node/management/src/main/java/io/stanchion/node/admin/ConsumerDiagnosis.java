@@ -78,7 +78,8 @@ final class ConsumerDiagnosis {
                             last.getDeadLetterChannel(),
                             HumanFormat.argument(last.getDeadLetterChannel()),
                             last.getDeadLetterSequence()));
-            if (!consumer.getDurableName().isEmpty() || !consumer.getQueueGroup().isEmpty()) {
+            if (!consumer.getDurableName().isEmpty()
+                    || !consumer.getQueueGroup().isEmpty()) {
                 say("\"stanchion resend\" sends dead letters back.");
             }
         }

@@ -60,8 +60,10 @@ final class DeadLetterResender implements MessageReader.ReferenceSink {
             missing += reply.getMissing();
             next = reply.getNext();
             if (reply.hasError()) {
-                throw new AdminException(Refused.OTHER,
-                        describe(resent, missing) + "; then letter " + next + " was refused: " + JetStreamError.describe(reply.getError()));
+                throw new AdminException(
+                        Refused.OTHER,
+                        describe(resent, missing) + "; then letter " + next + " was refused: "
+                                + JetStreamError.describe(reply.getError()));
             }
             // Little is proposed in vain while the consumer has no room.
             boolean hasRoom = next > command.getLast();
@@ -71,8 +73,10 @@ final class DeadLetterResender implements MessageReader.ReferenceSink {
             }
         }
         if (next == first && next <= last) {
-            throw new AdminException(Refused.OTHER, plan.title() + " has no room for letter " + next
-                    + " until messages are acknowledged; start its clients, and repeat the command");
+            throw new AdminException(
+                    Refused.OTHER,
+                    plan.title() + " has no room for letter " + next
+                            + " until messages are acknowledged; start its clients, and repeat the command");
         }
         answer.setUnfinished(next <= last).setNextSequence(next).setLastSequence(last);
         return describe(resent, missing) + (next <= last ? "; more are to follow" : "");
@@ -80,8 +84,10 @@ final class DeadLetterResender implements MessageReader.ReferenceSink {
 
     private String describe(long resent, long missing) {
         return "sent " + count(resent, "dead letter") + " in " + plan.lettersName() + " back to " + plan.title()
-                + (missing == 0 ? "" : "; skipped " + missing
-                        + " whose originals are deleted or outside its filter: publish their data again if you need them");
+                + (missing == 0
+                        ? ""
+                        : "; skipped " + missing
+                                + " whose originals are deleted or outside its filter: publish their data again if you need them");
     }
 
     private boolean hasTime() {
@@ -99,11 +105,16 @@ final class DeadLetterResender implements MessageReader.ReferenceSink {
         while (next <= last && !isFull() && hasTime()) {
             FilterMatches found = plan.letters().matches(next, last, READ_MESSAGES);
             for (int i = 0; i < found.ranges().ranges() && !isFull(); i++) {
-                reader.read(plan.letters().id(), found.ranges().first(i), found.ranges().last(i), this);
+                reader.read(
+                        plan.letters().id(),
+                        found.ranges().first(i),
+                        found.ranges().last(i),
+                        this);
             }
             next = found.scannedUntil() + 1;
         }
-        command.setLast(isFull() ? command.getLetters(command.getLettersCount() - 1).getLetterSequence() : next - 1);
+        command.setLast(
+                isFull() ? command.getLetters(command.getLettersCount() - 1).getLetterSequence() : next - 1);
     }
 
     @Override

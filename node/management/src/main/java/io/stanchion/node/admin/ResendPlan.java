@@ -34,23 +34,33 @@ import org.jspecify.annotations.Nullable;
  * @param command names the consumer
  * @param resentUntil the letters up to this sequence were sent back before
  */
-record ResendPlan(String title, ResendProto command, String lettersName, MessageSource letters, long resentUntil, Decoder decoder) {
+record ResendPlan(
+        String title,
+        ResendProto command,
+        String lettersName,
+        MessageSource letters,
+        long resentUntil,
+        Decoder decoder) {
     /** Reads a stored message. */
     interface Decoder {
         /** Returns null unless the message is a dead letter of the consumer. */
         ResentLetter.@Nullable Builder decode(ByteString record, @Nullable LargeMessageReference large);
     }
 
-    static ResendPlan ofStream(ResendRequest request, StreamInventory inventory) throws AdminException, InterruptedException {
+    static ResendPlan ofStream(ResendRequest request, StreamInventory inventory)
+            throws AdminException, InterruptedException {
         StreamQueries queries = new StreamQueries(inventory);
-        StoredStream stream = queries.findOne(request.getStream().isEmpty() ? request.getChannel() : request.getStream(), request.getStreamId());
+        StoredStream stream = queries.findOne(
+                request.getStream().isEmpty() ? request.getChannel() : request.getStream(), request.getStreamId());
         String name = request.getName();
         String title = "consumer " + name + " of stream " + stream.qualifiedName();
         StreamConsumerSnapshot consumer = queries.consumerOf(stream, name);
         if (!stream.config().getChannel().isEmpty() && ExposedNames.durableOf(name) != null) {
-            throw new AdminException(Refused.INVALID, title + " is a durable of NATS Streaming; name its channel and its durable name");
+            throw new AdminException(
+                    Refused.INVALID, title + " is a durable of NATS Streaming; name its channel and its durable name");
         } else if (consumer.config().getAckPolicy() != ConsumerConfig.AckPolicy.ACK_EXPLICIT) {
-            throw new AdminException(Refused.INVALID, title + " has no dead letters, because its ack policy is not explicit");
+            throw new AdminException(
+                    Refused.INVALID, title + " has no dead letters, because its ack policy is not explicit");
         }
         DeadLetterStatsRecord stats = consumer.info().getActivity().getDeadLetters();
         StoredStream letters = queries.findOne(stream.account() + "/" + lettersName(request, stats, title));
@@ -63,26 +73,34 @@ record ResendPlan(String title, ResendProto command, String lettersName, Message
                 Resending.resentUntil(stats, letters.id()),
                 (record, large) -> {
                     StreamDeadLetter letter = new StreamDeadLetter(record, large);
-                    return letter.isOf(stream.name(), name) ? letter.origin().setRecord(needsCopy ? letter.toCopy() : ByteString.EMPTY) : null;
+                    return letter.isOf(stream.name(), name)
+                            ? letter.origin().setRecord(needsCopy ? letter.toCopy() : ByteString.EMPTY)
+                            : null;
                 });
     }
 
-    static ResendPlan ofChannel(ResendRequest request, ReplicaView replica, MessageReader reader) throws AdminException {
+    static ResendPlan ofChannel(ResendRequest request, ReplicaView replica, MessageReader reader)
+            throws AdminException {
         String channel = request.getChannel();
         List<SubscriptionStatus> members = replica.subscriptionsOn(channel);
         List<DurableName> names = members.stream().map(DurableName::of).toList();
         DurableName durable = DurableName.find(names, channel, request.getName(), request.getClientId());
         String title = durable + " of channel " + channel;
         DeadLetterStatsRecord stats = members.get(names.indexOf(durable)).deadLetters();
-        String lettersName = new QualifiedName(QualifiedName.of(channel).account(), lettersName(request, stats, title)).toString();
+        String lettersName =
+                new QualifiedName(QualifiedName.of(channel).account(), lettersName(request, stats, title)).toString();
         ChannelStatus letters = replica.channel(lettersName);
         if (letters == null) {
             throw NameSuggestions.unknownChannel(replica, lettersName);
         }
         return new ResendPlan(
                 title,
-                ResendProto.newBuilder().setChannel(channel).setClientId(durable.clientId())
-                        .setDurableName(durable.durableName()).setQueueGroup(durable.queueGroup()).build(),
+                ResendProto.newBuilder()
+                        .setChannel(channel)
+                        .setClientId(durable.clientId())
+                        .setDurableName(durable.durableName())
+                        .setQueueGroup(durable.queueGroup())
+                        .build(),
                 lettersName,
                 new MessageSource.OfChannel(letters, reader),
                 Resending.resentUntil(stats, letters.id()),
@@ -90,17 +108,20 @@ record ResendPlan(String title, ResendProto command, String lettersName, Message
     }
 
     /** Without an account, because dead letters are always in that of their consumer. */
-    private static String lettersName(ResendRequest request, DeadLetterStatsRecord stats, String title) throws AdminException {
+    private static String lettersName(ResendRequest request, DeadLetterStatsRecord stats, String title)
+            throws AdminException {
         String name = request.getLetters().isEmpty() ? stats.getChannel() : request.getLetters();
         if (name.isEmpty()) {
-            throw new AdminException(Refused.INVALID,
+            throw new AdminException(
+                    Refused.INVALID,
                     title + " has had no dead letters. For those of a predecessor, say where they are with --letters");
         }
         return QualifiedName.of(name).name();
     }
 
     private static ResentLetter.@Nullable Builder decode(ByteString record, String channel, DurableName durable) {
-        try (JsonParser json = Json.FACTORY.createParser(MsgProto.parseFrom(record).getReply())) {
+        try (JsonParser json =
+                Json.FACTORY.createParser(MsgProto.parseFrom(record).getReply())) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
                 return null;
             }
@@ -108,10 +129,15 @@ record ResendPlan(String title, ResendProto command, String lettersName, Message
             boolean isOwn = origin.path("channel").asText().equals(channel)
                     && origin.path("durable").asText().equals(durable.durableName())
                     && origin.path("queue").asText().equals(durable.queueGroup())
-                    && (durable.clientId().isEmpty() || origin.path("client").asText().equals(QualifiedName.of(durable.clientId()).name()));
+                    && (durable.clientId().isEmpty()
+                            || origin.path("client")
+                                    .asText()
+                                    .equals(QualifiedName.of(durable.clientId()).name()));
             return isOwn
-                    ? ResentLetter.newBuilder().setSequence(origin.path("sequence").asLong())
-                            .setTimeNanos(TimerHeaders.parseTime(origin.path("time").asText()))
+                    ? ResentLetter.newBuilder()
+                            .setSequence(origin.path("sequence").asLong())
+                            .setTimeNanos(
+                                    TimerHeaders.parseTime(origin.path("time").asText()))
                     : null;
         } catch (IOException e) {
             return null; // a client has published this message

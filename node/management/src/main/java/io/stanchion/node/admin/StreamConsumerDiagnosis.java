@@ -68,7 +68,8 @@ final class StreamConsumerDiagnosis {
         }
         long sinceNanos = activity.getUnacknowledgedSinceNanos();
         boolean isAckOverdue = info.getNumAckPending() > 0 && sinceNanos > 0 && nowNanos - sinceNanos >= IDLE_NANOS;
-        boolean fails = activity.getWorstRedeliveries() >= REDELIVERIES_MANY || !activity.getDeadLetterProblem().isEmpty();
+        boolean fails = activity.getWorstRedeliveries() >= REDELIVERIES_MANY
+                || !activity.getDeadLetterProblem().isEmpty();
         return isAckOverdue || fails || (activity.getAwaitsFlowControl() && isIdle) ? Progress.STUCK : Progress.BEHIND;
     }
 
@@ -213,7 +214,8 @@ final class StreamConsumerDiagnosis {
             say("Message %d was redelivered %d times, so the client probably fails on it."
                     .formatted(activity.getWorstSequence(), activity.getWorstRedeliveries()));
             suggestGet(activity.getWorstSequence());
-        } else if (summary.getProgress() == Progress.STUCK && activity.getDeadLetterProblem().isEmpty()) {
+        } else if (summary.getProgress() == Progress.STUCK
+                && activity.getDeadLetterProblem().isEmpty()) {
             say(
                     "Check that the client acknowledges each message within the ack wait of %s, and may publish to $JS.ACK.>."
                             .formatted(duration(TimeUnit.NANOSECONDS.toMillis(
@@ -236,14 +238,21 @@ final class StreamConsumerDiagnosis {
     private void explainDeadLetters() {
         String problem = info.getActivity().getDeadLetterProblem();
         if (!problem.isEmpty()) {
-            say("Failed messages stay unacknowledged, because their dead letters cannot be stored on %s.".formatted(problem));
+            say("Failed messages stay unacknowledged, because their dead letters cannot be stored on %s."
+                    .formatted(problem));
         }
         DeadLetterStatsRecord stats = info.getActivity().getDeadLetters();
         if (stats.getMessages() > 0) {
             say("It has had %s; the last was message %d, and is number %d of stream %s."
-                    .formatted(count(stats.getMessages(), "dead letter"), stats.getSequence(), stats.getChannelSequence(), stats.getChannel()));
+                    .formatted(
+                            count(stats.getMessages(), "dead letter"),
+                            stats.getSequence(),
+                            stats.getChannelSequence(),
+                            stats.getChannel()));
             say("\"stanchion resend %s %s\" sends back those that were not sent back yet."
-                    .formatted(HumanFormat.argument(consumer.stream().qualifiedName()), HumanFormat.argument(consumer.name())));
+                    .formatted(
+                            HumanFormat.argument(consumer.stream().qualifiedName()),
+                            HumanFormat.argument(consumer.name())));
         }
     }
 

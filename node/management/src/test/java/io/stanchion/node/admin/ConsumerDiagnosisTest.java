@@ -189,6 +189,6 @@ class ConsumerDiagnosisTest {
                 .endsWith(
                         "3 messages were withdrawn after the maximum number of deliveries; the last was number 5, 60 s"
                                 + " ago. It is in dead.orders: \"stanchion peek dead.orders --from 9 --count 1\"."
- + " \"stanchion resend\" sends dead letters back.");
+                                + " \"stanchion resend\" sends dead letters back.");
     }
 }

@@ -140,10 +140,14 @@ final class ComponentConfigs {
                                 ? STANDALONE_ELECTION_MILLIS
                                 : config.cluster().elections().minMillis())
                 .withQueueGroupPrefetch(streaming.queueGroupPrefetch())
-                .with(new DeadLetterRules(streaming.deadLetters().stream()
-                        .map(ComponentConfigs::rule)
-                        .toList(), config.jetStream().deadLetters().stream()
-                        .map(rule -> new DeadLetterRules.StreamRule(rule.account(), rule.stream(), rule.consumer(), rule.target())).toList()));
+                .with(new DeadLetterRules(
+                        streaming.deadLetters().stream()
+                                .map(ComponentConfigs::rule)
+                                .toList(),
+                        config.jetStream().deadLetters().stream()
+                                .map(rule -> new DeadLetterRules.StreamRule(
+                                        rule.account(), rule.stream(), rule.consumer(), rule.target()))
+                                .toList()));
     }
 
     private static DeadLetterRules.Rule rule(StreamingConfig.DeadLetterRule rule) {

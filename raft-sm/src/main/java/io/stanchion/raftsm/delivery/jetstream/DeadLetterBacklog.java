@@ -51,7 +51,8 @@ final class DeadLetterBacklog implements DeadLetterSource {
     private long retryNanos = Long.MAX_VALUE;
 
     /** @param onNoLetter ends pending messages as a consumer without dead letters does */
-    DeadLetterBacklog(PullMember member, JetStreamMemberState state, LongSupplier logNanos, Consumer<Range> onNoLetter) {
+    DeadLetterBacklog(
+            PullMember member, JetStreamMemberState state, LongSupplier logNanos, Consumer<Range> onNoLetter) {
         this.member = member;
         this.state = state;
         this.logNanos = logNanos;
@@ -95,9 +96,13 @@ final class DeadLetterBacklog implements DeadLetterSource {
             return false;
         }
         member.pending().remove(sequence, sequence);
-        member.pending().add(new Range(sequence, sequence, 0, PendingMessages.EXHAUSTED, range.redeliveries(), TERMINATED, 0, false));
+        member.pending()
+                .add(new Range(
+                        sequence, sequence, 0, PendingMessages.EXHAUSTED, range.redeliveries(), TERMINATED, 0, false));
         forgetDetail(sequence);
-        if (!detail.isEmpty() && details.size() < DETAILS_MAX && member.rangeLimits().available() > 1) {
+        if (!detail.isEmpty()
+                && details.size() < DETAILS_MAX
+                && member.rangeLimits().available() > 1) {
             details.put(sequence, detail.substring(0, Math.min(detail.length(), DETAIL_CHARS_MAX)));
             member.rangeLimits().charge.addRanges(1);
         }
@@ -168,8 +173,16 @@ final class DeadLetterBacklog implements DeadLetterSource {
     private ExhaustedMessage describe(Range message, String subject) {
         String detail = isTerminated(message) ? details.getOrDefault(message.first(), "") : "";
         return new ExhaustedMessage(
-                member.id(), state.record().getName(), "", member.id(), member.channelId(), "", message.first(), message.redeliveries() + 1,
-                new ExhaustedMessage.OfStream(state.account(), state.stream(), state.channel(), subject, isTerminated(message), detail));
+                member.id(),
+                state.record().getName(),
+                "",
+                member.id(),
+                member.channelId(),
+                "",
+                message.first(),
+                message.redeliveries() + 1,
+                new ExhaustedMessage.OfStream(
+                        state.account(), state.stream(), state.channel(), subject, isTerminated(message), detail));
     }
 
     @Override

@@ -53,7 +53,12 @@ final class Redeliveries {
     private long mergedMessages;
     private ConsumerConfig config;
 
-    Redeliveries(PullMember member, JetStreamMemberState state, ConsumerAdvisories advisories, DeadLetterBacklog deadLetters, long term) {
+    Redeliveries(
+            PullMember member,
+            JetStreamMemberState state,
+            ConsumerAdvisories advisories,
+            DeadLetterBacklog deadLetters,
+            long term) {
         this.deadLetters = deadLetters;
         this.member = member;
         this.advisories = advisories;
@@ -220,7 +225,9 @@ final class Redeliveries {
 
     /** The exhausted messages of a former durable of NATS Streaming may have attempts left. */
     private boolean awaitsDeadLetter(Range range) {
-        return range.isExhausted() && !member.isShared() && (DeadLetterBacklog.isTerminated(range) || isLastAttempt(range));
+        return range.isExhausted()
+                && !member.isShared()
+                && (DeadLetterBacklog.isTerminated(range) || isLastAttempt(range));
     }
 
     /** These messages wait for their next delivery, and the last one has not failed. They must not look {@link #isUnverified unverified}. */

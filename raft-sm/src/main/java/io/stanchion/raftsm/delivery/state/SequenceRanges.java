@@ -97,7 +97,9 @@ public final class SequenceRanges {
 
     /** Returns these sequences and later ones. */
     public SequenceRanges followedBy(SequenceRanges later) {
-        return new SequenceRanges(LongStream.concat(LongStream.of(bounds), LongStream.of(later.bounds)).toArray()).merged();
+        return new SequenceRanges(LongStream.concat(LongStream.of(bounds), LongStream.of(later.bounds))
+                        .toArray())
+                .merged();
     }
 
     /** Returns the sequences of {@code first..last} that are not among these. No range may be adjacent to the next. */

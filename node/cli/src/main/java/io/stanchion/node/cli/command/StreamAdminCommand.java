@@ -123,17 +123,37 @@ abstract class StreamAdminCommand extends BaseCommand {
             mixinStandardHelpOptions = true)
     int resend(
             @Parameters(paramLabel = "CHANNEL|STREAM", description = "Where the consumer is.") String origin,
-            @Parameters(paramLabel = CONSUMER, description = "A durable, a queue group or a consumer of a stream.") String name,
-            @Option(names = "--client", paramLabel = "ID", defaultValue = "", description = "The client, if several have such a durable.") String clientId,
-            @Option(names = "--letters", paramLabel = "NAME", defaultValue = "",
-                    description = "The channel or stream with the dead letters, if not where the last one went.") String letters,
-            @Option(names = "--from", paramLabel = "SEQUENCE", description = "Letters from this one on, even if they were sent back before.") long from,
+            @Parameters(paramLabel = CONSUMER, description = "A durable, a queue group or a consumer of a stream.")
+                    String name,
+            @Option(
+                            names = "--client",
+                            paramLabel = "ID",
+                            defaultValue = "",
+                            description = "The client, if several have such a durable.")
+                    String clientId,
+            @Option(
+                            names = "--letters",
+                            paramLabel = "NAME",
+                            defaultValue = "",
+                            description =
+                                    "The channel or stream with the dead letters, if not where the last one went.")
+                    String letters,
+            @Option(
+                            names = "--from",
+                            paramLabel = "SEQUENCE",
+                            description = "Letters from this one on, even if they were sent back before.")
+                    long from,
             @Option(names = "--up-to", paramLabel = "SEQUENCE", description = "Letters up to this one.") long upTo) {
         if (from < 0 || upTo < 0) {
             throw usage("a sequence cannot be negative");
         }
         ResendRequest.Builder resend = ResendRequest.newBuilder()
-                .setChannel(origin).setName(name).setClientId(clientId).setLetters(letters).setFrom(from).setUpTo(upTo);
+                .setChannel(origin)
+                .setName(name)
+                .setClientId(clientId)
+                .setLetters(letters)
+                .setFrom(from)
+                .setUpTo(upTo);
         AdminClient client = adminClient();
         return client.run(() -> {
             AdminConnector connection = client.connection();

@@ -78,7 +78,11 @@ final class JetStreamBlock {
             false,
             "streams and consumers may read and publish only what their creator may");
     static final Setting<List<JetStreamConfig.DeadLetterRule>> DEAD_LETTERS = Setting.of(
-            Section.JETSTREAM, ReloadScope.LEADER, "dead_letters", new StreamDeadLettersType(), List.of(),
+            Section.JETSTREAM,
+            ReloadScope.LEADER,
+            "dead_letters",
+            new StreamDeadLettersType(),
+            List.of(),
             "where messages go that exceed max_deliver or are terminated");
     static final Setting<Integer> MAX_ACK_PENDING =
             limit("max_ack_pending", ValueTypes.count(0, Integer.MAX_VALUE), 0, "of each consumer, 0 for no limit");
@@ -348,7 +352,8 @@ final class JetStreamBlock {
                     false,
                     defaultDomains,
                     "",
-                    false, List.of());
+                    false,
+                    List.of());
         }
         JetStreamSettings.Builder settings = JetStreamSettings.newBuilder()
                 .setEnabled(true)
@@ -376,7 +381,8 @@ final class JetStreamBlock {
                 values.get(STRICT_PERMISSIONS),
                 defaultDomains,
                 values.get(NATS_SERVER_STORE),
-                values.get(IS_STORE_IMPLICIT), values.get(DEAD_LETTERS));
+                values.get(IS_STORE_IMPLICIT),
+                values.get(DEAD_LETTERS));
     }
 
     private static long replicatedSize(long configured) {

@@ -49,21 +49,29 @@ final class StreamDeadLettersType extends NestedType<List<DeadLetterRule>> {
                 (String) configured.getOrDefault("consumer", ANY),
                 (String) configured.getOrDefault("to", "dead.>"));
         if (!rule.target().isEmpty() && !DeadLetterSubject.isValid(rule.target())) {
-            faults.add(new Fault(block.location(), "to: must be " + DeadLetterSubject.SYNTAX + ", not \"" + rule.target() + "\""));
+            faults.add(new Fault(
+                    block.location(), "to: must be " + DeadLetterSubject.SYNTAX + ", not \"" + rule.target() + "\""));
         }
         if ((rule.stream() + rule.consumer()).chars().anyMatch(c -> c == '.' || c == '>')) {
-            faults.add(new Fault(block.location(), "stream and consumer are names, not subjects; * stands for any text"));
+            faults.add(
+                    new Fault(block.location(), "stream and consumer are names, not subjects; * stands for any text"));
         }
         return rule;
     }
 
     @Override
     public String show(List<DeadLetterRule> value) {
-        return value.isEmpty() ? "" : value.stream().map(StreamDeadLettersType::show).collect(Collectors.joining(", ", "[", "]"));
+        return value.isEmpty()
+                ? ""
+                : value.stream().map(StreamDeadLettersType::show).collect(Collectors.joining(", ", "[", "]"));
     }
 
     private static String show(DeadLetterRule rule) {
-        return "{account: %s, stream: %s, consumer: %s, to: %s}".formatted(
-                GoQuote.quote(rule.account()), GoQuote.quote(rule.stream()), GoQuote.quote(rule.consumer()), GoQuote.quote(rule.target()));
+        return "{account: %s, stream: %s, consumer: %s, to: %s}"
+                .formatted(
+                        GoQuote.quote(rule.account()),
+                        GoQuote.quote(rule.stream()),
+                        GoQuote.quote(rule.consumer()),
+                        GoQuote.quote(rule.target()));
     }
 }
