@@ -55,7 +55,7 @@ import java.util.TreeMap;
  * restore orders 5 10s,10s,12s follows=9s    messages 5 to 7 of another store, sent at these times, behind one that was sent at 9s
  * restore-durable orders alice durable=d group=g sent=7 pending=5,7
  * dead-letter 1 5 dead.orders of-term=1      message 5 of consumer 1 becomes a dead letter; without a channel it is only settled
- * resend orders 3 5 client=bob durable=d     the dead letters 1 and 2 are the messages 3 and 5; also queue=q, again=1
+ * resend orders 3 5 client=bob durable=d     the dead letters 1 and 2 are the messages 3 and 5; also group=q, again=1
  * assign hub b replaces=1                    node b serves the links named hub, if their epoch is still 1
  * publish bob@2 orders                       bob is behind a link that was served under epoch 2
  * </pre>
@@ -117,7 +117,7 @@ final class Script {
                 .setChannel(names.get(0))
                 .setClientId(options.getOrDefault("client", ""))
                 .setDurableName(options.getOrDefault("durable", ""))
-                .setQueueGroup(options.getOrDefault("queue", ""))
+                .setQueueGroup(options.getOrDefault("group", ""))
                 .setAgain(options.containsKey("again"))
                 .setLettersId(1)
                 .setFirst(1)
