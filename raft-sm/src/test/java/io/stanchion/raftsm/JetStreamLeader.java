@@ -195,6 +195,10 @@ public final class JetStreamLeader implements JetStreamSink {
                 });
     }
 
+    public void onHandOver() {
+        consumers.onHandOver();
+    }
+
     public void onShutdown() {
         consumers.onShutdown();
     }

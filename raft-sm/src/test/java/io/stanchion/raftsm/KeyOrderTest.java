@@ -91,6 +91,11 @@ class KeyOrderTest extends JetStreamConsumerFixture {
         ack(1);
         assertThat(deliveredAfter(0)).containsExactly("3 x1");
         assertThat(deliveredAfter(500)).containsExactly("2 x2");
+
+        failOver();
+        pull("i", batch(100));
+        ack(Kind.NAK, 3, 0);
+        assertThat(deliveredAfter(0)).as("a NAK counts").containsExactly("5 x1");
     }
 
     @Test
@@ -128,6 +133,12 @@ class KeyOrderTest extends JetStreamConsumerFixture {
         ack(1);
         pull("i", batch(3));
         assertThat(deliveredAfter(0)).containsExactly("2 x1", "6 x1", "7 x1");
+
+        leader.onHandOver();
+        commit();
+        failOver();
+        pull("i", batch(2));
+        assertThat(deliveredAfter(0)).as("unused grants were taken back").containsExactly("3 x1", "8 x1");
     }
 
     @Test

@@ -216,6 +216,10 @@ public final class ConsumerConfigRules {
             return (present.getDeliverSubject().isEmpty() ? JetStreamError.PULL_TO_PUSH : JetStreamError.PUSH_TO_PULL)
                     .toProto();
         }
+        if (present.getOrderKeyCount() == 0 && wanted.getOrderKeyCount() > 0) {
+            return JetStreamError.CONSUMER_CREATE_FAILED.with(
+                    "this consumer was created without stanchion.order_key, or by a version that ignores it; delete it and create it again");
+        }
         return FIXED.stream()
                 .filter(field ->
                         !field.getValue().apply(present).equals(field.getValue().apply(wanted)))

@@ -82,6 +82,8 @@ final class KeyOrderSimulation {
                 failOver();
             } else if (choice < 8) {
                 delete();
+            } else if (choice < 9) {
+                leader.onHandOver();
             } else if (choice < 20) {
                 pull();
             } else if (choice < 35) {

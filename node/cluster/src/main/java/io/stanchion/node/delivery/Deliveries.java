@@ -254,6 +254,9 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
         while (!tasks.isEmpty()) {
             tasks.runSlice();
         }
+        if (jetStream != null) {
+            jetStream.consumers().onHandOver();
+        }
     }
 
     void endPulls() {

@@ -235,8 +235,10 @@ final class StreamConsumerDiagnosis {
                             activity.getBlockingSequence()));
         }
         if (activity.getLookAheadFull()) {
+            say("Its look-ahead is full with %s, so later messages of other keys wait too."
+                    .formatted(count(activity.getLookAheadMessages() + info.getNumAckPending(), "message")));
             say(
-                    "Its look-ahead is full, so later messages of other keys wait too. If a key is stuck, delete its first message, or set max_deliver.");
+                    "If a key is stuck, skip its first message, or set max_deliver. Below 7000 messages, a larger max_memory helps too.");
         }
     }
 

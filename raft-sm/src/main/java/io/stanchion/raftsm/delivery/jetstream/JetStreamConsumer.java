@@ -202,6 +202,9 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         acks.configure(config);
         pacer.configure(config);
         sender.configure(config);
+        if (order != null) {
+            order.configure(config);
+        }
         configurePulls();
         if (config.getPauseUntilNanos() != former.getPauseUntilNanos()) {
             onPauseChanged(logNanos.getAsLong());
@@ -427,8 +430,11 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         return firstDeliveries.floorOfUnordered(unacknowledged(), sequences.last());
     }
 
-    private long ackPendingMax() {
-        return state.config().getMaxAckPending() > 0 ? state.config().getMaxAckPending() : Long.MAX_VALUE;
+    void onHandOver() {
+        if (order != null) {
+            order.onHandOver(logNanos.getAsLong());
+            onChanged();
+        }
     }
 
     void onShutdown() {
@@ -517,7 +523,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
                 requestAcks(state.config().getMaxAckPending() / 2, now);
             }
             if (order != null) {
-                order.takeTurn(ackPendingMax(), now);
+                order.takeTurn(now);
             }
         }
         proceed();
@@ -623,7 +629,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         if ((order == null ? cursor.window().count() == 0 : order.isDrained()) && redeliveries.firstDue() == null) {
             receivers.onDrained();
         }
-        if (order != null && order.needsTurn(ackPendingMax())) {
+        if (order != null && order.needsTurn()) {
             sink.schedule(member.id());
         }
         boolean hasMessages = due != null || sender.hasNew();

@@ -284,6 +284,11 @@ public final class JetStreamConsumers {
         onReply.accept(ConsumerReply.newBuilder().setDeliveredUntil(until).build());
     }
 
+    /** This node is about to pass its leadership on, after one more report. */
+    public void onHandOver() {
+        byId.values().forEach(JetStreamConsumer::onHandOver);
+    }
+
     /** Ends all waiting pulls, because this node stops and no other has taken over. */
     public void onShutdown() {
         byId.values().forEach(JetStreamConsumer::onShutdown);

@@ -10,10 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Fills the {@link KeyQueues} of a consumer, and removes what is no longer pending. It makes the next matches pending as held messages, and has
- * their keys read from the index of the stream, in sequence order. A new leader reads the keys again. Owned by the leader's thread.
+ * their keys read from the index of the stream, in sequence order. A new leader begins with the active messages. Owned by the leader's thread.
  */
 final class KeyLookAhead {
     /** With one range for each message, this is all the memory that one consumer may have for deliveries. */
@@ -72,6 +73,9 @@ final class KeyLookAhead {
 
     /** How many messages may be added. Some memory stays free, because grants split ranges. One message is always allowed. */
     private int room() {
+        if (!knowsActiveKeys()) { // nothing is granted without them
+            return Math.max(queues.size() == 0 ? 1 : 0, member.rangeLimits().available());
+        }
         int whileShort =
                 Math.min(SHORT_MESSAGES - queues.size(), member.rangeLimits().available());
         int ranges = Math.max(whileShort, member.rangeLimits().charge.rangesAvailableForLookAhead());
@@ -120,8 +124,9 @@ final class KeyLookAhead {
     private KeyScan beginScan() {
         List<Long> sequences = new ArrayList<>();
         int max = Math.min(STEP_MESSAGES, room());
-        long next = unknownAfter(knownUntil);
-        for (; next != Long.MAX_VALUE && sequences.size() < max; next = unknownAfter(next)) {
+        LongUnaryOperator after = knowsActiveKeys() ? this::unknownAfter : this::unknownActiveAfter;
+        long next = after.applyAsLong(knownUntil);
+        for (; next != Long.MAX_VALUE && sequences.size() < max; next = after.applyAsLong(next)) {
             sequences.add(next);
         }
         scanned = sequences;
@@ -173,16 +178,18 @@ final class KeyLookAhead {
 
     /** False while a delivery of an earlier leader may occupy any key. */
     boolean knowsActiveKeys() {
-        while (activeKnownUntil != Long.MAX_VALUE) {
-            long next = unknownAfter(activeKnownUntil);
-            Range range = pending.rangeContaining(next);
-            if (range != null && range.deadlineNanos() != HELD) {
-                activeKnownUntil = next - 1;
-                return false;
-            }
-            activeKnownUntil = range == null ? Long.MAX_VALUE : range.last();
+        activeKnownUntil = unknownActiveAfter(activeKnownUntil) - 1;
+        return activeKnownUntil == Long.MAX_VALUE - 1;
+    }
+
+    private long unknownActiveAfter(long sequence) {
+        long next = unknownAfter(sequence);
+        Range range = pending.rangeContaining(next);
+        while (range != null && range.deadlineNanos() == HELD) {
+            next = unknownAfter(range.last());
+            range = pending.rangeContaining(next);
         }
-        return true;
+        return next;
     }
 
     // Shrinking

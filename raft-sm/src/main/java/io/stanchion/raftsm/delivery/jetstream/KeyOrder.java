@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.stanchion.proto.jetstream.ConsumerAck;
 import io.stanchion.proto.jetstream.ConsumerActivity;
+import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.JetStreamProgress;
 import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
@@ -33,6 +34,12 @@ final class KeyOrder implements PendingMessages.Listener {
 
     private static final int DEMAND_MAX = 1_024;
 
+    /** Acks that were sent during an election get this long to arrive. */
+    private static final long ACK_GRACE_NANOS = 5_000_000_000L;
+
+    /** Grants resume after this time if no other node has taken over. */
+    private static final long HAND_OVER_NANOS = 2_000_000_000L;
+
     private final PullMember member;
     private final PendingMessages pending;
     private final MessageSender.Parts parts;
@@ -45,6 +52,10 @@ final class KeyOrder implements PendingMessages.Listener {
     private long waiting;
     private long unreportedGrants;
     private long lastDelivered;
+    private long activeMax;
+
+    /** The end of a hand-over; {@code Long.MAX_VALUE} if there is none. */
+    private long resumeNanos = Long.MAX_VALUE;
 
     /** The numbers of this leader's last report, and of its last report that the log has. At most one report is in flight. */
     private long writtenReport;
@@ -59,6 +70,11 @@ final class KeyOrder implements PendingMessages.Listener {
         lookAhead = new KeyLookAhead(member, sink, parts, state.config().getOrderKeyList(), term);
         queues = lookAhead.queues();
         lastDelivered = state.record().getProgress().getLastDelivered();
+        configure(state.config());
+    }
+
+    void configure(ConsumerConfig config) {
+        activeMax = config.getMaxAckPending() > 0 ? config.getMaxAckPending() : Long.MAX_VALUE;
     }
 
     /**
@@ -78,7 +94,31 @@ final class KeyOrder implements PendingMessages.Listener {
             } else if (isGranted(range)) {
                 replace(range.withDeadline(GRANTED));
             } else if (Redeliveries.isOutstanding(range) && !range.isExhausted()) {
-                replace(range.withIgnoredAck());
+                long grace = Math.min(ACK_GRACE_NANOS, parts.redeliveries().waitNanos(range.redeliveries()));
+                replace(range.withDeadline(Math.max(range.deadlineNanos(), nowNanos + grace))
+                        .withIgnoredAck());
+            }
+        }
+    }
+
+    /** Takes back the unused grants, so that their keys need not pause under the next leader. */
+    void onHandOver(long nowNanos) {
+        resumeNanos = nowNanos + HAND_OVER_NANOS;
+        while (granted > 0) {
+            Range grant = requireNonNull(member.index().firstDueAfter(GRANTED - 1));
+            if (isWaiting(grant)) {
+                replace(grant.withDeadline(HELD));
+                queues.deactivate(grant.first(), grant.last());
+            } else {
+                replace(new Range(
+                        grant.first(),
+                        grant.last(),
+                        grant.gaps(),
+                        Redeliveries.DUE,
+                        grant.redeliveries() - 1,
+                        grant.failures(),
+                        term,
+                        false));
             }
         }
     }
@@ -150,10 +190,11 @@ final class KeyOrder implements PendingMessages.Listener {
     /** Must precede each decision. */
     void update(long nowNanos) {
         lookAhead.update(nowNanos);
+        resumeNanos = nowNanos >= resumeNanos ? Long.MAX_VALUE : resumeNanos;
     }
 
     long nextTimer() {
-        return lookAhead.nextTimer();
+        return Math.min(resumeNanos, lookAhead.nextTimer());
     }
 
     private long demand() {
@@ -161,7 +202,7 @@ final class KeyOrder implements PendingMessages.Listener {
     }
 
     private long ahead() {
-        return Math.min(AHEAD_MAX, AHEAD_FACTOR * (active() - granted));
+        return Math.min(Math.min(AHEAD_MAX, activeMax / 4), AHEAD_FACTOR * (active() - granted));
     }
 
     /** Whether no message can be sent before an ack, a deadline or a publish. */
@@ -173,15 +214,16 @@ final class KeyOrder implements PendingMessages.Listener {
         return queues.readyCount() > 0 && lookAhead.knowsActiveKeys();
     }
 
-    /** @param activeMax from {@code max_ack_pending} */
-    boolean needsTurn(long activeMax) {
-        return mayGrant(activeMax) || needsKeys() || needsReport();
+    boolean needsTurn() {
+        return mayGrant() || needsKeys() || needsReport();
     }
 
-    private boolean mayGrant(long activeMax) {
+    private boolean mayGrant() {
         boolean hasRoom =
                 active() == 0 || (active() < activeMax && member.rangeLimits().available() > 0);
-        return granted < demand() + ahead() && (parts.redeliveries().firstDue() != null || (hasRoom && hasReady()));
+        return resumeNanos == Long.MAX_VALUE
+                && granted < demand() + ahead()
+                && (parts.redeliveries().firstDue() != null || (hasRoom && hasReady()));
     }
 
     private boolean needsKeys() {
@@ -193,10 +235,10 @@ final class KeyOrder implements PendingMessages.Listener {
         return unreportedGrants > 0 && granted - unreportedGrants < demand() + ahead() / 4;
     }
 
-    void takeTurn(long activeMax, long nowNanos) {
+    void takeTurn(long nowNanos) {
         update(nowNanos);
         long deadline = GRANTED + writtenReport + 1;
-        while (mayGrant(activeMax)) {
+        while (mayGrant()) {
             Range due = parts.redeliveries().firstDue();
             Range grant =
                     due != null ? due.redelivered(deadline, term) : nextReady().withDeadline(deadline);

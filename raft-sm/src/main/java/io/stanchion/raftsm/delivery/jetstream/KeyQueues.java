@@ -84,6 +84,15 @@ final class KeyQueues {
         return sequence;
     }
 
+    /** Holds these active messages again. */
+    void deactivate(long first, long last) {
+        bySequence.subMap(first, true, last, true).forEach((sequence, key) -> {
+            key.active = 0;
+            key.held.add(sequence);
+            offer(key);
+        });
+    }
+
     void remove(long sequence) {
         Key key = bySequence.remove(sequence);
         if (key != null) {

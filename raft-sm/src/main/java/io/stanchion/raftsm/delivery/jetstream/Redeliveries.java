@@ -264,6 +264,9 @@ final class Redeliveries {
         Range message = range.part(sequence, sequence);
         if (ack.getKind() == ConsumerAck.Kind.NAK) {
             long delay = JetStreamMemberState.duration(ack.getDelayNanos());
+            if (message.hasIgnoredAck() && config.getOrderKeyCount() > 0) {
+                message = message.sent(term); // the delivery of an earlier leader has arrived, so it counts
+            }
             // An inferred message was delivered, as its NAK shows.
             end(
                     ScanRequest.isInferred(message) ? outstanding(message.span(), 0, 0, nowNanos) : message,
