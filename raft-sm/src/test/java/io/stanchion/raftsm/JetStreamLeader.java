@@ -24,6 +24,7 @@ import io.stanchion.raftsm.delivery.PrefetchBuffer;
 import io.stanchion.raftsm.delivery.jetstream.Destination;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamSink;
+import io.stanchion.raftsm.delivery.jetstream.KeyScan;
 import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
 import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.delivery.jetstream.ScanResult;
@@ -198,6 +199,10 @@ public final class JetStreamLeader implements JetStreamSink {
                 });
     }
 
+    public void onHandOver() {
+        consumers.onHandOver();
+    }
+
     public void onShutdown() {
         consumers.onShutdown();
     }
@@ -262,6 +267,11 @@ public final class JetStreamLeader implements JetStreamSink {
                 awaitingReport.addAll(covered);
             }
         };
+    }
+
+    /** @param maxBytes as {@code max_memory} */
+    public void limitMemory(long maxBytes) {
+        dispatchers.limitMemory(maxBytes);
     }
 
     Dispatchers dispatchers() {
@@ -365,6 +375,23 @@ public final class JetStreamLeader implements JetStreamSink {
             if (consumers.ownerOf(member) != null) {
                 ScanRequest request = onStarted.get();
                 otherThreads.add(() -> scan.accept(request));
+            }
+        });
+    }
+
+    @Override
+    public void scanKeys(long member, Supplier<KeyScan> onStarted, Consumer<Map<Long, String>> onResult) {
+        KeyScan request = onStarted.get();
+        unlessGone(member, () -> {
+            Map<Long, String> keys = ConsumerScan.keysOf(request, log.content(), WorkBudget.unlimited());
+            unlessGone(member, () -> onResult.accept(keys));
+        });
+    }
+
+    private void unlessGone(long member, Runnable later) {
+        otherThreads.add(() -> {
+            if (consumers.ownerOf(member) != null) {
+                later.run();
             }
         });
     }

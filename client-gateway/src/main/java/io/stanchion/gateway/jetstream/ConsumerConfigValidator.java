@@ -11,6 +11,7 @@ import io.stanchion.proto.jetstream.ConsumerConfig.AckPolicy;
 import io.stanchion.proto.jetstream.ConsumerConfig.DeliverPolicy;
 import io.stanchion.proto.jetstream.ConsumerConfig.PriorityPolicy;
 import io.stanchion.proto.jetstream.MetadataEntry;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +34,9 @@ final class ConsumerConfigValidator {
 
     private static final Pattern GROUP_NAME = Pattern.compile("[A-Za-z0-9/_=-]{1,16}");
     private static final Pattern PERCENTAGE = Pattern.compile("\\d{1,9}%?");
+
+    static final String ORDER_KEY = "stanchion.order_key";
+    private static final Pattern TOKEN_POSITIONS = Pattern.compile("[1-9]\\d?(,[1-9]\\d?){0,15}");
 
     private ConsumerConfigValidator() {}
 
@@ -70,6 +74,11 @@ final class ConsumerConfigValidator {
         checkStart(config);
         completeDeadLetters(config);
         completePriority(config);
+        for (MetadataEntry entry : config.getMetadataList()) {
+            if (entry.getKey().equals(ORDER_KEY)) {
+                completeOrderKey(config, entry.getValue());
+            }
+        }
         refuseIf(
                 !config.getSampleFreq().isEmpty()
                         && !PERCENTAGE.matcher(config.getSampleFreq()).matches(),
@@ -80,14 +89,22 @@ final class ConsumerConfigValidator {
 
     private static void completeDeadLetters(ConsumerConfig.Builder config) throws ApiException {
         for (MetadataEntry entry : config.getMetadataList()) {
-            if (entry.getKey().equals(DeadLetterSubject.METADATA_KEY) && !entry.getValue().isEmpty()) {
+            if (entry.getKey().equals(DeadLetterSubject.METADATA_KEY)
+                    && !entry.getValue().isEmpty()) {
                 String what = "metadata " + DeadLetterSubject.METADATA_KEY;
-                refuseIf(!DeadLetterSubject.isValid(entry.getValue()), JetStreamError.CONSUMER_CREATE_FAILED,
+                refuseIf(
+                        !DeadLetterSubject.isValid(entry.getValue()),
+                        JetStreamError.CONSUMER_CREATE_FAILED,
                         what + " must be " + DeadLetterSubject.SYNTAX);
                 Subject subject = Subject.of(entry.getValue());
-                refuseIf(SubjectAuthorizer.isInternal(subject) || entry.getValue().startsWith("$"), JetStreamError.CONSUMER_CREATE_FAILED,
+                refuseIf(
+                        SubjectAuthorizer.isInternal(subject)
+                                || entry.getValue().startsWith("$"),
+                        JetStreamError.CONSUMER_CREATE_FAILED,
                         what + " names a reserved subject; choose another one");
-                refuseIf(config.getAckPolicy() != AckPolicy.ACK_EXPLICIT, JetStreamError.CONSUMER_CREATE_FAILED,
+                refuseIf(
+                        config.getAckPolicy() != AckPolicy.ACK_EXPLICIT,
+                        JetStreamError.CONSUMER_CREATE_FAILED,
                         what + " requires the ack policy explicit");
                 config.setDeadLetterSubject(entry.getValue());
             }
@@ -192,6 +209,28 @@ final class ConsumerConfigValidator {
         for (String group : config.getPriorityGroupsList()) {
             checkGroupName(group);
         }
+    }
+
+    private static void completeOrderKey(ConsumerConfig.Builder config, String value) throws ApiException {
+        boolean isSubject = value.equals("subject");
+        refuseIf(
+                !isSubject && !TOKEN_POSITIONS.matcher(value).matches(),
+                JetStreamError.CONSUMER_CREATE_FAILED,
+                "the metadata " + ORDER_KEY
+                        + " must be \"subject\", or up to 16 token positions from 1 to 99, such as \"2,3\"");
+        refuseIf(
+                config.getAckPolicy() != AckPolicy.ACK_EXPLICIT
+                        || config.getReplayPolicy() != ConsumerConfig.ReplayPolicy.REPLAY_INSTANT,
+                JetStreamError.CONSUMER_CREATE_FAILED,
+                "the metadata " + ORDER_KEY + " needs ack_policy explicit and replay_policy instant");
+        config.addAllOrderKey(
+                isSubject
+                        ? List.of(0)
+                        : Arrays.stream(value.split(",", -1))
+                                .map(Integer::valueOf)
+                                .sorted()
+                                .distinct()
+                                .toList());
     }
 
     static void checkGroupName(String group) throws ApiException {

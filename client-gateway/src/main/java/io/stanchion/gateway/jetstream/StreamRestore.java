@@ -246,6 +246,7 @@ final class StreamRestore extends StreamTransfer implements ArchiveSink {
                 LoadedConfigs.consumer(name, configJson, service.settings().get());
         if (consumer != null) {
             try {
+                ConsumerApi.checkOrderKey(service, consumer);
                 ConsumerApi.checkDeadLetters(call, name, consumer);
             } catch (ApiException e) {
                 throw new IOException("consumer " + GoQuote.quote(name) + ": " + e.getMessage(), e);

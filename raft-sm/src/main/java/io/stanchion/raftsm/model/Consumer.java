@@ -403,7 +403,8 @@ public final class Consumer extends StoredRow {
         if (hasSubscriptions()) {
             members.get(0).addUnsent(due);
         } else {
-            Objects.requireNonNull(jetStream).pending().add(due);
+            JetStreamMember member = Objects.requireNonNull(jetStream);
+            member.pending().add(member.config().getOrderKeyCount() == 0 ? due : due.held());
         }
     }
 
@@ -422,7 +423,9 @@ public final class Consumer extends StoredRow {
 
     /** The number of dead letters, and the last of them. */
     public DeadLetterStatsRecord deadLetters() {
-        return jetStream == null || jetStream.isShared() ? deadLetters : jetStream.record().getDeadLetters();
+        return jetStream == null || jetStream.isShared()
+                ? deadLetters
+                : jetStream.record().getDeadLetters();
     }
 
     void restoreDeadLetters(DeadLetterStatsRecord stored) {

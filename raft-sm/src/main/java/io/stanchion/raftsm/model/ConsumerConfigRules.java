@@ -45,16 +45,26 @@ public final class ConsumerConfigRules {
             Map.entry("heart beats", ConsumerConfig::getIdleHeartbeatNanos),
             Map.entry("flow control", ConsumerConfig::getFlowControl),
             Map.entry("max waiting", config -> config.getDeliverSubject().isEmpty() ? config.getMaxWaiting() : 0L),
+            Map.entry("stanchion.order_key", ConsumerConfig::getOrderKeyList),
+            Map.entry(
+                    "the filter of a consumer with stanchion.order_key",
+                    config -> config.getOrderKeyCount() == 0
+                            ? List.of()
+                            : JetStreamMemberState.filtersOf(config).stream()
+                                    .sorted()
+                                    .toList()),
             Map.entry("storage type", ConsumerConfig::getMemStorage),
             Map.entry("durable name", ConsumerConfig::getDurableName));
 
     private final StreamConfig stream;
+    private final boolean isChannel;
     private final JetStreamSettings settings;
     private final JetStreamAccountLimits account;
     private final Collection<JetStreamMember> consumers;
 
     public ConsumerConfigRules(Stream stream, JetStreamLimits limits, Collection<JetStreamMember> consumers) {
         this.stream = stream.config();
+        this.isChannel = stream instanceof ChannelBackedStream;
         this.settings = limits.settings();
         this.account = AccountLimits.forReplicas(
                 limits.of(stream.account()), stream.config().getNumReplicas());
@@ -124,10 +134,11 @@ public final class ConsumerConfigRules {
                 && PatternOverlapIndex.of(List.of(deliverSubject)).overlapsAny(stream.getSubjectsList())) {
             return JetStreamError.DELIVER_SUBJECT_CYCLE.toProto();
         } else if (!config.getDeadLetterSubject().isEmpty()
-                && PatternOverlapIndex.of(List.of(DeadLetterSubject.of(config.getDeadLetterSubject(), stream.getName(), name)))
+                && PatternOverlapIndex.of(
+                                List.of(DeadLetterSubject.of(config.getDeadLetterSubject(), stream.getName(), name)))
                         .overlapsAny(stream.getSubjectsList())) {
-            return JetStreamError.CONSUMER_CREATE_FAILED.with("metadata " + DeadLetterSubject.METADATA_KEY
-                    + " forms a cycle; name a subject of another stream");
+            return JetStreamError.CONSUMER_CREATE_FAILED.with(
+                    "metadata " + DeadLetterSubject.METADATA_KEY + " forms a cycle; name a subject of another stream");
         } else if (settings.getMaxRequestBatch() > 0 && config.getMaxBatch() > settings.getMaxRequestBatch()) {
             return JetStreamError.MAX_BATCH_EXCEEDED.with(settings.getMaxRequestBatch());
         } else if (config.getMaxAckPending() > ackPendingLimit()) {
@@ -137,6 +148,9 @@ public final class ConsumerConfigRules {
         } else if (config.getFilterSubjectsCount() > 1 && furtherFilters(name, config) > FURTHER_FILTERS_MAX) {
             return JetStreamError.CONSUMER_CREATE_FAILED.with(
                     "the consumers of this stream have too many subject filters, use wildcards");
+        } else if (isChannel && config.getOrderKeyCount() > 0) {
+            return JetStreamError.CONSUMER_CREATE_FAILED.with(
+                    "this stream is a channel with one subject, so use max_ack_pending 1 instead of stanchion.order_key");
         }
         return stream.getRetention() == StreamConfig.Retention.WORKQUEUE && !StreamSources.isForCopy(config)
                 ? checkWorkQueue(name, config)
@@ -201,6 +215,10 @@ public final class ConsumerConfigRules {
         if (present.getDeliverSubject().isEmpty() != wanted.getDeliverSubject().isEmpty()) {
             return (present.getDeliverSubject().isEmpty() ? JetStreamError.PULL_TO_PUSH : JetStreamError.PUSH_TO_PULL)
                     .toProto();
+        }
+        if (present.getOrderKeyCount() == 0 && wanted.getOrderKeyCount() > 0) {
+            return JetStreamError.CONSUMER_CREATE_FAILED.with(
+                    "this consumer was created without stanchion.order_key, or by a version that ignores it; delete it and create it again");
         }
         return FIXED.stream()
                 .filter(field ->

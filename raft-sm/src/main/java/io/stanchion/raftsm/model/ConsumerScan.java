@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.model;
 
 import io.stanchion.proto.SubjectFilter;
+import io.stanchion.raftsm.delivery.jetstream.KeyScan;
 import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.delivery.jetstream.ScanResult;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
@@ -9,6 +10,8 @@ import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /** Finds the next messages of a consumer in one version of its stream. It may read the disk, so the leader runs it on another thread. */
@@ -50,6 +53,24 @@ public final class ConsumerScan {
     /** @param work may {@link WorkBudget#until interrupt} the scan, but must not run out */
     public static ScanResult run(ScanRequest request, StreamContent content, WorkBudget work) {
         return new ConsumerScan(request, content, work).run();
+    }
+
+    /** The keys of the messages that are still stored, by sequence. It reads no payload. */
+    public static Map<Long, String> keysOf(KeyScan request, StreamContent content, WorkBudget work) {
+        Map<Long, String> keys = new TreeMap<>();
+        RunManifest run = null;
+        for (long sequence : request.sequences()) {
+            work.checkInterrupted();
+            if (run == null || sequence > run.last()) {
+                run = run != null && sequence == run.last() + 1
+                        ? content.runAfter(run.last())
+                        : content.runFrom(sequence);
+            }
+            if (run != null && run.next(sequence) == sequence) {
+                keys.put(sequence, request.keyOf(run.subjectAt(sequence)));
+            }
+        }
+        return keys;
     }
 
     private ScanResult run() {

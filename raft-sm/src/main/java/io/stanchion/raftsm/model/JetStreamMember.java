@@ -72,7 +72,10 @@ public final class JetStreamMember extends StoredRow {
             lists = MemoryCost.EXHAUSTED_RANGES_BYTES;
         }
         return lists
-                + (record.hasDeadLetters() ? MemoryCost.ofRanges(1) + MemoryCost.ofDeadLetters(record.getDeadLetters()) : 0)
+                + (config.getOrderKeyCount() > 0 ? MemoryCost.KEY_ORDER_BYTES : 0)
+                + (record.hasDeadLetters()
+                        ? MemoryCost.ofRanges(1) + MemoryCost.ofDeadLetters(record.getDeadLetters())
+                        : 0)
                 + MemoryCost.ofSequences(record.getResentToOthersCount())
                 + MemoryCost.ofJetStreamMember(
                         record.getName(), record.getRequester().getUser(), config.getSerializedSize(), parts);
@@ -214,7 +217,10 @@ public final class JetStreamMember extends StoredRow {
 
     void setResentToOthers(SequenceRanges copies) {
         resentToOthers = copies;
-        record = record.toBuilder().clearResentToOthers().addAllResentToOthers(copies.toPairs()).build();
+        record = record.toBuilder()
+                .clearResentToOthers()
+                .addAllResentToOthers(copies.toPairs())
+                .build();
         recharge();
         changed();
     }

@@ -13,6 +13,7 @@ import io.stanchion.raftsm.delivery.SkippedMessages;
 import io.stanchion.raftsm.delivery.jetstream.Destination;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamSink;
+import io.stanchion.raftsm.delivery.jetstream.KeyScan;
 import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
 import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.delivery.jetstream.ScanResult;
@@ -207,6 +208,18 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
                     .readSnapshot(request.channelId(), content -> ConsumerScan.run(request, content, work));
             return result == null ? () -> {} : () -> onResult.accept(result);
         };
+    }
+
+    @Override
+    public void scanKeys(long member, Supplier<KeyScan> onStarted, Consumer<Map<Long, String>> onResult) {
+        scans.addForKeys(Objects.requireNonNull(ownerOf(member)), member, () -> {
+            KeyScan request = onStarted.get();
+            return work -> {
+                Map<Long, String> keys = context.streams()
+                        .readSnapshot(request.channelId(), content -> ConsumerScan.keysOf(request, content, work));
+                return keys == null ? () -> {} : () -> onResult.accept(keys);
+            };
+        });
     }
 
     @Override

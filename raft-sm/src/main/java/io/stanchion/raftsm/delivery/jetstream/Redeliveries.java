@@ -53,7 +53,12 @@ final class Redeliveries {
     private long mergedMessages;
     private ConsumerConfig config;
 
-    Redeliveries(PullMember member, JetStreamMemberState state, ConsumerAdvisories advisories, DeadLetterBacklog deadLetters, long term) {
+    Redeliveries(
+            PullMember member,
+            JetStreamMemberState state,
+            ConsumerAdvisories advisories,
+            DeadLetterBacklog deadLetters,
+            long term) {
         this.deadLetters = deadLetters;
         this.member = member;
         this.advisories = advisories;
@@ -114,7 +119,7 @@ final class Redeliveries {
     }
 
     static boolean isOutstanding(Range range) {
-        return range.term() != 0 && range.deadlineNanos() != DUE;
+        return range.term() != 0 && range.deadlineNanos() != DUE && !range.isQueued();
     }
 
     PendingMessages exhausted() {
@@ -166,7 +171,7 @@ final class Redeliveries {
     /** When the next range becomes due; {@code Long.MAX_VALUE} if all are due already. */
     long nextDeadline() {
         Range next = member.index().firstDueAfter(DUE);
-        return next == null ? Long.MAX_VALUE : next.deadlineNanos();
+        return next == null || next.isQueued() ? Long.MAX_VALUE : next.deadlineNanos();
     }
 
     /** Ends the deliveries whose deadline has passed. */
@@ -220,7 +225,9 @@ final class Redeliveries {
 
     /** The exhausted messages of a former durable of NATS Streaming may have attempts left. */
     private boolean awaitsDeadLetter(Range range) {
-        return range.isExhausted() && !member.isShared() && (DeadLetterBacklog.isTerminated(range) || isLastAttempt(range));
+        return range.isExhausted()
+                && !member.isShared()
+                && (DeadLetterBacklog.isTerminated(range) || isLastAttempt(range));
     }
 
     /** These messages wait for their next delivery, and the last one has not failed. They must not look {@link #isUnverified unverified}. */
@@ -257,6 +264,9 @@ final class Redeliveries {
         Range message = range.part(sequence, sequence);
         if (ack.getKind() == ConsumerAck.Kind.NAK) {
             long delay = JetStreamMemberState.duration(ack.getDelayNanos());
+            if (message.hasIgnoredAck() && config.getOrderKeyCount() > 0) {
+                message = message.sent(term); // the delivery of an earlier leader has arrived, so it counts
+            }
             // An inferred message was delivered, as its NAK shows.
             end(
                     ScanRequest.isInferred(message) ? outstanding(message.span(), 0, 0, nowNanos) : message,
