@@ -10,6 +10,7 @@ import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.SubscriptionOptions;
 import io.stanchion.node.cli.command.BackupCommand;
 import io.stanchion.node.cli.command.RestoreCommand;
+import io.stanchion.platform.FileOperations;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
 import java.io.PrintWriter;
@@ -17,6 +18,7 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -149,6 +151,42 @@ class BackupIT {
                 assertThat(received.sequences()).containsExactly(3L, 4L, 5L);
             }
         }
+    }
+
+    @Test
+    void shouldReadTheObjectsOfTheOriginalAndDeleteOnlyItsOwn(@TempDir Path objects) throws Exception {
+        String settings = "tiered_storage { url: '%s', local_bytes: 1, grace_period: '1s' }\n".formatted(objects);
+        try (TestCluster cluster = TestCluster.startWith(index -> settings, 1, List.of("store_limits { max_msgs: 1 }"))) {
+            TestNode node = cluster.awaitLeader();
+            try (StanClients clients = new StanClients(cluster)) {
+                ClusterTestBase.publish(clients.open("alice", node), "orders", "old");
+            }
+            awaitTierMetric(node, "objects", 1);
+            Path original = FileOperations.list(objects).get(0);
+            backUp(cluster);
+            node.stopAbruptly();
+            node.loseData();
+            assertThat(run(new RestoreCommand(), backups.toString(), "-c", configOf(node))).as(out.toString()).isZero();
+            startFrom(cluster, node);
+
+            try (StanClients clients = new StanClients(cluster)) {
+                StreamingConnection bob = clients.open("bob", node);
+                subscribe(bob, options().deliverAllAvailable()).awaitTexts("old");
+                awaitTierMetric(node, "fetched_blocks_total", 1);
+                awaitTierMetric(node, "inherited_objects", 1);
+                ClusterTestBase.publish(bob, "orders", "new");
+                awaitTierMetric(node, "uploaded_objects_total", 1);
+                ClusterTestBase.publish(bob, "orders", "newest");
+            }
+
+            awaitTierMetric(node, "deleted_objects_total", 1);
+            awaitTierMetric(node, "inherited_objects", 0);
+            assertThat(FileOperations.list(original)).hasSize(1);
+        }
+    }
+
+    private static void awaitTierMetric(TestNode node, String name, int value) {
+        await().untilAsserted(() -> assertThat(TieredReadsTestBase.metric(node, name)).as(name).isEqualTo(value));
     }
 
     /** The others become members without a command, and copy the data. */
