@@ -53,7 +53,7 @@ public final class ObjectCollector {
     private ObjectCollector(TierContext context, TierReader store) throws IOException {
         this.context = context;
         this.store = store;
-        graceNanos = context.policy().gracePeriod().toNanos();
+        graceNanos = context.policy().graceNanos();
         owner = TierContext.ownerOf(store);
         atStart = store.query(Tiers::summary);
         owners.add(owner);

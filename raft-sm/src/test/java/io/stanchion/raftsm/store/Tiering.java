@@ -63,7 +63,7 @@ final class Tiering implements AutoCloseable {
         for (int i = 0; i < nodes; i++) {
             replicas.add(new StoredReplica(directory.resolve("node" + i), SMALL, encryption));
         }
-        TierPolicy policy = new TierPolicy(limits, Map.of(), Map.of(), OBJECT_BYTES, Duration.ofNanos(GRACE_NANOS));
+        TierPolicy policy = new TierPolicy(limits, Map.of(), Map.of(), OBJECT_BYTES, GRACE_NANOS);
         context = new TierContext(policy, new FaultyStorage(), this::propose, () -> term, () -> nowNanos, new TierMetrics());
         elect();
     }

@@ -83,7 +83,7 @@ final class TierService implements AutoCloseable {
     }
 
     void start() {
-        long collectionMillis = Math.min(COLLECTION_MILLIS_MAX, context.policy().gracePeriod().toMillis() / COLLECTIONS_PER_GRACE_PERIOD);
+        long collectionMillis = Math.min(COLLECTION_MILLIS_MAX, TimeUnit.NANOSECONDS.toMillis(context.policy().graceNanos()) / COLLECTIONS_PER_GRACE_PERIOD);
         new Job("moving old messages to", this::offload, this::term, 0, context.metrics().uploadFailures).schedule();
         new Job("deleting unused objects in", this::collect, this::leaderTerm, collectionMillis, context.metrics().collectionFailures).schedule();
         FailureLoggingTask.schedule(threads, "measuring the tiers", this::measure, 0, POLL_MILLIS);

@@ -15,14 +15,14 @@ import java.util.TreeMap;
  * @param channels the most specific pattern applies
  * @param streams likewise; the name of a stream is one token
  * @param objectBytes an object ends with the run that reaches this size
- * @param gracePeriod how long an object stays after its last message was deleted
+ * @param graceNanos how long an object stays after its last message was deleted
  */
 public record TierPolicy(
         Local defaults,
         Map<QualifiedPattern, Local> channels,
         Map<QualifiedPattern, Local> streams,
         int objectBytes,
-        Duration gracePeriod) {
+        long graceNanos) {
     public static final int OBJECT_BYTES_MAX = 8 << 20;
 
     /** How much of one channel or stream stays on the disks of the nodes. 0 is no limit. */

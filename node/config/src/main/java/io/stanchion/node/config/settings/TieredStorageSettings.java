@@ -88,7 +88,7 @@ final class TieredStorageSettings {
                 resolve(values.get(CHANNELS), "", defaults),
                 resolve(values.get(STREAMS), Account.GLOBAL + "/", defaults),
                 values.get(OBJECT_BYTES).intValue(),
-                values.get(GRACE_PERIOD)));
+                values.get(GRACE_PERIOD).toNanos()));
     }
 
     /** @param prefix for the names that have no account */
