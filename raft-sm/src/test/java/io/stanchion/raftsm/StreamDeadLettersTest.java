@@ -2,8 +2,10 @@ package io.stanchion.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.proto.command.ResendReply;
 import io.stanchion.proto.jetstream.ConsumerAck;
 import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.StreamConfig.Retention;
 import io.stanchion.proto.stream.StreamCommand;
 import org.junit.jupiter.api.Test;
@@ -126,7 +128,7 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
         moveLetters();
         leader.apply(StreamLog.command(StreamCommand.newBuilder().setDeleteMessage(1)));
 
-        assertThat(dead.resend(leader).getMissing()).isOne();
+        assertThat(dead.resend(leader).getMissingCount()).isOne();
         assertThat(after(0)).isEmpty();
     }
 
@@ -139,5 +141,63 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
                         .getError()
                         .getArgument())
                 .contains("cycle");
+    }
+
+    @Test
+    void shouldDisplaceNoJobWithACopy() {
+        deliverOne(Retention.WORKQUEUE);
+        leader.apply(StreamLog.command(StreamCommand.newBuilder()
+                .setUpdate(StreamLog.streamConfig()
+                        .setRetention(Retention.WORKQUEUE)
+                        .setMaxMsgs(1))));
+        dead.put(leader, DeadLetterStream.config());
+        ack(ConsumerAck.Kind.TERM, 1, 0);
+        moveLetters();
+        publish("s.b");
+        after(0);
+
+        assertThat(dead.resend(leader))
+                .isEqualTo(ResendReply.newBuilder().setNext(1).build());
+        ack(2);
+        commit();
+        assertThat(dead.resend(leader).getResent()).isOne();
+    }
+
+    @Test
+    void shouldTryANewLetterDuringAPauseAndLetAnOperatorSkipTheRefusedOne() {
+        deliverOne(Retention.LIMITS);
+        ack(ConsumerAck.Kind.TERM, 1, 0);
+        moveLetters();
+        dead.put(leader, DeadLetterStream.config());
+        publish("s.b");
+        after(0);
+        ack(ConsumerAck.Kind.TERM, 2, 0);
+        moveLetters();
+        leader.request(
+                "C",
+                ConsumerRequest.newBuilder()
+                        .addAcks(ConsumerAck.newBuilder()
+                                .setKind(ConsumerAck.Kind.TERM)
+                                .setStreamSeq(1)
+                                .setSkip(true)),
+                reply -> {});
+        moveLetters();
+
+        assertThat(dead.letters).singleElement().matches(letter -> letter.sequence() == 2);
+        assertThat(leader.info("C").getNumAckPending()).isZero();
+    }
+
+    @Test
+    void shouldBeginWhenTheFeatureLevelIsRaised() {
+        create(failing());
+        dead.put(leader, DeadLetterStream.config());
+        pull("i", batch(2));
+        after(0);
+        ack(ConsumerAck.Kind.TERM, 1, 0);
+        leader.apply(StreamLog.upgrade());
+        ack(ConsumerAck.Kind.TERM, 2, 0);
+        moveLetters();
+
+        assertThat(dead.letters).singleElement().matches(letter -> letter.sequence() == 2);
     }
 }

@@ -159,7 +159,7 @@ public final class MemoryCost {
     }
 
     public static long ofDeadLetters(DeadLetterStatsRecord stats) {
-        long bytes = ofText(stats.getChannel());
+        long bytes = ofText(stats.getChannel()) + ofText(stats.getSubject());
         for (int i = 0; i < stats.getReopenedCount(); i++) {
             bytes += ofSequences(stats.getReopened(i).getSequencesCount());
         }

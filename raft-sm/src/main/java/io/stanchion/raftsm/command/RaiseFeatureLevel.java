@@ -2,10 +2,9 @@ package io.stanchion.raftsm.command;
 
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.RaiseFeatureLevelProto;
+import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.EffectCollector;
-import io.stanchion.raftsm.model.JetStreamMembers;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.Stream;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 
 /**
@@ -34,16 +33,10 @@ public record RaiseFeatureLevel(int level, String version) implements Command {
 
     @Override
     public CommandResult apply(EntryMetadata context, MachineState state) {
-        boolean enablesDeadLetters =
-                state.featureLevel() < FeatureLevel.DEAD_LETTERS && level >= FeatureLevel.DEAD_LETTERS;
         state.raiseFeatureLevel(level, version);
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
-        if (enablesDeadLetters) { // the leader's rules apply to the existing consumers from now on
-            for (Stream stream : state.streams().all()) {
-                if (stream.consumers() instanceof JetStreamMembers members) {
-                    members.all().forEach(member -> member.announce(out));
-                }
-            }
+        if (level >= FeatureLevel.DEAD_LETTERS) {
+            out.add(new Effect.FeatureLevelRaised(level));
         }
         return CommandResult.of(out);
     }

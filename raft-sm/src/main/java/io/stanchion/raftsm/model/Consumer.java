@@ -389,6 +389,7 @@ public final class Consumer extends StoredRow {
                 .setSequence(message.getSequence())
                 .setTimeNanos(message.getTimeNanos())
                 .setChannel(message.getChannel())
+                .setSubject(message.getSubject())
                 .setChannelSequence(message.getChannelSequence())
                 .build());
     }

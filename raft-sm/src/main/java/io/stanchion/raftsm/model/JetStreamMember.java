@@ -225,7 +225,7 @@ public final class JetStreamMember extends StoredRow {
     }
 
     /** Gives the present record to the leader, which knows this member already. */
-    public void announce(EffectCollector out) {
+    void announce(EffectCollector out) {
         if (out.isDelivering()) {
             out.add(toEffect(false, List.of()));
         }

@@ -1,8 +1,10 @@
 package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.Wildcards;
 import io.stanchion.proto.command.ResendProto;
 import io.stanchion.proto.command.ResendReply;
 import io.stanchion.proto.command.ResentLetter;
@@ -32,6 +34,13 @@ public final class Resending {
     private static final int UNCONFIRMED_MAX = 4;
 
     private static final int SKIPPED_RANGES_MAX = 64;
+    private static final int SUBJECT_BYTES_MAX = 4_096;
+
+    /** Acks make room again. */
+    private static final List<JetStreamError> FULL = List.of(
+            JetStreamError.MAX_MESSAGES_EXCEEDED,
+            JetStreamError.MAX_BYTES_EXCEEDED,
+            JetStreamError.MAX_MESSAGES_PER_SUBJECT_EXCEEDED);
 
     private final MachineState state;
     private final Consumer consumer;
@@ -140,9 +149,9 @@ public final class Resending {
     /** Returns false if this letter and the later ones must wait. */
     private boolean tryResend(ResentLetter letter, long room) {
         if (member != null && member.stream().config().getRetention() != StreamConfig.Retention.LIMITS) {
-            return tryCopy(member, letter.getRecord());
+            return tryCopy(member, letter);
         } else if (!hasOriginal(letter)) {
-            reply.setMissing(reply.getMissing() + 1);
+            reply.addMissing(letter.getLetterSequence());
         } else if (!consumer.isUnsettled(letter.getSequence())) {
             if (reopened.size() >= room || consumer.pendingCharge().rangesAvailableForDeliveries() <= 0) {
                 return false;
@@ -169,13 +178,16 @@ public final class Resending {
                 && stream.firstTimeNanos() <= letter.getTimeNanos();
     }
 
-    private boolean tryCopy(JetStreamMember to, ByteString copy) {
+    private boolean tryCopy(JetStreamMember to, ResentLetter letter) {
+        ByteString copy = letter.getRecord();
         Stream stream = to.stream();
         ByteString subject = StreamRecordCursor.firstSubject(copy);
-        if (subject.isEmpty()) {
+        if (!stream.askingWork().isLeft()) {
+            return false;
+        } else if (subject.isEmpty()) {
             return refuse(stream, "has another retention now; repeat the command");
-        } else if (!to.filter().matches(subject)) {
-            reply.setMissing(reply.getMissing() + 1);
+        } else if (!couldStore(stream, subject) || !to.filter().matches(subject)) {
+            reply.addMissing(letter.getLetterSequence());
             return true;
         }
         List<JetStreamMember> matching = JetStreamMembers.of(stream).matching(subject);
@@ -198,12 +210,24 @@ public final class Resending {
         }
         StreamReply stored = new StreamDeadLetters(state, out).store(stream, copy, StreamAppender::resend);
         if (stored.hasError()) {
-            reply.setError(stored.getError());
+            if (!FULL.contains(JetStreamError.of(stored.getError()))) {
+                reply.setError(stored.getError());
+            }
             return false;
         }
         copies = copies.with(stored.getFirstSequence());
         reply.setResent(reply.getResent() + 1);
         return true;
+    }
+
+    /** The subject comes from a header of the letter, which a client may have forged. */
+    private static boolean couldStore(Stream stream, ByteString subject) {
+        return subject.size() <= SUBJECT_BYTES_MAX
+                && Wildcards.isLiteral(subject.toByteArray())
+                && (stream.config().hasSubjectTransform()
+                        || stream.config().hasMirror()
+                        || stream.config().getSourcesCount() > 0
+                        || stream.takes(subject));
     }
 
     private boolean refuse(Stream stream, String problem) {

@@ -110,7 +110,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
         return apply(conditions);
     }
 
-    /** As {@link #apply}, for the copy of a dead letter. It is not republished, because it is meant for one consumer. */
+    /** As {@link #apply}, for the copy of a dead letter. It displaces no message, and is not republished. */
     final StreamReply resend() {
         isResent = true;
         return apply(List.of());
@@ -296,7 +296,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
         if (error == null) {
             error = checkRoom(id, isNeeded);
         }
-        if (error == null && isNeeded && config.getDiscard() == StreamConfig.Discard.NEW) {
+        if (error == null && isNeeded && (isResent || config.getDiscard() == StreamConfig.Discard.NEW)) {
             error = checkDiscardNew(rollup);
         }
         if (error == null) {
@@ -400,7 +400,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
         SubjectRow row = config.getMaxMsgsPerSubject() > 0 ? editor.subject(subject) : null;
         long freedBytes = 0;
         if (row != null && row.messages >= config.getMaxMsgsPerSubject()) {
-            if (config.getDiscardNewPerSubject() && rollup == Rollup.NONE) {
+            if ((isResent || config.getDiscardNewPerSubject()) && rollup == Rollup.NONE) {
                 return JetStreamError.MAX_MESSAGES_PER_SUBJECT_EXCEEDED.toProto();
             }
             RunManifest run = editor.oldestRunOf(row);

@@ -14,8 +14,10 @@ import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.row.ChunkedData;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
@@ -23,12 +25,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Moves pending messages of JetStream consumers to other streams of their accounts, for one command. Owned by the apply thread. */
 public final class StreamDeadLetters {
+    private static final ApiError OVERLOADED =
+            JetStreamError.STORE_FAILED.with("too many subjects and filters to search at once; use fewer wildcards");
+
     private final MachineState state;
     private final EffectCollector out;
     private final Set<JetStreamMember> changed = new LinkedHashSet<>();
 
-    /** Most letters have the target of the letter before. */
-    private @Nullable Stream lastTarget;
+    /** The streams that were searched, by account and subject; null if none has the subject. */
+    private final Map<Address, @Nullable Stream> targets = new LinkedHashMap<>();
+
+    private record Address(String account, ByteString subject) {}
 
     public StreamDeadLetters(MachineState state, EffectCollector out) {
         this.state = state;
@@ -43,12 +50,19 @@ public final class StreamDeadLetters {
         if (!member.pending().hasAny(sequence, sequence) || !isStored(member.stream(), filter, sequence)) {
             return reply.setLate(true).build();
         }
-        Stream target = targetOf(member.stream().account(), StreamRecordCursor.firstSubject(letter));
+        Address address = new Address(member.stream().account(), StreamRecordCursor.firstSubject(letter));
+        if (!targets.containsKey(address) && !trySearch(address)) {
+            return reply.setError(OVERLOADED).build();
+        }
+        Stream target = targets.get(address);
         if (target == null) {
             return reply.setError(JetStreamError.STORE_FAILED.with("no stream has this subject; create one"))
                     .build();
         } else if (target.equals(member.stream())) {
             return reply.setLoop(true).build();
+        } else if (target.config().getRetention() == StreamConfig.Retention.INTEREST
+                && !target.askingWork().isLeft()) {
+            return reply.setError(OVERLOADED).build();
         } else if (target.config().hasSubjectTransform()) {
             return reply.setError(errorOf(target, "has a subject transform; use a stream without one"))
                     .build();
@@ -62,6 +76,7 @@ public final class StreamDeadLetters {
                         .setSequence(sequence)
                         .setTimeNanos(out.timeNanos())
                         .setChannel(target.config().getName())
+                        .setSubject(address.subject.toStringUtf8())
                         .setChannelSequence(stored.getFirstSequence())
                         .build());
         JetStreamMembers.of(member.stream()).release(member, SequenceRanges.of(sequence, sequence), out);
@@ -85,14 +100,17 @@ public final class StreamDeadLetters {
                                 .subjectAt(sequence));
     }
 
-    private @Nullable Stream targetOf(String account, ByteString subject) {
-        if (lastTarget == null || !lastTarget.account().equals(account) || !lastTarget.takes(subject)) {
-            lastTarget = state.streams().candidatesFor(account, List.of(subject.toStringUtf8())).stream()
-                    .filter(stream -> stream.takes(subject))
-                    .findFirst()
-                    .orElse(null);
+    private boolean trySearch(Address address) {
+        boolean isAllowed = state.streams().trySpendOnSearch(address.account, address.subject);
+        if (isAllowed) {
+            targets.put(
+                    address,
+                    state.streams().candidatesFor(address.account, List.of(address.subject.toStringUtf8())).stream()
+                            .filter(stream -> stream.takes(address.subject))
+                            .findFirst()
+                            .orElse(null));
         }
-        return lastTarget;
+        return isAllowed;
     }
 
     /** Stores one message in a stream. The reply has its sequence, or the reason why the stream would not keep it. */

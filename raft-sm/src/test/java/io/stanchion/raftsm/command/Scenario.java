@@ -374,7 +374,7 @@ final class Scenario {
             case DEAD_LETTERS -> text(reply.getDeadLetters().getLetters(0));
             case RESEND ->
                 "resent " + reply.getResend().getResent() + ", missing "
-                        + reply.getResend().getMissing() + ", next letter "
+                        + reply.getResend().getMissingCount() + ", next letter "
                         + reply.getResend().getNext();
             case CLOSE_SUBSCRIPTION, CLOSE_SESSION, STREAM, CONSUMER, DETAIL_NOT_SET -> "ok";
         };

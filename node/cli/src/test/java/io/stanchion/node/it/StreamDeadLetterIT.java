@@ -98,7 +98,7 @@ class StreamDeadLetterIT {
         return ConsumerConfiguration.builder()
                 .durable(name)
                 .maxDeliver(1)
-                .metadata(Map.of("stanchion.dead_letter", target))
+                .metadata(target.isEmpty() ? Map.of() : Map.of("stanchion.dead_letter", target))
                 .build();
     }
 
@@ -160,7 +160,7 @@ class StreamDeadLetterIT {
                 .isEqualTo("max_deliver");
         assertThat(shop.getStreamInfo("jobs").getStreamState().getMsgCount()).isZero();
 
-        create("dead", "ruled", "").next(Timeouts.TIMEOUT).nak();
+        create("dead", "ruled", "").next(Timeouts.TIMEOUT).term();
         await().untilAsserted(() ->
                 assertThat(run("explain", "dead", "ruled")).contains("1 message has reached max_deliver"));
     }
@@ -185,7 +185,8 @@ class StreamDeadLetterIT {
         createStream("late", RetentionPolicy.Limits);
         await().untilAsserted(() -> assertThat(run("explain", "many", "C")).contains("It has had 600 dead letters"));
         shop.deleteMessage("many", 7);
-        assertThat(run("resend", "many", "C")).contains("sent 599 dead letters", "skipped 1");
+        assertThat(run("resend", "many", "C"))
+                .contains("sent 599 dead letters", "skipped 1 of the letters", "could not be sent back: 1");
     }
 
     @Test

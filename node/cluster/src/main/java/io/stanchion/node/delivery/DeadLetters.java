@@ -21,7 +21,9 @@ import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import io.stanchion.raftsm.store.MessageReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,14 @@ final class DeadLetters {
 
     /** Old messages come from the disk, and deliveries wait meanwhile. */
     private static final long READ_NANOS_MAX = 2_000_000L;
+
+    /** Each retry writes a payload to the log. This limits the refused ones of an account to 250 KB per second. */
+    private static final long NANOS_PER_REFUSED_BYTE = 4_000;
+
+    private static final long REFUSED_BURST_NANOS = 1_000_000_000L;
+
+    /** When each account has paid for its refused retries, in monotonic time. */
+    private final Map<String, Long> paidNanos = new HashMap<>();
 
     private final long term;
     private final Supplier<DeadLetterRules> rules;
@@ -104,6 +114,7 @@ final class DeadLetters {
                 CommandProto.newBuilder().setDeadLetters(command).build(),
                 reply -> logResult(messages, command.getLettersList(), reply),
                 reply -> {
+                    chargeRetries(messages, command, reply.getDeadLetters());
                     conclude(messages, reply);
                     onAnswer.run();
                 });
@@ -150,6 +161,11 @@ final class DeadLetters {
 
     /** The same for a consumer of JetStream. */
     private @Nullable DeadLetterProto letter(ExhaustedMessage message, ExhaustedMessage.OfStream stream) {
+        long now = clocks.monotonicNanos();
+        if (!stream.problem().isEmpty() && paidNanos.getOrDefault(stream.account(), now) - now > REFUSED_BURST_NANOS) {
+            dispatchers.onDeadLetterRefused(message, stream.problem());
+            return null;
+        }
         Refusal.Code refusal = log.publishRefusal();
         if (refusal != Refusal.Code.NONE) {
             counters.onDeadLetterRefused();
@@ -280,6 +296,20 @@ final class DeadLetters {
         }
         String client = "client \"" + clientOf.apply(message.subscription()) + '"';
         return message.durableName().isEmpty() ? client : "durable \"" + message.durableName() + "\" of " + client;
+    }
+
+    private void chargeRetries(List<ExhaustedMessage> messages, DeadLettersProto command, DeadLettersReply reply) {
+        long now = clocks.monotonicNanos();
+        paidNanos.values().removeIf(paid -> paid - now < 0);
+        for (int i = 0; i < reply.getLettersCount(); i++) {
+            ExhaustedMessage.OfStream stream = messages.get(i).stream();
+            if (stream != null
+                    && !stream.problem().isEmpty()
+                    && reply.getLetters(i).hasError()) {
+                long cost = NANOS_PER_REFUSED_BYTE * command.getLetters(i).getSerializedSize();
+                paidNanos.put(stream.account(), paidNanos.getOrDefault(stream.account(), now) + cost);
+            }
+        }
     }
 
     private void conclude(List<ExhaustedMessage> messages, ReplyProto reply) {

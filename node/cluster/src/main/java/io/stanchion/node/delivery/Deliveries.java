@@ -177,6 +177,8 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
             withJetStream(consumers -> consumers.onStreamChanged(changed.change()));
         } else if (effect instanceof JetStreamMemberChanged changed) {
             withJetStream(consumers -> consumers.onMember(changed.consumer(), changed.member(), changed.isCreated()));
+        } else if (effect instanceof Effect.FeatureLevelRaised raised) {
+            dispatchers.onFeatureLevel(raised.level());
         } else if (effect instanceof Effect.MessagesResent resent) {
             dispatchers.onResent(resent.consumer(), resent.index(), resent.sequences());
             withJetStream(consumers -> consumers.onResent(resent.consumer(), resent.index(), resent.sequences()));

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** The headers of a dead letter of JetStream, and of the copy that a resend makes. */
 class StreamDeadLetterTest {
     private static final ExhaustedMessage.OfStream ORIGIN =
-            new ExhaustedMessage.OfStream("A", "S", "", "dead.S.C", true, "bad\r\nNats-Rollup: all");
+            new ExhaustedMessage.OfStream("A", "S", "", "dead.S.C", true, "bad\r\nNats-Rollup: all", "");
 
     private static ByteString message(String headers) {
         return StreamRecordCursor.of(

@@ -14,6 +14,7 @@ import io.stanchion.proto.command.ResentLetter;
 import io.stanchion.raftsm.model.FilterMatches;
 import io.stanchion.raftsm.model.Resending;
 import io.stanchion.raftsm.store.MessageReader;
+import java.util.LongSummaryStatistics;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -52,12 +53,12 @@ final class DeadLetterResender implements MessageReader.ReferenceSink {
         command.setAgain(request.getFrom() > 0);
         long next = first;
         long resent = 0;
-        long missing = 0;
+        LongSummaryStatistics missing = new LongSummaryStatistics();
         while (next <= last && hasTime()) {
             collect(next, last);
             ResendReply reply = log.append(command.build());
             resent += reply.getResent();
-            missing += reply.getMissing();
+            reply.getMissingList().forEach(missing::accept);
             next = reply.getNext();
             if (reply.hasError()) {
                 throw new AdminException(
@@ -78,16 +79,20 @@ final class DeadLetterResender implements MessageReader.ReferenceSink {
                     plan.title() + " has no room for letter " + next
                             + " until messages are acknowledged; start its clients, and repeat the command");
         }
-        answer.setUnfinished(next <= last).setNextSequence(next).setLastSequence(last);
+        answer.setUnfinished(next <= last)
+                .setNextSequence(next)
+                .setLastSequence(last)
+                .setLeftOut((int) missing.getCount());
         return describe(resent, missing) + (next <= last ? "; more are to follow" : "");
     }
 
-    private String describe(long resent, long missing) {
+    private String describe(long resent, LongSummaryStatistics missing) {
         return "sent " + count(resent, "dead letter") + " in " + plan.lettersName() + " back to " + plan.title()
-                + (missing == 0
+                + (missing.getCount() == 0
                         ? ""
-                        : "; skipped " + missing
-                                + " whose originals are deleted or outside its filter: publish their data again if you need them");
+                        : "; skipped " + missing.getCount() + " of the letters " + missing.getMin() + " to "
+                                + missing.getMax()
+                                + ", whose originals are deleted or do not fit the consumer; \"stanchion peek\" shows their data");
     }
 
     private boolean hasTime() {

@@ -61,7 +61,12 @@ public enum NamedAdminRequest {
     PAUSE_CONSUMER(Kind.CHANGE, "pause-consumer", "pause_consumer", List.of("stream", "name", "for_millis"), List.of()),
     SKIP_CONSUMER(Kind.CHANGE, "skip-consumer", "skip_consumer", List.of("stream", "name", "sequence"), List.of()),
     SKIP_DURABLE(Kind.CHANGE, "skip-durable", "skip_durable", List.of("channel", "name", "sequence"), List.of()),
-    RESEND(Kind.CHANGE, "resend", "resend", List.of("name"), List.of("unfinished", "next_sequence", "last_sequence")),
+    RESEND(
+            Kind.CHANGE,
+            "resend",
+            "resend",
+            List.of("name"),
+            List.of("left_out", "unfinished", "next_sequence", "last_sequence")),
     CREATE_STREAM(Kind.CHANGE, "create-stream", "create_stream", List.of("config"), List.of()),
     EDIT_STREAM(Kind.CHANGE, "edit-stream", "edit_stream", List.of("stream"), List.of()),
     PUBLISH_STREAM(Kind.CHANGE, "publish-stream", "publish_stream", List.of("stream", "subject"), List.of()),

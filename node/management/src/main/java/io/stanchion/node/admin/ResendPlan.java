@@ -69,7 +69,10 @@ record ResendPlan(
                 title,
                 ResendProto.newBuilder().setStreamId(stream.id()).setName(name).build(),
                 letters.qualifiedName(),
-                new MessageSource.OfStream(letters, SubjectFilter.ALL, inventory.view()),
+                new MessageSource.OfStream(
+                        letters,
+                        request.getLetters().isEmpty() ? SubjectFilter.of(stats.getSubject()) : SubjectFilter.ALL,
+                        inventory.view()),
                 Resending.resentUntil(stats, letters.id()),
                 (record, large) -> {
                     StreamDeadLetter letter = new StreamDeadLetter(record, large);

@@ -167,6 +167,7 @@ final class StreamRequests {
                 .addAcks(ConsumerAck.newBuilder()
                         .setKind(ConsumerAck.Kind.TERM)
                         .setStreamSeq(sequence)
+                        .setSkip(true)
                         .setReason("skipped by an operator"));
         CompletableFuture<LeaderReply> committed = new CompletableFuture<>();
         view.leader()

@@ -101,7 +101,7 @@ final class Acknowledgements {
             }
             case TERM -> {
                 Range held = member.pending().rangeContaining(sequence);
-                if (held != null && deadLetters.isOn()) {
+                if (held != null && !ack.getSkip() && deadLetters.isOn()) {
                     return held.isExhausted() || tryTerminate(held, ack);
                 }
                 boolean isSettled =

@@ -35,7 +35,8 @@ final class DeadLetterBacklog implements DeadLetterSource {
 
     private final PullMember member;
     private final LongSupplier logNanos;
-    private final Consumer<Range> onNoLetter;
+    private final Consumer<Range> onTurnedOff;
+    private final Consumer<Range> onLoop;
 
     /** The texts that followed {@code +TERM}, by sequence. They are not replicated. */
     private final Map<Long, String> details = new TreeMap<>();
@@ -45,18 +46,29 @@ final class DeadLetterBacklog implements DeadLetterSource {
     /** The log can settle only messages whose delivery it knows. */
     private long reportedUntil;
 
+    /** No later message was ever refused, so those need not wait for a pause. */
+    private long refusedUntil;
+
     private String problem = "";
     private long lastRefused;
     private long pauseNanos;
     private long retryNanos = Long.MAX_VALUE;
 
-    /** @param onNoLetter ends pending messages as a consumer without dead letters does */
+    /**
+     * @param onTurnedOff ends a pending message as a consumer without dead letters does
+     * @param onLoop ends one without acknowledging it, so that its stream keeps it
+     */
     DeadLetterBacklog(
-            PullMember member, JetStreamMemberState state, LongSupplier logNanos, Consumer<Range> onNoLetter) {
+            PullMember member,
+            JetStreamMemberState state,
+            LongSupplier logNanos,
+            Consumer<Range> onTurnedOff,
+            Consumer<Range> onLoop) {
         this.member = member;
         this.state = state;
         this.logNanos = logNanos;
-        this.onNoLetter = onNoLetter;
+        this.onTurnedOff = onTurnedOff;
+        this.onLoop = onLoop;
         reportedUntil = member.position();
     }
 
@@ -72,7 +84,7 @@ final class DeadLetterBacklog implements DeadLetterSource {
     /** Empty without dead letters. They need explicit acks: a cumulative ack would settle a message that waits for its letter. */
     private String subject() {
         if (member.isShared()
-                || state.featureLevel() < FeatureLevel.DEAD_LETTERS
+                || Math.max(state.featureLevel(), member.raisedFeatureLevel()) < FeatureLevel.DEAD_LETTERS
                 || state.config().getAckPolicy() != ConsumerConfig.AckPolicy.ACK_EXPLICIT) {
             return "";
         }
@@ -125,6 +137,7 @@ final class DeadLetterBacklog implements DeadLetterSource {
             member.rangeLimits().charge.addRanges(-details.size());
             details.clear();
             lastRefused = 0;
+            refusedUntil = 0;
             endPause();
         }
     }
@@ -137,7 +150,7 @@ final class DeadLetterBacklog implements DeadLetterSource {
 
     @Override
     public boolean hasAny() {
-        return retryNanos == Long.MAX_VALUE && !isEmpty();
+        return !isEmpty() && (retryNanos == Long.MAX_VALUE || after(refusedUntil) != null);
     }
 
     @Override
@@ -146,20 +159,33 @@ final class DeadLetterBacklog implements DeadLetterSource {
             return false;
         }
         String subject = subject();
-        Range next = after(lastRefused); // a message that is too large for the target must not block the others
-        next = next == null ? after(0) : next;
-        int left = problem.isEmpty() || subject.isEmpty() ? max - listed.size() : 1;
-        for (; next != null && left > 0; next = after(next.first()), left--) {
-            if (subject.isEmpty()) {
-                onNoLetter.accept(next);
-            } else {
-                listed.add(describe(next, subject));
-            }
+        if (retryNanos == Long.MAX_VALUE) {
+            Range next = after(lastRefused); // a message that is too large for the target must not block the others
+            long start = next == null || next.first() > refusedUntil ? 0 : lastRefused;
+            list(
+                    start,
+                    refusedUntil,
+                    subject,
+                    listed,
+                    problem.isEmpty() || subject.isEmpty() ? max - listed.size() : 1);
         }
+        list(refusedUntil, reportedUntil, subject, listed, max - listed.size());
         return subject.isEmpty();
     }
 
-    /** The next waiting message that the log knows; null if there is none. */
+    private void list(long start, long last, String subject, List<ExhaustedMessage> listed, int count) {
+        Range next = after(start);
+        for (int i = 0; i < count && next != null && next.first() <= last; i++) {
+            if (subject.isEmpty()) {
+                onTurnedOff.accept(next);
+            } else {
+                listed.add(describe(next, subject));
+            }
+            next = after(next.first());
+        }
+    }
+
+    /** The next waiting message; null if there is none. */
     private @Nullable Range after(long sequence) {
         Range range = member.pending().atOrAfter(sequence + 1);
         range = range == null || range.isExhausted() ? range : member.index().exhaustedAfter(sequence);
@@ -167,7 +193,7 @@ final class DeadLetterBacklog implements DeadLetterSource {
             return null;
         }
         long next = range.first() > sequence ? range.first() : range.after(sequence);
-        return next > reportedUntil ? null : range.part(next, next);
+        return range.part(next, next);
     }
 
     private ExhaustedMessage describe(Range message, String subject) {
@@ -182,7 +208,13 @@ final class DeadLetterBacklog implements DeadLetterSource {
                 message.first(),
                 message.redeliveries() + 1,
                 new ExhaustedMessage.OfStream(
-                        state.account(), state.stream(), state.channel(), subject, isTerminated(message), detail));
+                        state.account(),
+                        state.stream(),
+                        state.channel(),
+                        subject,
+                        isTerminated(message),
+                        detail,
+                        message.first() > refusedUntil ? "" : problem));
     }
 
     @Override
@@ -198,13 +230,14 @@ final class DeadLetterBacklog implements DeadLetterSource {
         if (held == null || !held.isExhausted()) {
             return;
         } else if (reason.isEmpty()) {
-            onNoLetter.accept(held.part(sequence, sequence));
+            onLoop.accept(held.part(sequence, sequence));
         } else if (retryNanos == Long.MAX_VALUE) {
             problem = reason;
             lastRefused = sequence;
             pauseNanos = Math.max(PAUSE_NANOS_MIN, Math.min(PAUSE_NANOS_MAX, 2 * pauseNanos));
             retryNanos = logNanos.getAsLong() + pauseNanos;
         }
+        refusedUntil = reason.isEmpty() ? refusedUntil : Math.max(refusedUntil, sequence);
         member.dispatch();
     }
 

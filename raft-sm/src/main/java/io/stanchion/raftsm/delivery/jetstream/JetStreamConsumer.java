@@ -109,7 +109,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         sequences = new ConsumerSequences(state.record().getProgress(), isCreated);
         firstDeliveries =
                 new FirstDeliverySequences(state.record().getProgress().getFloorConsumerSeq());
-        deadLetters = new DeadLetterBacklog(member, this.state, logNanos, this::endWithoutDeadLetter);
+        deadLetters = new DeadLetterBacklog(member, this.state, logNanos, this::endWithoutDeadLetter, this::giveUp);
         member.setDeadLetterSource(deadLetters);
         redeliveries = new Redeliveries(member, state, advisories, deadLetters, term);
         acks = new Acknowledgements(member, state.config(), redeliveries, firstDeliveries, advisories, deadLetters);
@@ -248,8 +248,12 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             member.settleDeadLetter(message.first());
             acks.add(message.first(), message.last());
         } else {
-            redeliveries.giveUp(message);
+            giveUp(message);
         }
+    }
+
+    private void giveUp(Range message) {
+        redeliveries.giveUp(message);
     }
 
     /** The consumer was deleted or replaced. */

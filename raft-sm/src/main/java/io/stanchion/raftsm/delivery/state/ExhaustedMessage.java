@@ -25,7 +25,14 @@ public record ExhaustedMessage(
      * @param defaultSubject of a message that has none
      * @param target the subject of the letter
      * @param detail the text that followed {@code +TERM}; may be empty
+     * @param problem why the last attempt has failed; empty unless this is a retry
      */
     public record OfStream(
-            String account, String name, String defaultSubject, String target, boolean isTerminated, String detail) {}
+            String account,
+            String name,
+            String defaultSubject,
+            String target,
+            boolean isTerminated,
+            String detail,
+            String problem) {}
 }

@@ -13,6 +13,7 @@ import io.stanchion.proto.admin.PurgeStreamRequest;
 import io.stanchion.proto.admin.ResendRequest;
 import io.stanchion.proto.admin.StreamConsumersRequest;
 import io.stanchion.proto.admin.StreamsRequest;
+import java.io.IOException;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -158,10 +159,15 @@ abstract class StreamAdminCommand extends BaseCommand {
         return client.run(() -> {
             AdminConnector connection = client.connection();
             AdminReply reply;
+            long skipped = 0;
             do {
                 reply = client.change(connection, AdminRequest.newBuilder().setResend(resend));
                 resend.setUpTo(reply.getLastSequence()).setFrom(from == 0 ? 0 : reply.getNextSequence());
+                skipped += reply.getLeftOut();
             } while (reply.getUnfinished());
+            if (skipped > 0) {
+                throw new IOException("dead letters that could not be sent back: " + skipped);
+            }
         });
     }
 
