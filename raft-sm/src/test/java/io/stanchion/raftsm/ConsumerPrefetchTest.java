@@ -181,4 +181,13 @@ final class ConsumerPrefetchTest extends JetStreamConsumerFixture {
 
         assertThat(after(0)).singleElement().asString().startsWith("d 61 x2 ");
     }
+
+    @Test
+    void shouldKeepTheBufferDuringAPassiveListing() {
+        ackAtNode(20, 22);
+
+        assertThat(counters(leader.listPassively().getConsumers(0))).startsWith("delivered 20/20 ");
+
+        ackAtNode(23, 25);
+    }
 }

@@ -53,6 +53,21 @@ final class DeferredConsumersTest extends JetStreamConsumerFixture {
     }
 
     @Test
+    void shouldRestoreNoConsumerForAPassiveListingAndCountInTheBackground() {
+        create(explicit());
+        addPushConsumers(StreamLog.STREAM, 0, 3);
+        failOver();
+
+        assertThat(leader.listPassively().getDeferred()).isEqualTo(4);
+        assertThat(leader.reaches).isZero();
+
+        after(0);
+        assertThat(leader.listPassively().getConsumersCount()).isEqualTo(4);
+        after(0);
+        assertThat(leader.listPassively().getConsumers(0).getNumPending()).isEqualTo(5);
+    }
+
+    @Test
     void shouldDeleteAStreamWithoutRestoringItsConsumers() {
         create(explicit());
         addPushConsumers(StreamLog.STREAM, 0, 3);

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm;
 
+import io.stanchion.proto.jetstream.ListQuery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.proto.command.BeginTermProto;
@@ -201,6 +202,12 @@ public final class JetStreamLeader implements JetStreamSink {
         query(Query.newBuilder().setConsumerInfo(ConsumerQuery.newBuilder().setName(consumer)), replies::add);
         runUntilIdle();
         return replies.get(0).getConsumers(0);
+    }
+
+    QueryReply listPassively() {
+        List<QueryReply> replies = new ArrayList<>();
+        query(Query.newBuilder().setConsumers(ListQuery.newBuilder().setLimit(256).setPassive(true)), replies::add);
+        return replies.get(0);
     }
 
     void query(Query.Builder query, Consumer<QueryReply> onReply) {

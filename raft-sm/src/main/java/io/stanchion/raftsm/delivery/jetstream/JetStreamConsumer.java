@@ -408,7 +408,18 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         onChanged();
     }
 
+    /** Lacks what a prefetch buffer has not reported yet. If {@code num_pending} is outdated, it is counted for a later call. */
+    ConsumerInfo observe() {
+        cursor.requireCount();
+        return knownInfo();
+    }
+
     private ConsumerInfo info() {
+        receivers.refresh(touch());
+        return knownInfo();
+    }
+
+    private ConsumerInfo knownInfo() {
         PendingMessages pending = member.pending();
         ConsumerInfo.Builder info = ConsumerInfo.newBuilder()
                 .setStream(state.stream())
@@ -428,7 +439,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
                 .setPauseRemainingNanos(Math.max(0, state.config().getPauseUntilNanos() - logNanos.getAsLong()))
                 .setNumPending(cursor.window().count() + member.undelivered().size())
                 .setActivity(activity());
-        receivers.addTo(info, touch());
+        receivers.addTo(info);
         return info.build();
     }
 

@@ -300,7 +300,10 @@ public final class JetStreamConsumers {
             }
             return;
         }
-        ListQuery list = query.getConsumers();
+        list(ofStream, query.getConsumers(), onReply);
+    }
+
+    private void list(NavigableMap<String, Long> ofStream, ListQuery list, Consumer<QueryReply> onReply) {
         long hidden = unlisted.isEmpty()
                 ? 0
                 : ofStream.values().stream().filter(unlisted::contains).count();
@@ -318,6 +321,8 @@ public final class JetStreamConsumers {
             Map.Entry<String, Long> next = rest.next();
             if (list.getNamesOnly()) {
                 reply.addNames(next.getKey());
+            } else if (list.getPassive()) {
+                bytes += observe(next.getValue(), reply);
             } else {
                 ranges += deferred.restoreMember(next.getValue());
                 JetStreamConsumer demand = requireNonNull(byId.get(next.getValue()));
@@ -330,6 +335,17 @@ public final class JetStreamConsumers {
         } else {
             collect(page, false, reply, onReply);
         }
+    }
+
+    /** Returns the size of the configuration that it has added. */
+    private int observe(long member, QueryReply.Builder reply) {
+        JetStreamConsumer demand = byId.get(member);
+        if (demand == null) {
+            reply.setDeferred(reply.getDeferred() + 1);
+            return 0;
+        }
+        reply.addConsumers(demand.observe());
+        return demand.state().config().getSerializedSize();
     }
 
     private static void collect(

@@ -196,8 +196,12 @@ final class PushBinding implements Receivers {
     }
 
     @Override
-    public void addTo(ConsumerInfo.Builder info, long nowNanos) {
+    public void refresh(long nowNanos) {
         poll(nowNanos);
+    }
+
+    @Override
+    public void addTo(ConsumerInfo.Builder info) {
         info.setPushBound(isActive());
         info.getActivityBuilder().setAwaitsFlowControl(isActive() && unconfirmedBytes >= windowBytes);
     }

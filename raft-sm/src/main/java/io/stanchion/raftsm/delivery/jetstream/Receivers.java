@@ -35,8 +35,11 @@ sealed interface Receivers permits WaitingPulls, PushBinding {
     /** When {@link #onTimer} is due; {@code Long.MAX_VALUE} for never. */
     long nextTimer();
 
-    /** Checks the clients, and adds them to the information about the consumer. */
-    void addTo(ConsumerInfo.Builder info, long nowNanos);
+    /** Checks which clients are still there. */
+    void refresh(long nowNanos);
+
+    /** Adds the clients to the information about the consumer. */
+    void addTo(ConsumerInfo.Builder info);
 
     /** The consumer was deleted. */
     void close();

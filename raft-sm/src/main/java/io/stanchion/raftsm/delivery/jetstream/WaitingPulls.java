@@ -422,10 +422,14 @@ final class WaitingPulls implements Receivers {
     }
 
     @Override
-    public void addTo(ConsumerInfo.Builder info, long nowNanos) {
+    public void refresh(long nowNanos) {
         if (pulls.size() <= CHECKED_PULLS_MAX || mayCheck(nowNanos)) {
             check(nowNanos);
         }
+    }
+
+    @Override
+    public void addTo(ConsumerInfo.Builder info) {
         info.setNumWaiting(pulls.size());
         if (priority != null) {
             priority.addTo(info);
