@@ -1,5 +1,7 @@
 package io.stanchion.node.admin;
 
+import java.util.function.Function;
+import io.stanchion.proto.QualifiedName;
 import static java.util.Objects.requireNonNull;
 import static java.util.function.Function.identity;
 
@@ -157,7 +159,7 @@ public final class ChannelInventory {
      * The consumers of these channels, by channel and name.
      *
      * @param subscriptions the subscriptions of these channels
-     * @param max if there are more consumers, those that subscribed last are left out
+     * @param max if there are more consumers, the newest of the accounts with the most are left out
      * @param readNanosMax after this time, no more messages are read from disk to learn their age; then {@code lagMillis} may be unknown
      */
     public ListPage<ConsumerInfo> consumers(
@@ -166,8 +168,10 @@ public final class ChannelInventory {
         if (channels.isEmpty()) {
             return new ListPage<>(List.of(), 0);
         }
+        // The leader lists the oldest first, and all of those may belong to one account.
+        boolean isShared = channels.stream().map(ChannelInventory::accountOf).distinct().count() > 1;
         ListPage<ConsumerStatus> delivered =
-                delivered(channels.size() == 1 ? channels.get(0).id() : 0, max);
+                delivered(channels.size() == 1 ? channels.get(0).id() : 0, isShared ? Integer.MAX_VALUE : max);
         Map<Long, ChannelStatus> byId = channels.stream().collect(Collectors.toMap(ChannelStatus::id, identity()));
         Replicated replicated = new Replicated(
                 subscriptions.stream().collect(Collectors.toMap(SubscriptionStatus::id, identity())),
@@ -176,15 +180,22 @@ public final class ChannelInventory {
         List<ConsumerStatus> found = delivered.items().stream()
                 .filter(consumer -> byId.containsKey(consumer.channelId()) && replicated.has(consumer))
                 .toList();
-        long began = System.nanoTime();
-        BooleanSupplier mayRead = () -> System.nanoTime() - began < readNanosMax;
-        List<ConsumerInfo> listed = found.stream()
-                .map(consumer ->
-                        consumer(requireNonNull(byId.get(consumer.channelId())), consumer, replicated, mayRead))
+        Function<ConsumerStatus, ChannelStatus> channelOf = each -> requireNonNull(byId.get(each.channelId()));
+        Function<ConsumerStatus, String> accountOf = channelOf.andThen(ChannelInventory::accountOf);
+        List<ConsumerInfo> described = AccountShares.mapWithin(
+                AccountShares.roundRobin(found, accountOf, max),
+                accountOf,
+                readNanosMax,
+                (each, mayRead) -> consumer(channelOf.apply(each), each, replicated, mayRead));
+        List<ConsumerInfo> listed = described.stream()
                 .sorted(Comparator.comparing(ConsumerInfo::getChannel).thenComparing(HumanFormat::nameOf))
                 .toList();
         int outdated = delivered.items().size() - found.size();
         return new ListPage<>(listed, delivered.total() - outdated);
+    }
+
+    private static String accountOf(ChannelStatus channel) {
+        return QualifiedName.of(channel.name()).account();
     }
 
     private ListPage<ConsumerStatus> delivered(long channelId, int max)

@@ -42,12 +42,17 @@ record ConsumerRows(ChannelInventory channels, StreamInventory streams) {
     private List<StreamConsumerSummary> ofStreams(AllConsumersRequest request, AdminReply.Builder reply)
             throws AdminException, InterruptedException {
         StreamQueries queries = new StreamQueries(streams);
-        List<StreamConsumerSnapshot> all = queries.consumersOf(queries.find(request.getStream()).stream()
+        List<StoredStream> read = queries.find(request.getStream()).stream()
                 .filter(stream -> !stream.name().startsWith(MQTT_PREFIX))
-                .toList());
-        if (all.size() >= StreamInventory.CONSUMERS_MAX) {
-            reply.setUnfinished(true);
+                .toList();
+        if (request.getName().isEmpty()) {
+            ConsumerLister.Listing listing = streams.observe(read);
+            reply.setUnfinished(reply.getUnfinished() || !listing.isComplete());
+            return streams.summaries(listing.consumers());
         }
+        List<StreamConsumerSnapshot> all = queries.consumersOf(read); // a repair needs exact figures
+        reply.setUnfinished(reply.getUnfinished()
+                || read.stream().mapToLong(stream -> stream.state().getConsumerCount()).sum() > StreamInventory.CONSUMERS_MAX);
         List<StreamConsumerSnapshot> asked = all.stream()
                 .filter(consumer -> isAsked(request, consumer.name()))
                 .toList();

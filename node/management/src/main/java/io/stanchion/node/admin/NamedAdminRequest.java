@@ -25,7 +25,7 @@ public enum NamedAdminRequest {
             "overview",
             "overview",
             List.of(),
-            List.of("totals", "consumers", "stream_consumers", "jetstream")),
+            List.of("totals", "consumers", "stream_consumers", "jetstream", "unfinished")),
     HISTORY(Kind.QUERY, "history", "history", List.of(), List.of("step_millis", "samples")),
     MQTT_SESSIONS(
             Kind.QUERY, "mqtt-sessions", "mqtt_sessions", List.of(), List.of("mqtt_sessions", "total", "left_out")),

@@ -62,13 +62,22 @@ public final class StreamInventory {
     }
 
     /**
-     * The consumers of these streams, by stream and name; {@link #CONSUMERS_MAX} at most.
+     * The consumers of these streams, by stream and name; the accounts share {@link #CONSUMERS_MAX}.
      *
      * @throws TimeoutException if there is no leader, or it is overloaded
      */
     public List<StreamConsumerSnapshot> consumers(List<StoredStream> streams)
             throws InterruptedException, TimeoutException {
-        return new ConsumerLister(view.leader()).list(streams, CONSUMERS_MAX);
+        ConsumerLister.Listing listing = new ConsumerLister(view.leader(), ConsumerLister.Mode.EXACT).list(streams, CONSUMERS_MAX);
+        if (!listing.isAnswered()) {
+            throw new TimeoutException("no leader has answered");
+        }
+        return listing.consumers();
+    }
+
+    /** As {@link #consumers}, for periodic listings. It delays no delivery, and leaves out the accounts for which the leader does not answer. */
+    ConsumerLister.Listing observe(List<StoredStream> streams) throws InterruptedException {
+        return new ConsumerLister(view.leader(), ConsumerLister.Mode.PASSIVE).list(streams, CONSUMERS_MAX);
     }
 
     public StreamSummary summary(StoredStream stream) {
@@ -96,21 +105,14 @@ public final class StreamInventory {
         return summary.build();
     }
 
-    /** The age of the lag is unknown for the consumers that are reached after a second of reading. */
+    /** The age of the lag is unknown for the consumers that are reached after their account has used its part of a second. */
     public List<StreamConsumerSummary> summaries(List<StreamConsumerSnapshot> consumers) {
-        BooleanSupplier mayRead = newReadLimit();
-        return consumers.stream().map(consumer -> summary(consumer, mayRead)).toList();
+        return AccountShares.mapWithin(consumers, each -> each.stream().account(), READ_NANOS_MAX, this::summary);
     }
 
     /** As {@link #summaries}, with an explanation of each consumer. */
     public List<StreamConsumerSummary> explained(List<StreamConsumerSnapshot> consumers) {
-        BooleanSupplier mayRead = newReadLimit();
-        return consumers.stream().map(consumer -> explained(consumer, mayRead)).toList();
-    }
-
-    private static BooleanSupplier newReadLimit() {
-        long began = System.nanoTime();
-        return () -> System.nanoTime() - began < READ_NANOS_MAX;
+        return AccountShares.mapWithin(consumers, each -> each.stream().account(), READ_NANOS_MAX, this::explained);
     }
 
     private StreamConsumerSummary explained(StreamConsumerSnapshot consumer, BooleanSupplier mayRead) {

@@ -49,6 +49,7 @@ final class Survey {
      * @param source a {@link ConsumerInfo} or a {@link StreamConsumerSnapshot}
      */
     record Consumer(
+            String account,
             long storeId,
             String name,
             boolean isDurable,
@@ -63,6 +64,7 @@ final class Survey {
                             QualifiedName.of(durable.clientId()).name(), durable.durableName(), durable.queueGroup())
                     .consumerName();
             return new Consumer(
+                    QualifiedName.of(info.getChannel()).account(),
                     channelId,
                     exposed == null ? "." + info.getConsumerId() : exposed,
                     !durable.durableName().isEmpty(),
@@ -75,6 +77,7 @@ final class Survey {
 
         static Consumer of(StreamConsumerSnapshot snapshot, StreamConsumerSummary summary) {
             return new Consumer(
+                    snapshot.stream().account(),
                     snapshot.stream().id(),
                     snapshot.name(),
                     snapshot.isDurable(),
@@ -117,12 +120,12 @@ final class Survey {
         List<Consumer> distinct = distinct(consumers);
         distinct.forEach(consumer -> add(consumer, sums));
         this.totals = sums.build();
-        this.urgent = distinct.stream()
+        List<Consumer> byUrgency = distinct.stream()
                 .filter(Consumer::needsAttention)
                 .sorted(Comparator.<Consumer>comparingInt(each -> URGENCY.indexOf(each.progress))
                         .thenComparingLong(each -> -each.lag))
-                .limit(URGENT_MAX)
                 .toList();
+        this.urgent = AccountShares.roundRobin(byUrgency, Consumer::account, URGENT_MAX);
     }
 
     private static int count(List<StoredStream> streams, StreamKind kind) {
@@ -182,7 +185,7 @@ final class Survey {
         return totals;
     }
 
-    /** The consumers that need attention most. */
+    /** The consumers that need attention most. The accounts take turns. */
     List<Consumer> urgent() {
         return urgent;
     }

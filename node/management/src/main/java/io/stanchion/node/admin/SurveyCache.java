@@ -1,5 +1,6 @@
 package io.stanchion.node.admin;
 
+import io.stanchion.raftsm.model.view.ListPage;
 import static java.util.Objects.requireNonNull;
 
 import io.stanchion.gateway.mqtt.MqttSessionStatus;
@@ -72,7 +73,7 @@ final class SurveyCache {
     /** Answers an {@code OverviewRequest}, and makes a new survey if one is due. */
     AdminReply overview() throws NotLeaderException, BusyLeaderException, InterruptedException {
         try {
-            if (surveying.tryLock(KEPT_MILLIS, TimeUnit.MILLISECONDS)) {
+            if (surveying.tryLock(recent() == null ? KEPT_MILLIS : 0, TimeUnit.MILLISECONDS)) {
                 try {
                     surveyIfDue();
                 } finally {
@@ -89,7 +90,7 @@ final class SurveyCache {
         }
     }
 
-    private void surveyIfDue() throws NotLeaderException, BusyLeaderException, InterruptedException, TimeoutException {
+    private void surveyIfDue() throws NotLeaderException, BusyLeaderException, InterruptedException {
         long now = System.nanoTime();
         if (now - dueNanos < 0) {
             return;
@@ -112,10 +113,15 @@ final class SurveyCache {
                         + KEPT_MILLIS_PER_STORE * ((long) allChannels.size() + allStreams.size())
                         + KEPT_MILLIS_PER_CONSUMER * Math.min(consumerCount, 2L * ChannelInventory.LIST_MAX));
         try {
-            List<Survey.Consumer> consumers = consumersOf(byName);
-            consumers.addAll(consumersOf(read));
+            ListPage<ConsumerInfo> ofChannels = channels.consumers(
+                    replica.channels(0, Integer.MAX_VALUE).items(), replica.subscriptions(), ChannelInventory.LIST_MAX, READ_NANOS_MAX);
+            ConsumerLister.Listing ofStreams = streams.observe(streams.isServed() ? read : List.of());
+            List<Survey.Consumer> consumers = consumersOf(ofChannels.items(), byName);
+            consumers.addAll(consumersOf(ofStreams.consumers()));
             Survey survey = new Survey(now, allChannels, allStreams, consumers, latest());
-            result = new Result(survey, overviewOf(survey, byName), dueNanos + GRACE_NANOS);
+            AdminReply.Builder overview = overviewOf(survey, byName)
+                    .setUnfinished(!ofStreams.isComplete() || ofChannels.total() > ChannelInventory.LIST_MAX);
+            result = new Result(survey, overview.build(), dueNanos + GRACE_NANOS);
         } catch (NotLeaderException e) {
             dueNanos = now;
             throw e;
@@ -129,15 +135,8 @@ final class SurveyCache {
         return durationNanos + Math.min(PAUSE_FACTOR * durationNanos, PAUSE_NANOS_MAX);
     }
 
-    private List<Survey.Consumer> consumersOf(Map<String, ChannelInfo> byName)
-            throws NotLeaderException, BusyLeaderException, InterruptedException {
+    private static List<Survey.Consumer> consumersOf(List<ConsumerInfo> all, Map<String, ChannelInfo> byName) {
         List<Survey.Consumer> found = new ArrayList<>();
-        List<ConsumerInfo> all = channels.consumers(
-                        replica.channels(0, Integer.MAX_VALUE).items(),
-                        replica.subscriptions(),
-                        ChannelInventory.LIST_MAX,
-                        READ_NANOS_MAX)
-                .items();
         for (ConsumerInfo consumer : all) {
             ChannelInfo channel = byName.get(consumer.getChannel());
             if (channel != null) {
@@ -147,15 +146,14 @@ final class SurveyCache {
         return found;
     }
 
-    private List<Survey.Consumer> consumersOf(List<StoredStream> read) throws InterruptedException, TimeoutException {
-        List<StreamConsumerSnapshot> snapshots = streams.isServed() ? streams.consumers(read) : List.of();
+    private List<Survey.Consumer> consumersOf(List<StreamConsumerSnapshot> snapshots) {
         List<StreamConsumerSummary> summaries = streams.summaries(snapshots);
         return IntStream.range(0, snapshots.size())
                 .mapToObj(i -> Survey.Consumer.of(snapshots.get(i), summaries.get(i)))
                 .toList();
     }
 
-    private AdminReply overviewOf(Survey survey, Map<String, ChannelInfo> byName) {
+    private AdminReply.Builder overviewOf(Survey survey, Map<String, ChannelInfo> byName) {
         AdminReply.Builder reply =
                 AdminReply.newBuilder().setTotals(survey.totals()).setJetstream(streams.isServed());
         for (Survey.Consumer consumer : survey.urgent()) {
@@ -166,6 +164,6 @@ final class SurveyCache {
                 reply.addConsumers(info.toBuilder().setExplanation(ConsumerDiagnosis.of(channel, info)));
             }
         }
-        return reply.build();
+        return reply;
     }
 }

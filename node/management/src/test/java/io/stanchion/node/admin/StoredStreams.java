@@ -39,6 +39,7 @@ public final class StoredStreams implements JetStreamView {
 
     private final List<StoredStream> streams = new ArrayList<>();
     private final List<StreamConsumerSnapshot> consumers = new ArrayList<>();
+    private String ignoredAccount = "";
     private boolean hasLeader = true;
     private boolean hasMatches = true;
 
@@ -75,6 +76,11 @@ public final class StoredStreams implements JetStreamView {
 
     public void loseLeader() {
         hasLeader = false;
+    }
+
+    /** The leader never answers for this account. */
+    void ignore(String account) {
+        ignoredAccount = account;
     }
 
     void matchNothing() {
@@ -180,12 +186,13 @@ public final class StoredStreams implements JetStreamView {
 
     @Override
     public LeaderRpcClient leader() {
-        return (request, onReply) -> onReply.accept(
-                hasLeader
-                        ? answer(request)
-                        : LeaderReply.newBuilder()
-                                .setFailure(LeaderReply.Failure.UNAVAILABLE)
-                                .build());
+        return (request, onReply) -> {
+            if (!hasLeader) {
+                onReply.accept(LeaderReply.newBuilder().setFailure(LeaderReply.Failure.UNAVAILABLE).build());
+            } else if (!request.getAccount().equals(ignoredAccount)) {
+                onReply.accept(answer(request));
+            }
+        };
     }
 
     @Override
@@ -201,7 +208,7 @@ public final class StoredStreams implements JetStreamView {
                 .toList();
         List<ConsumerInfo> page = all.stream()
                 .skip(request.getRead().getConsumers().getOffset())
-                .limit(2)
+                .limit(Math.min(2, request.getRead().getConsumers().getLimit()))
                 .toList();
         return LeaderReply.newBuilder()
                 .setRead(QueryReply.newBuilder().setTotal(all.size()).addAllConsumers(page))

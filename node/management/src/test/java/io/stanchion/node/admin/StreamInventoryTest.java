@@ -45,6 +45,32 @@ class StreamInventoryTest {
     }
 
     @Test
+    void shouldDivideAFullListBetweenTheAccounts() throws Exception {
+        streams.add("A", "S", durable("a"), durable("b"), durable("c"), durable("d"));
+        streams.add("A", "T", durable("e"));
+        streams.add("B", "S", durable("x"));
+
+        var listing = new ConsumerLister(streams.leader(), ConsumerLister.Mode.EXACT).list(inventory.streams(), 4);
+
+        assertThat(listing.consumers()).extracting(StreamConsumerSnapshot::name).containsExactly("a", "b", "c", "x");
+        assertThat(listing.isComplete()).isFalse();
+    }
+
+    @Test
+    void shouldObserveTheOtherAccountsIfOneGetsNoAnswer() throws Exception {
+        for (int i = 0; i < 100; i++) {
+            streams.add("A", "S" + i, consumer);
+        }
+        streams.add("B", "S", durable("x"), durable("y"), durable("z"));
+        streams.ignore("A");
+
+        var listing = inventory.observe(inventory.streams());
+
+        assertThat(listing.consumers()).extracting(StreamConsumerSnapshot::name).containsExactly("x", "y", "z");
+        assertThat(listing.isComplete()).isFalse();
+    }
+
+    @Test
     void shouldNotPassAMissingLeaderOffAsAnEmptyList() {
         streams.add("A", "S", consumer);
         streams.loseLeader();

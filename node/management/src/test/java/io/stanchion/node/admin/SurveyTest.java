@@ -1,5 +1,6 @@
 package io.stanchion.node.admin;
 
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.proto.admin.ChannelInfo;
@@ -80,5 +81,18 @@ final class SurveyTest {
                         .setConsumers(1)
                         .setLag(3)
                         .build());
+    }
+
+    @Test
+    void shouldNotLetOneAccountFillTheConsumersThatNeedAttention() {
+        List<Survey.Consumer> consumers = new ArrayList<>();
+        for (int i = 0; i < 9; i++) {
+            consumers.add(durable("noisy" + i, Progress.STUCK, 100));
+        }
+        consumers.add(Survey.Consumer.of(2, ConsumerInfo.newBuilder().setChannel("B/orders").setProgress(Progress.STUCK).addMembers(MemberInfo.newBuilder()).build()));
+
+        assertThat(new Survey(0, List.of(), List.of(), consumers, null).urgent())
+                .extracting(Survey.Consumer::account)
+                .containsExactly("", "B", "", "", "");
     }
 }

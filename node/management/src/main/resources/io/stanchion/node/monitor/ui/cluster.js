@@ -6,7 +6,7 @@ import {counted} from './text.js';
 
 /** The latest answers. The event `cluster` announces new ones. `links` is null if none are configured. */
 export const cluster = {id: '', isAnswered: false, server: {}, nodes: [], leader: '', totals: {}, attention: [], links: null, hasMqtt: false,
-  hasStreams: false, lacksOverview: false};
+  hasStreams: false, lacksOverview: false, lacksConsumers: false};
 
 /** The messages that a channel or a stream gets; undefined if that is not known yet. */
 export function perSecond(store) {
@@ -25,8 +25,8 @@ export function isWell(node) {
 /** A leader that is busy, or has an older version, refuses this. The other pages may work nevertheless. */
 async function tryRefreshOverview() {
   try {
-    const {totals, consumers, stream_consumers: streamConsumers, jetstream} = await ask('overview');
-    Object.assign(cluster, {totals, attention: [...streamConsumers, ...consumers], hasStreams: jetstream});
+    const {totals, consumers, stream_consumers: streamConsumers, jetstream, unfinished} = await ask('overview');
+    Object.assign(cluster, {totals, attention: [...streamConsumers, ...consumers], hasStreams: jetstream, lacksConsumers: unfinished});
     return true;
   } catch (refusal) {
     if (!refusal.kind) {
@@ -73,6 +73,7 @@ export function findings() {
     warnings: [
       isStandby() && 'standby',
       cluster.isAnswered && cluster.lacksOverview && 'the leader is busy or has an older version',
+      cluster.isAnswered && cluster.lacksConsumers && 'not all consumers were checked',
       waiting > 0 && 'waiting for an import, no client is served',
       offline > 0 && `${counted(offline, 'offline durable')} ${offline > 1 ? 'up to ' : ''}${counted(lag, 'message')} behind`,
       slow > 0 && `${counted(slow, 'consumer')} far behind`

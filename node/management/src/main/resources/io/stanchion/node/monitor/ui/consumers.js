@@ -84,7 +84,7 @@ export function consumerTable(source) {
     empty: 'There are no consumers. Clients create them when they subscribe.',
     load: async selection => {
       const {rows, total, unfinished} = await ask('all-consumers', {...source, ...selection});
-      return {items: rows, total, remark: unfinished ? 'There are more consumers than one list can have. Open a stream or a channel to see its own.' : ''};
+      return {items: rows, total, remark: unfinished ? 'Some consumers are missing, because there are too many or the leader is busy. Open a stream or a channel to see its own.' : ''};
     }
   });
 }
