@@ -44,7 +44,7 @@ public final class AdminQueries {
     private final ConsumerRows consumerRows;
     private final StoredMessageReader messages;
     private final BooleanSupplier isHeardByMajority;
-    private final StreamInventory streamInventory;
+    private final MqttSessionCache mqttSessions;
     private final SurveyCache surveys;
 
     /** @param isHeardByMajority whether this node, as the leader, hears from a majority */
@@ -58,7 +58,7 @@ public final class AdminQueries {
         this.clusterId = clusterId;
         this.replica = replica;
         this.inventory = inventory;
-        this.streamInventory = streams;
+        this.mqttSessions = new MqttSessionCache(streams, System::nanoTime);
         this.surveys = new SurveyCache(replica, inventory, streams);
         this.streams = new StreamQueries(streams);
         this.messages = messages;
@@ -89,7 +89,7 @@ public final class AdminQueries {
             case CLIENTS ->
                 reply.addAllClients(ListSelection.of(request.getClients()).page(inventory.clients(), reply));
             case OVERVIEW -> reply.mergeFrom(surveys.overview());
-            case MQTT_SESSIONS -> new MqttSessionLister(streamInventory).list(request.getMqttSessions(), reply);
+            case MQTT_SESSIONS -> mqttSessions.list(request.getMqttSessions(), reply);
             case STREAMS -> streams.listStreams(request.getStreams(), surveys.latest(), reply);
             case STREAM_CONSUMERS -> streams.listConsumers(request.getStreamConsumers(), reply);
             case IMPORT_LIMITS -> ImportLimits.list(request.getImportLimits(), replica, reply);

@@ -1,5 +1,8 @@
 package io.stanchion.node.admin;
 
+import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
+import java.util.Comparator;
 import io.stanchion.gateway.mqtt.MqttSessionStatus;
 import io.stanchion.node.admin.ChannelInventory.BusyLeaderException;
 import io.stanchion.proto.admin.AdminReply;
@@ -21,7 +24,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Reads the MQTT sessions of all accounts from their streams. Each instance serves one listing, on the thread of its caller. */
+/** Reads the MQTT sessions of all accounts, which share the limits. Each instance serves one listing, on the thread of its caller. */
 final class MqttSessionLister {
     private static final int PAGE_MESSAGES = 256;
     private static final int PAGE_BYTES = 128 << 10;
@@ -38,40 +41,50 @@ final class MqttSessionLister {
 
     private long bytes;
 
+    record Listing(List<MqttSessionInfo> sessions, boolean isComplete) {}
+
+    /** The values of the counters and of the clock at which the share of an account ends. */
+    private record Share(int sessions, long bytes, long nanos) {}
+
     MqttSessionLister(StreamInventory inventory) {
         this.inventory = inventory;
     }
 
-    void list(MqttSessionsRequest request, AdminReply.Builder reply)
-            throws AdminException, BusyLeaderException, InterruptedException {
-        try {
-            for (String account : inventory.view().accounts().keySet()) {
-                StoredStream stream = inventory.view().stream(account, MqttSessionStatus.STREAM);
-                if (stream != null && !isFull()) {
-                    read(stream);
-                }
-            }
-        } catch (TimeoutException e) {
-            throw new BusyLeaderException(e);
+    Listing list() throws InterruptedException {
+        // The small accounts come first, so that the large ones get what is left over.
+        List<StoredStream> streams = inventory.view().accounts().keySet().stream()
+                .flatMap(account -> Stream.ofNullable(inventory.view().stream(account, MqttSessionStatus.STREAM)))
+                .sorted(Comparator.comparingLong(stream -> stream.state().getNumSubjects()))
+                .toList();
+        Map<Long, Map<String, Long>> lags = new HashMap<>();
+        for (StreamConsumerSnapshot consumer : inventory.observe(streams).consumers()) {
+            lags.computeIfAbsent(consumer.stream().id(), id -> new HashMap<>()).put(consumer.name(), consumer.lag());
         }
-        reply.addAllMqttSessions(ListSelection.of(request).page(List.copyOf(found.values()), reply));
-        if (isFull()) {
-            reply.addParagraphs("Only " + found.size() + " sessions were read; there may be more.");
+        boolean isComplete = true;
+        for (int i = 0; i < streams.size(); i++) {
+            StoredStream stream = streams.get(i);
+            isComplete &= tryRead(stream, lags.getOrDefault(stream.id(), Map.of()), shareAmong(streams.size() - i));
         }
+        return new Listing(List.copyOf(found.values()), isComplete);
     }
 
-    private boolean isFull() {
-        return found.size() >= SESSIONS_MAX || bytes >= READ_BYTES_MAX;
+    private Share shareAmong(int accounts) {
+        long now = System.nanoTime();
+        return new Share(
+                found.size() + (SESSIONS_MAX - found.size()) / accounts,
+                bytes + (READ_BYTES_MAX - bytes) / accounts,
+                now + (deadlineNanos - now) / accounts);
     }
 
     /** A session that changes meanwhile moves to the end of the stream, so the pages have no fixed last sequence. */
-    private void read(StoredStream stream) throws InterruptedException, TimeoutException {
-        Map<String, Long> lags = new HashMap<>();
-        inventory.consumers(List.of(stream)).forEach(consumer -> lags.put(consumer.name(), consumer.lag()));
+    private boolean tryRead(StoredStream stream, Map<String, Long> lags, Share share) throws InterruptedException {
         long next = 1;
         MessageBatch page;
         do {
-            page = page(stream, next);
+            page = found.size() < share.sessions && bytes < share.bytes ? page(stream, next, share.nanos) : null;
+            if (page == null) {
+                return false;
+            }
             bytes += page.getBytes();
             for (StoredMessage message : page.getMessagesList()) {
                 next = message.getSequence() + 1;
@@ -82,12 +95,12 @@ final class MqttSessionLister {
                                         .setAccount(stream.account())
                                         .build()));
             }
-        } while (!isFull()
-                && page.getMessagesCount() > 0
-                && next <= stream.state().getLastSeq());
+        } while (page.getMessagesCount() > 0 && next <= stream.state().getLastSeq());
+        return true;
     }
 
-    private MessageBatch page(StoredStream stream, long from) throws InterruptedException, TimeoutException {
+    /** Null if the leader does not answer in time. */
+    private @Nullable MessageBatch page(StoredStream stream, long from, long endNanos) throws InterruptedException {
         MessageQuery.Builder messages = MessageQuery.newBuilder()
                 .setNextBySubject(MqttSessionStatus.SUBJECTS)
                 .setSeq(from)
@@ -101,11 +114,8 @@ final class MqttSessionLister {
                 .build();
         BlockingQueue<LeaderReply> answer = new ArrayBlockingQueue<>(1);
         inventory.view().leader().call(request, answer::add);
-        LeaderReply reply = answer.poll(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-        if (reply == null || reply.getFailure() != LeaderReply.Failure.NONE) {
-            throw new TimeoutException("no leader has answered");
-        }
-        return reply.getRead().getBatch();
+        LeaderReply reply = answer.poll(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        return reply == null || reply.getFailure() != LeaderReply.Failure.NONE ? null : reply.getRead().getBatch();
     }
 
     private MqttSessionInfo.Builder describe(MqttSessionStatus session, long storedNanos, Map<String, Long> lags) {
@@ -123,11 +133,7 @@ final class MqttSessionLister {
         return session.isOnline() ? info : info.setOfflineMillis(inventory.millisSince(storedNanos));
     }
 
-    /** The list needs no login, and whoever knows an inbox can send replies to it. */
     private static String shown(String filter) {
-        if (filter.startsWith("_INBOX/")) {
-            return "_INBOX/hidden";
-        }
         return filter.length() > FILTER_LETTERS_MAX ? filter.substring(0, FILTER_LETTERS_MAX) + "..." : filter;
     }
 }

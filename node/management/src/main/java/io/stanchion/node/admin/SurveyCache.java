@@ -131,7 +131,7 @@ final class SurveyCache {
     }
 
     /** The least time from the start of a survey to the start of the next one. */
-    private static long intervalAfter(long durationNanos) {
+    static long intervalAfter(long durationNanos) {
         return durationNanos + Math.min(PAUSE_FACTOR * durationNanos, PAUSE_NANOS_MAX);
     }
 

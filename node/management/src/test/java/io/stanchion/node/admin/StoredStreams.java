@@ -201,6 +201,9 @@ public final class StoredStreams implements JetStreamView {
     }
 
     private LeaderReply answer(LeaderRequest request) {
+        if (request.getRead().hasMessage()) {
+            return sessionAt(request.getRead().getMessage().getSeq());
+        }
         List<ConsumerInfo> all = consumers.stream()
                 .filter(consumer -> consumer.stream()
                         .isCalled(request.getAccount() + "/" + request.getRead().getStream()))
@@ -213,5 +216,13 @@ public final class StoredStreams implements JetStreamView {
         return LeaderReply.newBuilder()
                 .setRead(QueryReply.newBuilder().setTotal(all.size()).addAllConsumers(page))
                 .build();
+    }
+
+    /** Each message is an MQTT session, and counts as 4 MB. */
+    private static LeaderReply sessionAt(long sequence) {
+        LeaderReply.Builder reply = LeaderReply.newBuilder();
+        reply.getReadBuilder().getBatchBuilder().setBytes(4 << 20).addMessagesBuilder()
+                .setSequence(sequence).setSubject(ByteString.copyFromUtf8("$MQTT.sess.device" + sequence));
+        return reply.build();
     }
 }

@@ -82,10 +82,8 @@ class AdminApiTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"search", "keys", "stream-config"})
-    void shouldShowTheContentOfStreamsOnlyToOperators(String word) throws Exception {
-        String path = word + "?stream=S";
-
+    @CsvSource({"search?stream=S", "keys?stream=S", "stream-config?stream=S", "mqtt-sessions"})
+    void shouldShowTheContentOfStreamsOnlyToOperators(String path) throws Exception {
         assertThat(ask(USERS, HERE, HttpMethod.GET, path, Map.of()).status()).isEqualTo(401);
         assertThat(ask(USERS, HERE, HttpMethod.GET, path, as("admin:secret")).status())
                 .isEqualTo(200);

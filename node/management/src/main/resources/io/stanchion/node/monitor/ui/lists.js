@@ -64,7 +64,7 @@ const OBJECT_STORES = {
 };
 
 /** Registers a page that has only a table. */
-export function addList(kind, title, list, actions = () => []) {
+function addList(kind, title, list, actions = () => []) {
   addPage(kind, {open: () => {
     const table = new Table({search: `Search ${title.toLowerCase()}`, inUrl: true, ...list});
     return {element: h('div', {}, heading(title, {actions: actions()}), panel('', table.element)), refresh: () => table.refresh()};

@@ -1,11 +1,13 @@
 // The MQTT sessions of the cluster, with and without a connection.
 
-import {ask} from './api.js';
-import {addList} from './lists.js';
-import {figure} from './table.js';
+import {look} from './api.js';
+import {restricted} from './details.js';
+import {h, heading, panel} from './dom.js';
+import {addPage} from './router.js';
+import {figure, Table} from './table.js';
 import {duration, name} from './text.js';
 
-addList('mqtt', 'MQTT sessions', {
+const sessionTable = () => new Table({
   columns: [
     {title: 'Client ID', sort: 'client_id', text: session => name(`${session.account === '$G' ? '' : `${session.account}/`}${session.client_id}`)},
     {title: 'State', sort: 'online', text: session => session.online ? 'online' : 'offline', mark: session => session.online ? 'badge' : 'badge offline'},
@@ -18,8 +20,14 @@ addList('mqtt', 'MQTT sessions', {
   key: session => JSON.stringify([session.account, session.client_id]),
   empty: 'There are no MQTT sessions.',
   search: 'Search client IDs and topics',
+  inUrl: true,
   load: async selection => {
-    const {mqtt_sessions: items, total, paragraphs} = await ask('mqtt-sessions', selection);
+    const {mqtt_sessions: items, total, paragraphs} = await look('mqtt-sessions', selection);
     return {items, total, remark: paragraphs.join(' ')};
   }
 });
+
+addPage('mqtt', {open: () => {
+  const sessions = restricted('the sessions', sessionTable);
+  return {element: h('div', {}, heading('MQTT sessions'), panel('', sessions.element)), refresh: () => sessions.refresh()};
+}});
