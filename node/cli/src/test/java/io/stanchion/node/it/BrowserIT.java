@@ -114,34 +114,44 @@ class BrowserIT extends MqttTestBase {
     }
 
     @Test
-    void shouldPageSearchAndSortStreamsByKeyboard() throws Exception {
-        JetStreamManagement streams =
-                sessions.nats("creator", cluster.awaitLeader()).jetStreamManagement();
-        for (int i = 100; i < 400; i++) {
-            streams.addStream(StreamConfiguration.builder()
-                    .name("S" + i)
-                    .subjects("paged." + i)
-                    .build());
+    void shouldPageSearchAndSortTenThousandStreamsByKeyboard() throws Exception {
+        // Not the shared cluster, because its totals would be renewed rarely from now on.
+        try (TestCluster large = TestCluster.startWith("jetstream {}\n", 1);
+                JetStreamClient js = new JetStreamClient(new JetStreamServer.Nodes(large))) {
+            JetStreamInbox replies = js.subscribe("created");
+            for (int first = 10_000; first < 20_000; first += 100) {
+                for (int i = first; i < first + 100; i++) {
+                    js.send("$JS.API.STREAM.CREATE.S" + i, "created", "{\"name\":\"S%d\",\"subjects\":[\"paged.%d\"]}".formatted(i, i));
+                }
+                for (int i = 0; i < 100; i++) {
+                    replies.next();
+                }
+            }
+            js.store("paged.19377");
+            browser.open(large.awaitLeader().url("/ui"));
+            browseStreams();
+            browser.driver().get("about:blank");
         }
-        streams.jetStream().publish("paged.377", new byte[1]);
-        show("nodes");
-        browser.awaitText("Streams");
+    }
+
+    private void browseStreams() throws Exception {
+        browser.awaitText("all is well", "Busiest streams", "S1");
 
         browser.press("gs");
-        browser.awaitText("S100");
+        browser.awaitText("New stream", "S10000");
         browser.press("/PAGED.", Keys.ESCAPE);
         await().until(() -> browser.driver().getCurrentUrl().contains("search=PAGED."));
-        browser.awaitText("50 of 300");
+        browser.awaitText("50 of 10\u202f000");
         browser.press("]");
-        awaitRows("S150");
+        awaitRows("S10050");
         browser.click("Messages");
-        awaitRows("S377", "S100");
+        awaitRows("S19377", "S10000");
         browser.screenshot("streams");
 
         browser.press("j", Keys.ENTER);
-        await().until(() -> browser.driver().getCurrentUrl().contains("#/stream/S377"));
+        await().until(() -> browser.driver().getCurrentUrl().contains("#/stream/S19377"));
         browser.driver().navigate().back();
-        awaitRows("S377", "S100");
+        awaitRows("S19377", "S10000");
     }
 
     @Test
