@@ -114,6 +114,11 @@ public final class ReplicaReader implements ReplicaView {
     }
 
     @Override
+    public boolean isSettled(long subscription, long sequence) {
+        return query(false, model -> model.isSettled(subscription, sequence));
+    }
+
+    @Override
     public @Nullable SubscriptionStatus subscriptionByAckInbox(String ackInbox) {
         return query(
                         Optional.<SubscriptionStatus>empty(),

@@ -118,7 +118,7 @@ class ConsoleDataIT {
         try (Browser browser = Browser.start()) {
             logIn(browser, "overview");
             browser.click("Repair");
-            browser.awaitText("Message 3 was delivered", "\"total\": null", "t-3");
+            browser.awaitText("Message 3 was redelivered", "\"total\": null", "t-3");
             browser.screenshot("consumer");
             browser.click("Skip this message…");
             browser.click("Skip message");
@@ -211,7 +211,7 @@ class ConsoleDataIT {
             browser.awaitText("published 1 message", "second");
             browser.press("g", "c");
             browser.click(EVIL);
-            browser.awaitText("Message 1 was delivered", "poison");
+            browser.awaitText("Message 1 was redelivered", "poison");
             browser.screenshot("durable-phone");
             browser.click("Skip this message…");
             browser.click("Skip message");
@@ -357,8 +357,10 @@ class ConsoleDataIT {
             browser.type("[name=name]", "EVENTS");
             browser.type("[name=subjects]", "events.> audit");
             browser.type("[name=max_age]", "400" + Keys.ENTER);
+            browser.awaitText("listens on events.> audit");
             browser.click("Edit…");
             browser.type("[name=max_msgs]", "77");
+            assertThat(browser.texts("[name=retention] option")).hasSize(2).noneMatch(text -> text.contains("workqueue"));
             browser.screenshot("edit-stream");
             browser.click("Save");
             browser.awaitText("changed max_msgs of stream EVENTS");

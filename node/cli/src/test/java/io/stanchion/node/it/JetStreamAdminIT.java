@@ -22,9 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** What an operator sees of streams and their consumers, through a node that follows. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @InSuite(Suite.JETSTREAM)
-class JetStreamAdminIT {
+class JetStreamAdminIT extends StreamOperatorTestBase {
     private static final String ACCOUNTS = TestCluster.LONG_LOGIN_TIMEOUT + """
             jetstream { domain: hub, expose: ["jobs"] }
             accounts {
@@ -34,31 +33,9 @@ class JetStreamAdminIT {
             no_auth_user: shop
             """;
 
-    private TestCluster cluster;
-    private TestNode follower;
-    private JetStreamClient js;
-
-    @BeforeAll
-    void startCluster() throws IOException {
-        cluster = TestCluster.startWith(ACCOUNTS, 3, List.of("account: SHOP"));
-    }
-
-    @AfterAll
-    void stopCluster() throws IOException {
-        cluster.close();
-    }
-
-    @BeforeEach
-    void createStream() throws IOException {
-        follower = cluster.awaitFollower();
-        js = new JetStreamClient(new JetStreamServer.Nodes(cluster));
-        js.createStreamOfFive();
-    }
-
-    @AfterEach
-    void deleteStream() throws IOException {
-        js.deleteStreams();
-        js.close();
+    @Override
+    TestCluster newCluster() throws IOException {
+        return TestCluster.startWith(ACCOUNTS, 3, List.of("account: SHOP"));
     }
 
     private void assertPrints(String expected, String... words) {

@@ -1,5 +1,6 @@
 package io.stanchion.node.it;
 
+import io.nats.streaming.StreamingConnection;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -18,34 +19,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** The requests of the HTTP API that read and change the content of streams, through a follower. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @InSuite(Suite.JETSTREAM)
-class JetStreamHttpApiIT {
-    private TestCluster cluster;
-    private TestNode follower;
-    private JetStreamClient js;
-
-    @BeforeAll
-    void startCluster() throws IOException {
-        cluster = TestCluster.startWith("jetstream {}\n", 3);
-    }
-
-    @AfterAll
-    void stopCluster() throws IOException {
-        cluster.close();
-    }
-
-    @BeforeEach
-    void createStream() throws IOException {
-        follower = cluster.awaitFollower();
-        js = new JetStreamClient(new JetStreamServer.Nodes(cluster));
-        js.createStreamOfFive();
-    }
-
-    @AfterEach
-    void deleteStreams() throws IOException {
-        js.deleteStreams();
-        js.close();
+class JetStreamHttpApiIT extends StreamOperatorTestBase {
+    @Override
+    TestCluster newCluster() throws IOException {
+        return TestCluster.startWith("jetstream {}\n", 3);
     }
 
     /** @param fields with ' for a quote, and ` for a quote within a string */
@@ -95,7 +73,7 @@ class JetStreamHttpApiIT {
     @Test
     void shouldRefuseWhatTheApiRefusesToAClient() {
         assertThat(post("create-stream", "'config':'{`name`:`T`,`subjects`:[`s.a`]}'"))
-                .contains("overlap");
+                .contains("overlap with s.> of stream S");
         assertThat(post("create-stream", "'config':'{`name`:`T`}','account':'NONE'"))
                 .contains("does not serve JetStream");
         assertThat(post("edit-stream", "'stream':'S','config':'{`name`:`T`}'")).contains("does not match");
@@ -131,10 +109,26 @@ class JetStreamHttpApiIT {
                 .contains("skipped message 2");
 
         inbox.receives(3);
+        assertThat(post("skip-consumer", "'stream':'S','name':'C','sequence':2")).contains("nothing was changed");
         assertThat(follower.page("/api/all-consumers")
                         .at("/rows/0/of_stream/first_unacknowledged")
                         .asLong())
                 .isOne();
+    }
+
+    @Test
+    void shouldSkipTheMessageOfADurableOnce() throws Exception {
+        try (StanClients sessions = new StanClients(cluster)) {
+            StreamingConnection session = sessions.open("worker", follower);
+            session.subscribe("jobs", message -> {}, ClusterTestBase.options().durableName("d").manualAcks().build());
+            ClusterTestBase.publish(session, "jobs", "poison");
+            String skip = "'channel':'jobs','name':'d','sequence':1";
+
+            await().untilAsserted(() -> assertThat(post("skip-durable", skip)).contains("skipped message 1"));
+            assertThat(post("skip-durable", skip)).contains("nothing was changed");
+        } finally {
+            post("delete-channel", "'channel':'jobs','force':true");
+        }
     }
 
     @Test
@@ -143,7 +137,7 @@ class JetStreamHttpApiIT {
                 .contains("created");
         List.of("d", "b", "a.x", "c")
                 .forEach(key -> post("publish-stream", "'stream':'KV_b','subject':'$KV.b." + key + "'"));
-        post("publish-stream", "'stream':'KV_b','subject':'$KV.b.b','headers':['KV-Operation: DEL']");
+        assertThat(post("publish-stream", "'stream':'KV_b','subject':'$KV.b.b','headers':['KV-Operation: DEL']")).contains("deleted key b of bucket b");
 
         JsonNode first = follower.page("/api/keys?stream=KV_b&count=2");
 

@@ -430,6 +430,9 @@ public final class AdminCommands {
         if (present == null || (request.getChannelId() != 0 && request.getChannelId() != present.id())) {
             throw gone("channel " + channel + " was deleted");
         }
+        if (replica.isSettled(member.id(), sequence)) {
+            return StreamRequests.nothingToSkip(durable + " of channel " + channel, sequence);
+        }
         AckProto.Builder ack = AckProto.newBuilder()
                 .setAckInbox(member.ackInbox())
                 .addRanges(sequence)

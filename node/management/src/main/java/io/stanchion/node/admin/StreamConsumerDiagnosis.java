@@ -210,7 +210,7 @@ final class StreamConsumerDiagnosis {
         if (activity.getWorstRedeliveries() >= REDELIVERIES_MANY) {
             say("Message %d was redelivered %d times, so the client probably fails on it."
                     .formatted(activity.getWorstSequence(), activity.getWorstRedeliveries()));
-            suggestGet(activity.getWorstSequence());
+            suggestPeek(activity.getWorstSequence());
         } else if (summary.getProgress() == Progress.STUCK) {
             say(
                     "Check that the client acknowledges each message within the ack wait of %s, and may publish to $JS.ACK.>."
@@ -227,7 +227,7 @@ final class StreamConsumerDiagnosis {
                             count(activity.getExhausted(), "message has", "messages have"),
                             consumer.config().getMaxDeliver(),
                             activity.getLastExhausted()));
-            suggestGet(activity.getLastExhausted());
+            suggestPeek(activity.getLastExhausted());
         }
     }
 
@@ -240,8 +240,8 @@ final class StreamConsumerDiagnosis {
         }
     }
 
-    private void suggestGet(long sequence) {
-        say("Look at it with \"nats stream get %s %d\".".formatted(streamArgument(), sequence));
+    private void suggestPeek(long sequence) {
+        say("Look at it with \"stanchion peek %s --from %d --count 1\".".formatted(HumanFormat.argument(consumer.stream().qualifiedName()), sequence));
     }
 
     private String streamArgument() {

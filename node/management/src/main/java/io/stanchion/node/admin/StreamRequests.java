@@ -1,5 +1,10 @@
 package io.stanchion.node.admin;
 
+import io.stanchion.proto.jetstream.ConsumerQuery;
+import io.stanchion.proto.jetstream.Query;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.Wildcards;
+import java.util.regex.Matcher;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -34,6 +39,8 @@ import java.util.regex.Pattern;
  */
 final class StreamRequests {
     private static final long ANSWER_SECONDS = 10;
+    private static final int OVERLAP_CODE = JetStreamError.SUBJECTS_OVERLAP.code();
+    private static final Pattern KEY_MARKER = Pattern.compile("(?dm)^KV-Operation:\\s*(DEL|PURGE)\\s*$");
     private static final Pattern HEADER = Pattern.compile("[!-9;-~]+:[^\r\n]*");
     private static final String NO_ANSWER =
             "the cluster did not answer, and may still do it; \"stanchion cluster status\" shows which nodes are missing";
@@ -122,7 +129,17 @@ final class StreamRequests {
         String message = "message " + ack.path("seq").asLong();
         return ack.path("duplicate").asBoolean()
                 ? message + " of " + title + " has the same Nats-Msg-Id, so nothing was stored"
-                : "published " + message + " on " + subject + " to " + title;
+                : removalOfKey(request, stream) + "published " + message + " on " + subject + " to " + title;
+    }
+
+    /** A key is deleted by publishing a marker. Empty for other messages. */
+    private static String removalOfKey(PublishStreamRequest request, StoredStream stream) {
+        String[] tokens = request.getSubject().split("\\.", 3);
+        Matcher marker = KEY_MARKER.matcher(String.join("\n", request.getHeadersList()));
+        if (StreamKind.of(stream) != StreamKind.BUCKET || tokens.length < 3 || !marker.find()) {
+            return "";
+        }
+        return (marker.group(1).equals("DEL") ? "deleted" : "purged") + " key " + tokens[2] + " of bucket " + tokens[1] + ": ";
     }
 
     private static void checkSubject(String subject, StoredStream stream) throws AdminException {
@@ -161,6 +178,11 @@ final class StreamRequests {
             throw new AdminException(
                     Refused.INVALID, title + " has not delivered message " + sequence + "; move the consumer instead");
         }
+        Query.Builder check = Query.newBuilder().setStream(stream.name())
+                .setConsumerInfo(ConsumerQuery.newBuilder().setName(request.getName()).setSequence(sequence));
+        if (askLeader(stream, LeaderRequest.newBuilder().setRead(check)).getRead().getSettled()) {
+            return nothingToSkip(title, sequence);
+        }
         ConsumerRequest.Builder term = ConsumerRequest.newBuilder()
                 .setStream(stream.name())
                 .setConsumer(request.getName())
@@ -168,27 +190,55 @@ final class StreamRequests {
                         .setKind(ConsumerAck.Kind.TERM)
                         .setStreamSeq(sequence)
                         .setReason("skipped by an operator"));
-        CompletableFuture<LeaderReply> committed = new CompletableFuture<>();
-        view.leader()
-                .call(
-                        LeaderRequest.newBuilder()
-                                .setAccount(stream.account())
-                                .setConsumer(term)
-                                .build(),
-                        committed::complete);
-        LeaderReply reply = await(committed);
-        if (reply.getFailure() != LeaderReply.Failure.NONE) {
-            throw new AdminException(Refused.UNAVAILABLE, NO_ANSWER);
-        } else if (reply.getConsumer().getNoResponders() || reply.getConsumer().getDeliveredUntil() < sequence) {
+        LeaderReply reply = askLeader(stream, LeaderRequest.newBuilder().setConsumer(term));
+        if (reply.getConsumer().getNoResponders() || reply.getConsumer().getDeliveredUntil() < sequence) {
             throw new AdminException(Refused.OTHER, title + " has not accepted the ack; move the consumer instead");
         }
         return "skipped message " + sequence + " for " + title;
     }
 
+    static String nothingToSkip(String consumer, long sequence) {
+        return consumer + " does not wait for an ack of message " + sequence + " any more, so nothing was changed";
+    }
+
+    private LeaderReply askLeader(StoredStream stream, LeaderRequest.Builder request) throws AdminException, InterruptedException {
+        CompletableFuture<LeaderReply> answer = new CompletableFuture<>();
+        view.leader().call(request.setAccount(stream.account()).build(), answer::complete);
+        LeaderReply reply = await(answer);
+        if (reply.getFailure() != LeaderReply.Failure.NONE) {
+            throw new AdminException(Refused.UNAVAILABLE, NO_ANSWER);
+        }
+        return reply;
+    }
+
     private ObjectNode call(String account, String verb, String stream, String json)
             throws AdminException, InterruptedException {
         String response = await(clientOf(account).request("STREAM." + verb + "." + stream, json));
-        return successOf("stream " + StoredStream.qualifiedName(account, stream), response);
+        String title = "stream " + StoredStream.qualifiedName(account, stream);
+        if (parse(response).at("/error/err_code").asInt() == OVERLAP_CODE) {
+            refuseOverlap(title, account, stream, parse(json));
+        }
+        return successOf(title, response);
+    }
+
+    /** The error of the API names no stream. Returns if this replica does not have the other stream yet. */
+    private void refuseOverlap(String title, String account, String name, ObjectNode config) throws AdminException {
+        List<String> wanted = new ArrayList<>();
+        config.path("subjects").forEach(subject -> wanted.add(subject.asText()));
+        if (wanted.isEmpty()) {
+            wanted.add(name);
+        }
+        for (StoredStream other : view.streams()) {
+            if (!other.account().equals(account) || other.name().equals(name)) {
+                continue;
+            }
+            for (String taken : other.config().getSubjectsList()) {
+                if (wanted.stream().anyMatch(subject -> Wildcards.overlap(subject, taken))) {
+                    throw new AdminException(Refused.OTHER, title + ": its subjects overlap with " + taken + " of stream "
+                            + other.qualifiedName() + "; choose other subjects, or edit that stream");
+                }
+            }
+        }
     }
 
     private JetStreamAdminClient clientOf(String account) throws AdminException {

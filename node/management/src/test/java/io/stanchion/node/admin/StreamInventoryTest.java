@@ -131,7 +131,7 @@ class StreamInventoryTest {
                 .getActivityBuilder()
                 .setWorstSequence(4)
                 .setWorstRedeliveries(7);
-        assertExplained(Progress.STUCK, "Message 4 was redelivered 7 times", "nats stream get S 4");
+        assertExplained(Progress.STUCK, "Message 4 was redelivered 7 times", "stanchion peek S --from 4");
     }
 
     @Test

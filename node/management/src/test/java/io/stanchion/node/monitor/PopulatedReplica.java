@@ -143,6 +143,11 @@ final class PopulatedReplica implements ReplicaView {
     }
 
     @Override
+    public boolean isSettled(long subscription, long sequence) {
+        return false;
+    }
+
+    @Override
     public SubscriptionStatus subscriptionByAckInbox(String ackInbox) {
         return null;
     }

@@ -296,7 +296,9 @@ public final class JetStreamConsumers {
                         .setError(JetStreamError.UNKNOWN_PRIORITY_GROUP.toProto())
                         .build());
             } else {
-                collect(List.of(demand), query.getConsumerInfo().getAsCreated(), QueryReply.newBuilder(), onReply);
+                long sequence = query.getConsumerInfo().getSequence();
+                QueryReply.Builder reply = QueryReply.newBuilder().setSettled(sequence > 0 && demand.isSettled(sequence));
+                collect(List.of(demand), query.getConsumerInfo().getAsCreated(), reply, onReply);
             }
             return;
         }

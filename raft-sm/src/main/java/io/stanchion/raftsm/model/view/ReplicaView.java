@@ -59,6 +59,9 @@ public interface ReplicaView {
     @Nullable
     SubscriptionStatus subscriptionByAckInbox(String ackInbox);
 
+    /** Whether the log shows that the consumer of this subscription expects no ack for the message. False if there is no such subscription. */
+    boolean isSettled(long subscription, long sequence);
+
     /** One page of the sessions, ordered by client ID. The parameters are as in {@link #channels}. */
     ListPage<SessionStatus> sessions(int offset, int limit);
 

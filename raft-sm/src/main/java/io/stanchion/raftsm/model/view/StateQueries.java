@@ -69,6 +69,11 @@ public final class StateQueries {
         return status(state.subscription(id));
     }
 
+    public boolean isSettled(long subscription, long sequence) {
+        Subscription found = state.subscription(subscription);
+        return found != null && !found.consumer().isUnsettled(sequence);
+    }
+
     public @Nullable SubscriptionStatus subscriptionByAckInbox(String ackInbox) {
         return status(state.subscriptionByAckInbox(ackInbox));
     }

@@ -37,7 +37,7 @@ function obstacleOf(consumer) {
   const [worst] = [...consumer.members ?? [consumer]].sort((one, other) => other.worst_redeliveries - one.worst_redeliveries);
   const exhausted = consumer.stream ? consumer.last_exhausted : consumer.last_exhausted?.sequence;
   if (worst?.worst_redeliveries > 0) {
-    return {sequence: worst.worst_sequence, isPending: true, text: `was delivered ${count(worst.worst_redeliveries + 1)} times without an ack`};
+    return {sequence: worst.worst_sequence, isPending: true, text: `was redelivered ${counted(worst.worst_redeliveries, 'time')}`};
   } else if (consumer.unacknowledged > 0 && consumer.first_unacknowledged > 0 && stateOf(consumer) !== 'behind') {
     return {sequence: consumer.first_unacknowledged, isPending: true, text: 'is the oldest without an ack'};
   }
@@ -151,7 +151,7 @@ class ConsumerPage {
         .filter(Boolean).join(' \u00b7 '));
     this.stats.show([[count(consumer.lag), consumer.lag_millis ? `oldest ${duration(consumer.lag_millis)}` : ''],
       [count(consumer.unacknowledged), consumer.max_ack_pending ? `of ${count(consumer.max_ack_pending)}` : ''],
-      count(consumer.redelivered), count(consumer.last_sent)]);
+      counted(consumer.redelivered, 'message'), count(consumer.last_sent)]);
     setText(this.explanation, name(consumer.explanation));
     const online = new Set(consumer.members?.filter(member => member.online).map(member => member.client_id));
     reconcile(this.clients, [...online].slice(0, CLIENTS_SHOWN), client => client,

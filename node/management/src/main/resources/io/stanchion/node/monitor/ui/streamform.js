@@ -12,6 +12,11 @@ const NANOS = Object.fromEntries(Object.entries(TIMES).map(([unit, millis]) => [
 const RETENTIONS = {limits: 'until a limit is reached', interest: 'until all consumers have acknowledged them', workqueue: 'until one consumer has acknowledged them'};
 const DISCARDS = {old: 'delete the oldest messages', new: 'refuse new messages'};
 
+/** A stream cannot be changed to or from a work queue. */
+function retentionsAfter(present) {
+  return Object.fromEntries(Object.entries(RETENTIONS).filter(([value]) => !present || (value === 'workqueue') === (present === 'workqueue')));
+}
+
 /** Each field has the `key` of its setting, an `element`, and a function for its `value`. */
 function fieldsOf(config) {
   const text = (key, title, value, placeholder, read) => {
@@ -27,7 +32,7 @@ function fieldsOf(config) {
   return [
     text('subjects', 'Subjects, separated by blanks', config.subjects?.join(' '), 'orders.>', value => value.split(' ').map(withoutComma).filter(Boolean)),
     text('description', 'Description', config.description, undefined, value => value),
-    choice('retention', 'Keep messages', RETENTIONS),
+    choice('retention', 'Keep messages', retentionsAfter(config.retention)),
     limit('max_age', 'Maximum age', NANOS),
     limit('max_bytes', 'Maximum size', SIZES),
     limit('max_msgs', 'Maximum messages'),

@@ -11,7 +11,14 @@ import {FIGURES, MessageBrowser} from './messages.js';
 import {formatJson} from './payload.js';
 import {addPage, link} from './router.js';
 import {editStream} from './streamform.js';
-import {count, duration, withAccount} from './text.js';
+import {count, duration, name, withAccount} from './text.js';
+
+const SUBJECT_LETTERS_MAX = 40;
+
+function listensOn({subjects}) {
+  const all = subjects.join(' ');
+  return all && `listens on ${name(all.slice(0, SUBJECT_LETTERS_MAX))}${all.length > SUBJECT_LETTERS_MAX ? '\u2026' : ''}`;
+}
 
 function configuration(source) {
   const element = h('pre', {class: 'configuration pad'});
@@ -56,7 +63,7 @@ addStreamPage('stream', {
   section: 'streams',
   parent: 'Streams',
   actions: {'Publish': publishToStream, 'Delete messages': purgeStream},
-  figures: {...FIGURES, Subjects: stream => count(stream.stored_subjects),
+  figures: {...FIGURES, 'Subjects with messages': stream => [count(stream.stored_subjects), listensOn(stream)],
     Retention: stream => [stream.retention, stream.max_age_millis ? duration(stream.max_age_millis) : '']}
 });
 
