@@ -78,7 +78,7 @@ public final class FeatureLevelUpgrader {
                 .orElse(0);
         if (common > present.getAsInt()) {
             String version = FeatureLevel.versionOf(common);
-            log.info("all nodes run version {} or a later one, so what is new in it can be used from now on", version);
+            log.info("enabling feature level {}, which all nodes support", common);
             isProposing = true;
             proposals.propose(
                     new RaiseFeatureLevel(common, version).toProto(),

@@ -80,6 +80,7 @@ public final class MonitorServer implements AutoCloseable {
                 "Starting {} monitor on {}",
                 monitor.scheme(),
                 monitor.at(started.port()).address());
+        log.info("The console is at {}", monitor.at(started.port()).consoleUrl());
         return started;
     }
 

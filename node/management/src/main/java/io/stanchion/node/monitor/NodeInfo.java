@@ -1,5 +1,6 @@
 package io.stanchion.node.monitor;
 
+import java.util.Set;
 import io.stanchion.memory.MemoryPlan;
 import java.time.Instant;
 
@@ -46,6 +47,12 @@ public record NodeInfo(
     public record Monitor(Address address, boolean secure, String basePath) {
         public Monitor at(int boundPort) {
             return new Monitor(new Address(address.host(), boundPort), secure, basePath);
+        }
+
+        /** Browsers refuse a wildcard address. */
+        String consoleUrl() {
+            String host = Set.of("", "0.0.0.0", "::").contains(address.host()) ? "localhost" : address.host();
+            return scheme() + "://" + new Address(host, address.port()) + basePath + "/ui";
         }
 
         public String scheme() {

@@ -62,4 +62,10 @@ class UiFilesTest {
     void shouldServeNothingElse(String path) {
         assertThat(UiFiles.get(path).status()).isEqualTo(404);
     }
+
+    @Test
+    void shouldHaveAnAddressThatABrowserOpens() {
+        assertThat(new NodeInfo.Monitor(new NodeInfo.Address("0.0.0.0", 8222), true, "/nats").consoleUrl())
+                .isEqualTo("https://localhost:8222/nats/ui");
+    }
 }
