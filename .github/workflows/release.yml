@@ -95,7 +95,7 @@ jobs:
         with:
           name: signed
           path: target/release
-      - uses: sigstore/cosign-installer@v4.0.0
+      - uses: sigstore/cosign-installer@faadad0cce49287aee09b3a48701e75088a2c6ad # v4.0.0
       - run: docker login "$REGISTRY" -u "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
         env:
           GH_TOKEN: ${{ github.token }}
