@@ -65,15 +65,9 @@ final class ConfigReloader {
             refuseRestartOfLinks(changed, next);
             refuseSwitchOfPartitioning(next);
             node.checkLinks(next);
+            node.checkCertificates(next);
             Set<ReloadScope> reached = EnumSet.noneOf(ReloadScope.class);
             changed.forEach(key -> reached.add(scopeOf(key, next)));
-            // First, because it fails if a certificate is unusable, and then nothing changes.
-            node.renewCertificates(next);
-            if (!isSwitched(next)) {
-                endpointFile.publish(
-                        NodeContact.of(started).with(next.cluster().security()),
-                        started.report().files());
-            }
             boolean mayHaveNewCertificate =
                     next.gateway().tls().isOn() // files may have changed although no setting has
                             || next.gateway().webSocket().tls().isOn()
@@ -81,7 +75,13 @@ final class ConfigReloader {
             if (reached.contains(ReloadScope.CLIENTS)
                     || reached.contains(ReloadScope.WEBSOCKET)
                     || mayHaveNewCertificate) {
-                node.reconfigureClients(next);
+                node.reconfigureClients(next); // first, because it has no check of its own
+            }
+            node.renewCertificates(next);
+            if (!isSwitched(next)) {
+                endpointFile.publish(
+                        NodeContact.of(started).with(next.cluster().security()),
+                        started.report().files());
             }
             // Always, and after the clients: links use their users and inherit their timeouts.
             node.reconfigureLinks(next);

@@ -219,6 +219,14 @@ public final class ClusterPeers
         }
     }
 
+    /** Throws if {@link #renewCertificates} would, and changes nothing. */
+    public void checkCertificates(NodeConfig changed) throws IOException {
+        Optional<TlsIdentity> next = changed.cluster().security().identity();
+        if (tls.isOn() && next.isPresent()) {
+            tls.check(next.get(), changed.gateway().ocsp().stapling());
+        }
+    }
+
     /** The TLS configuration of node-to-node connections. */
     public PeerTls tls() {
         return tls;

@@ -131,13 +131,18 @@ public final class PeerTls {
      */
     public boolean renew(TlsIdentity next, OcspSettings.Stapling stapling) throws IOException {
         TlsIdentity before = present().current();
-        OcspService service = ocsp;
-        present()
-                .reload(
-                        service == null
-                                ? next
-                                : next.withOcsp(service, service.settings().with(stapling), before));
+        present().reload(withOcsp(next, stapling));
         return !before.certificate().equals(next.certificate());
+    }
+
+    /** Throws if {@link #renew} would, and changes nothing. */
+    public void check(TlsIdentity next, OcspSettings.Stapling stapling) throws IOException {
+        withOcsp(next, stapling);
+    }
+
+    private TlsIdentity withOcsp(TlsIdentity next, OcspSettings.Stapling stapling) throws IOException {
+        OcspService service = ocsp;
+        return service == null ? next : next.withOcsp(service, service.settings().with(stapling), present().current());
     }
 
     /** Logs a warning if the certificate of this node or an issuer expires soon: then no other node would connect to it any more. */

@@ -308,6 +308,11 @@ public final class StanchionNode implements AutoCloseable {
         clients.reconfigureLeader(changed);
     }
 
+    /** Throws if {@link #renewCertificates} would, and changes nothing. Any thread. */
+    public void checkCertificates(NodeConfig changed) throws IOException {
+        links.checkCertificates(changed);
+    }
+
     /** Reloads this node's certificates or shared secret. Connections to other nodes stay open; any thread. */
     public void renewCertificates(NodeConfig changed) throws IOException {
         certificates.reconfigure(links, changed);
