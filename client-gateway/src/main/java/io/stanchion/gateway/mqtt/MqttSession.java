@@ -80,7 +80,7 @@ public final class MqttSession {
 
     private CompletableFuture<Void> cleanUpAfter(Throwable failure) {
         return context.store
-                .deleteConsumersIfEnded(clientId, toRecord())
+                .cleanUp(clientId, toRecord())
                 .thenCompose(done -> CompletableFuture.<Void>failedFuture(failure));
     }
 }

@@ -353,12 +353,22 @@ final class MqttStore {
                 .toArray(CompletableFuture<?>[]::new));
     }
 
-    /** A successor that has ended the session has deleted its consumers. But a slow command may have created one afterwards. */
-    CompletableFuture<Void> deleteConsumersIfEnded(String clientId, SessionRecord record) {
-        return readSession(clientId)
-                .thenCompose(found -> found.record().getId().equals(record.getId())
-                        ? completedFuture(null)
-                        : deleteConsumers(record));
+    /**
+     * Follows a release that has failed. A successor that has ended the session has deleted its consumers, but a slow command may have created one
+     * afterwards. Without a successor, the stored record may still have a discarded will. Removing only that will needs no room in a full store.
+     */
+    CompletableFuture<Void> cleanUp(String clientId, SessionRecord last) {
+        return readSession(clientId).thenCompose(found -> {
+            SessionRecord stored = found.record();
+            if (!stored.getId().equals(last.getId())) {
+                return deleteConsumers(last);
+            } else if (last.hasWill() || !stored.hasWill() || !stored.getConnection().equals(last.getConnection())) {
+                return completedFuture(null);
+            }
+            // The record stays held, which tells a successor that it lacks the latest packet IDs.
+            Replaced former = new Replaced(found.sequence(), stored.getSerializedSize(), true);
+            return writeSession(clientId, former, stored.toBuilder().clearWill().build(), List.of()).thenAccept(sequence -> {});
+        });
     }
 
     private CompletableFuture<Boolean> tryDelete(StreamWrite.Target stream, long sequence) {

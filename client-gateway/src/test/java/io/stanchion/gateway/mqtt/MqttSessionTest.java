@@ -1,5 +1,7 @@
 package io.stanchion.gateway.mqtt;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -189,5 +191,27 @@ class MqttSessionTest {
         mqtt.claim.close();
 
         assertThat(mqtt.commit().hasWill()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false, 1", "false, false, 0", "true, true, 0"})
+    void shouldRemoveOnlyItsOwnDiscardedWillIfTheStoreRefusesTheRelease(boolean isDiscarded, boolean isTaken, int writes) {
+        ApplicationMessage will = new ApplicationMessage(Subject.of("gone"), ByteString.EMPTY, 0, false);
+        SessionRecord held = mqtt.claim(new SessionClaim.Request("device", false, will));
+        mqtt.apply(0);
+        mqtt.stored = isTaken ? held.toBuilder().setConnection("successor").build() : held;
+        if (isDiscarded) {
+            mqtt.session.discardWill();
+        }
+        mqtt.claim.close();
+        mqtt.runTasks();
+
+        mqtt.log.streamPublications.remove(0).onError(JetStreamError.INSUFFICIENT_RESOURCES.toProto());
+        mqtt.runTasks();
+
+        assertThat(mqtt.log.streamPublications).hasSize(writes).allMatch(write -> write.atomicBatch().getConditions(0).getMayUseReserve());
+        if (writes > 0) {
+            assertThat(mqtt.commit()).isEqualTo(held.toBuilder().clearWill().build());
+        }
     }
 }

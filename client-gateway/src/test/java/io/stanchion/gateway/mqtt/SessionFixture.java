@@ -65,15 +65,15 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
     private final List<Runnable> timers = new ArrayList<>();
     private long lastSequence = 1;
 
-    /** Afterwards, the record of this connection is stored. */
-    void claim(SessionClaim.Request request) {
+    /** Stores the record of this connection, and returns it. */
+    SessionRecord claim(SessionClaim.Request request) {
         FastThreadLocal.removeAll(); // an embedded channel of another test makes this thread look like an event loop
         claim = new MqttService(this, this::schedule).newClaim("A", this, MqttOptions.DEFAULTS, request);
         claim.open();
         while (log.streamPublications.isEmpty()) {
             apply(0);
         }
-        commit();
+        return commit();
     }
 
     /** Answers the next command. */
