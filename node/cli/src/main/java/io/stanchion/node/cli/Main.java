@@ -25,6 +25,7 @@ public final class Main {
         // would take all processor time.
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
         System.setProperty(JsseStapling.PERMISSION, "true");
+        DnsCache.shorten();
         ProgramName program = ProgramName.of(System.getProperty(NAME_PROPERTY, ""));
         if (program == ProgramName.STANCHION && arguments.length > 0 && isCommand(arguments[0])) {
             System.exit(CommandTree.execute(arguments));
