@@ -196,7 +196,7 @@
                     <!-- The application would load these services. -->
                     <exclude>META-INF/services/java.security.Provider</exclude>
                     <exclude>META-INF/services/reactor.*</exclude>
-                    <!-- Bouncy Castle's native code names the original classes. Without it, Bouncy Castle uses Java, as in the executable. -->
+                    <!-- Bouncy Castle's native code names the original classes. Without it, Bouncy Castle falls back to Java. -->
                     <exclude>native/**</exclude>
                   </excludes>
                 </filter>
