@@ -38,6 +38,7 @@ public sealed interface Command
                 PurgeChannel,
                 DeleteDurable,
                 MoveDurable,
+                PauseDurable,
                 CreateChannel,
                 SetChannelLimits,
                 SetPatternLimits,

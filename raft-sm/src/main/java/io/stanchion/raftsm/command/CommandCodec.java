@@ -66,6 +66,7 @@ final class CommandCodec {
             case PURGE_CHANNEL -> purgeChannel(proto.getPurgeChannel());
             case DELETE_DURABLE -> deleteDurable(proto.getDeleteDurable());
             case MOVE_DURABLE -> MoveDurable.from(proto.getMoveDurable());
+            case PAUSE_DURABLE -> PauseDurable.from(proto.getPauseDurable());
             case CREATE_CHANNEL -> new CreateChannel(proto.getCreateChannel().getChannel());
             case SET_CHANNEL_LIMITS -> SetChannelLimits.from(proto.getSetChannelLimits());
             case SET_PATTERN_LIMITS -> SetPatternLimits.from(proto.getSetPatternLimits());

@@ -20,6 +20,7 @@ public record ConsumerStatus(
         long lastStored,
         long oldestUnsettled,
         long unsettled,
+        boolean isPaused,
         List<MemberStatus> members) {
     /** The number of members that one step reads. Takes well below a millisecond. */
     private static final int MEMBERS_PER_STEP = 500;
@@ -61,6 +62,7 @@ public record ConsumerStatus(
                 channel.last,
                 Math.max(oldest, channel.first),
                 channel.last + 1 - next - channel.deleted.from(next).size() + pending,
+consumer.isPaused(),
                 PushMember.allOf(consumer).stream().map(MemberStatus::of).toList());
     }
 
@@ -77,6 +79,6 @@ public record ConsumerStatus(
                 Math.max(lastStored, last),
                 Math.max(oldestUnsettled, first),
                 Math.min(unsettled + unheard, last - first + 1),
-                members);
+isPaused, members);
     }
 }

@@ -47,6 +47,9 @@ final class Dispatcher {
     /** Whether the redeliveries and timers from the beginning of the term still wait for a turn. */
     boolean needsTakeOver;
 
+    /** While it is paused, no subscription counts as started. */
+    private boolean isPaused;
+
     /** If several members are equally suited, the first gets the next message and moves to the end. */
     private final List<Member> members = new ArrayList<>(1);
 
@@ -75,6 +78,7 @@ final class Dispatcher {
         this.channel = channel;
         this.id = state.id();
         this.state = state;
+        this.isPaused = state.isPaused();
         String durable = state.durableName();
         String queue = state.queueGroup();
         this.attempts = new FailedDeliveryCounter(term, sink, () -> limit.deliveriesMax(channel.name, durable, queue));
@@ -334,6 +338,29 @@ final class Dispatcher {
     /** Term 0 says that the range was never sent to this member: it is sent when the member starts. */
     void addReassigned(Member target, PendingMessages.Range range) {
         target.pending.add(range.unsent(nowNanos()));
+    }
+
+    // Pauses
+
+    boolean isPaused() {
+        return isPaused;
+    }
+
+    void pause() {
+        isPaused = true;
+        PushMember.allOf(this).forEach(PushMember::abandonPrefetch);
+    }
+
+    /** Redelivers the pending messages first. Their last delivery does not count as failed, because its ack wait may not be over. */
+    void resume() {
+        isPaused = false;
+        dropTrimmed();
+        for (PushMember member : PushMember.allOf(this)) {
+            if (member.isStarted()) {
+                member.acks.begin(nowNanos());
+                member.pending.takeAll().forEach(range -> redeliverWithinLimit(member, range));
+            }
+        }
     }
 
     // Redelivery

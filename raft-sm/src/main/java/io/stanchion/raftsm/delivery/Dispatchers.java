@@ -155,13 +155,13 @@ public final class Dispatchers {
 
     // Effects of applied entries
 
-    /** Called when a member has joined, resumed, gone offline or otherwise changed. */
+    /** Called when a member has joined, resumed, gone offline or otherwise changed, and for one member when a pause begins or ends. */
     public void onMember(ConsumerState consumerState, MemberState state) {
         Dispatcher consumer = consumer(consumerState);
         PushMember known = members.get(state.id());
         boolean isResumed = known == null || !known.state.ackInbox().equals(state.ackInbox());
         boolean isStartedNow =
-                state.isOnline() && state.isStarted() && (known == null || isResumed || !known.isStarted());
+                state.isOnline() && state.isStarted() && (known == null || isResumed || !known.hasResponse());
         if (known == null) {
             known = new PushMember(consumer, state, List.of());
             consumer.addMember(known);
@@ -193,8 +193,18 @@ public final class Dispatchers {
                 dirtyConsumers.add(consumer);
             }
         }
+        followPause(consumer, consumerState);
         known.armTimer();
         turns.serve(consumer);
+    }
+
+    private void followPause(Dispatcher consumer, ConsumerState wanted) {
+        if (wanted.isPaused() && !consumer.isPaused()) {
+            consumer.pause();
+        } else if (!wanted.isPaused() && consumer.isPaused()) {
+            consumer.resume();
+            dirtyConsumers.add(consumer);
+        }
     }
 
     /**
@@ -330,7 +340,7 @@ public final class Dispatchers {
      */
     public void onSubscribeAnswered(String ackInbox) {
         PushMember member = isActive ? ackInboxes.member(ackInbox) : null;
-        if (member != null && member.state.isOnline() && !member.isStarted()) {
+        if (member != null && member.state.isOnline() && !member.hasResponse()) {
             takeOver(member.consumer);
             member.isAnswered = true;
             start(member);
@@ -340,7 +350,7 @@ public final class Dispatchers {
     }
 
     private void start(PushMember member) {
-        if (member.consumer.start(member)) {
+        if (member.isStarted() && member.consumer.start(member)) {
             dirtyConsumers.add(member.consumer);
         }
     }

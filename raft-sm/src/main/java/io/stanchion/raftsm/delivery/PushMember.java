@@ -55,6 +55,11 @@ final class PushMember extends Member {
 
     @Override
     boolean isStarted() {
+        return hasResponse() && !consumer.isPaused();
+    }
+
+    /** Whether its client has the subscribe response. */
+    boolean hasResponse() {
         return state.isOnline() && (isAnswered || state.isStarted());
     }
 

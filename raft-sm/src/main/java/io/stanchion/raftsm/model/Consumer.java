@@ -63,6 +63,7 @@ public final class Consumer extends StoredRow {
     private final PendingCharge pendingCharge;
     private long lastSent;
     private long reservedSequence;
+    private boolean isPaused;
 
     /** Messages of a queue group that the leader has prefetched or recalled, and has not reported as delivered. */
     private final PendingMessages undelivered;
@@ -157,7 +158,7 @@ public final class Consumer extends StoredRow {
                 reservedSequence,
                 owner(),
                 channel.source().id(),
-                channel.messages().deleted());
+                channel.messages().deleted(), isPaused);
     }
 
     /** The last message that an earlier leader can have delivered, whatever it has reserved. */
@@ -398,6 +399,24 @@ public final class Consumer extends StoredRow {
         recharge();
     }
 
+    /** Whether an administrator has stopped the deliveries to its subscribers. */
+    public boolean isPaused() {
+        return isPaused;
+    }
+
+    public void setPaused(boolean paused, EffectCollector out) {
+        if (paused != isPaused) {
+            isPaused = paused;
+            changed();
+            members.get(0).changed();
+            out.onMemberChanged(members.get(0));
+        }
+    }
+
+    void restorePaused(boolean stored) {
+        isPaused = stored;
+    }
+
     /** Caps the reserved sequence when no member is online to receive new messages. */
     void limitReservation() {
         reservedSequence = Math.min(reservedSequence, channel.source().last());
@@ -434,7 +453,7 @@ public final class Consumer extends StoredRow {
         if (isQueueGroup()) {
             member.setGroup(id);
         } else {
-            member.setDurableName(name.durableName())
+            member.setDurableName(name.durableName()).setPaused(isPaused)
                     .setLastSent(lastSent)
                     .setReservedSequence(reservedSequence)
                     .addAllFormerInboxes(storedInboxes());
@@ -461,7 +480,7 @@ public final class Consumer extends StoredRow {
     @Override
     protected ByteString value() {
         QueueGroupRecord.Builder stored = QueueGroupRecord.newBuilder()
-                .setName(name.queueGroup())
+                .setName(name.queueGroup()).setPaused(isPaused)
                 .setUser(owner().user())
                 .setSource(owner().source())
                 .setDurableName(name.durableName())

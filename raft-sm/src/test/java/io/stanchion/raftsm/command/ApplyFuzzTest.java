@@ -75,6 +75,7 @@ class ApplyFuzzTest extends FuzzTarget {
                     commands { dead_letters { term: 1 letters { consumer: 1 sequence: 2 channel: "dead" record: "\\42\\1y" } } }
                     commands { import_durable { channel: "c" client_id: "b" durable_name: "e" last_sent: 2 pending: [1, 1] max_in_flight: 1 ack_wait_secs: 1 } }
                     commands { close_session { client_id: "a" } }
+                    commands { pause_durable { channel: "c" client_id: "a" durable_name: "d" paused: true } }
                     commands { move_durable { channel: "c" client_id: "a" durable_name: "d" position: 3 sequence: 2 time_nanos: 1 } }
                     commands { raise_feature_level { level: 1 version: "1" } }
                     commands { compare_digests { version: 1 members: "a" begin: true } }

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.command;
 
+import io.stanchion.proto.command.PauseDurableProto;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.AwaitImportProto;
@@ -118,6 +119,8 @@ final class Commands {
             proto.setDeleteDurable(encode(remove));
         } else if (command instanceof MoveDurable move) {
             proto.setMoveDurable(encode(move));
+        } else if (command instanceof PauseDurable pause) {
+            proto.setPauseDurable(encode(pause));
         } else if (command instanceof CreateChannel create) {
             proto.setCreateChannel(CreateChannelProto.newBuilder().setChannel(create.channel()));
         } else if (command instanceof SetChannelLimits limit) {
@@ -262,5 +265,10 @@ final class Commands {
                 .setSession(heartbeat.session())
                 .setAnswered(heartbeat.answered())
                 .build();
+    }
+
+    private static PauseDurableProto.Builder encode(PauseDurable pause) {
+        return PauseDurableProto.newBuilder().setChannel(pause.channel()).setClientId(pause.name().clientId())
+                .setDurableName(pause.name().durableName()).setQueueGroup(pause.name().queueGroup()).setConsumer(pause.consumerId()).setPaused(pause.isPaused());
     }
 }

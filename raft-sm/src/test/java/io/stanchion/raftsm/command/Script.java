@@ -49,6 +49,7 @@ import java.util.TreeMap;
  * purge orders id=1                          only if that is still its ID; the same for remove, limit and move
  * create orders                              an operator creates a channel
  * limit orders max-messages=5 reset          an operator limits a channel, and forgets earlier limits; also for patterns, such as BILLING/orders.*
+ * pause orders client=alice durable=d / resume orders group=g
  * move orders start=seq:5 client=alice durable=d group=g
  *                                            an operator lets a durable continue there; start=at:5s is a time
  * restore orders 5 10s,10s,12s follows=9s    messages 5 to 7 of another store, sent at these times, behind one that was sent at 9s
@@ -95,6 +96,8 @@ final class Script {
             case "remove" -> remove(names, options);
             case "create" -> new CreateChannel(names.get(0));
             case "limit" -> limit(names, options);
+            case "pause" -> new PauseDurable(names.get(0), consumer(options), 0, true);
+            case "resume" -> new PauseDurable(names.get(0), consumer(options), 0, false);
             case "move" -> move(names.get(0), options);
             case "purge" ->
                 new PurgeChannel(

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.command;
 
+import java.util.function.BooleanSupplier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -38,6 +39,7 @@ final class Simulation {
     private long term = 1;
     private long ledTerm;
     private long index;
+    private boolean hasPauses;
 
     private static final class Gateway {
         final String name;
@@ -60,6 +62,11 @@ final class Simulation {
         }
     }
 
+    void runWithPauses() {
+        hasPauses = true;
+        run();
+    }
+
     void run() {
         takeOver();
         for (int step = 0; step < STEPS; step++) {
@@ -71,6 +78,9 @@ final class Simulation {
                 takeOver();
             } else if (ledTerm == term) {
                 arriveLate();
+            }
+            if (hasPauses && random.nextInt(5) == 0) {
+                setPaused(random::nextBoolean);
             }
             switch (random.nextInt(20)) {
                 case 0 -> repeat(gateway());
@@ -90,7 +100,16 @@ final class Simulation {
                 default -> submit(draw());
             }
         }
+        if (hasPauses) {
+            setPaused(() -> false);
+        }
         settleEverything();
+    }
+
+    private void setPaused(BooleanSupplier isPaused) {
+        for (var consumer : List.copyOf(oracle.state().subscriptions().consumers())) {
+            submit(List.of(new PauseDurable(consumer.channel().name(), consumer.name(), consumer.id(), isPaused.getAsBoolean())));
+        }
     }
 
     /** The log's clock, as a leader sees it. */

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Timeout;
 final class SimulationTest {
     private static final int SEEDS = 1000;
     private static final int JETSTREAM_SEEDS = 150;
+    private static final int PAUSE_SEEDS = 100;
     private static final int BRIDGE_SEEDS = 20;
     private static final int BATCH_SEEDS = 20;
     private static final int REMOTE_COPY_SEEDS = 20;
@@ -23,6 +24,11 @@ final class SimulationTest {
     void shouldKeepItsPromisesWhateverHappens() {
         Seeds.of(SEEDS, IMPORT_SKIPS_SEQUENCES, ACK_AFTER_FAILOVER_AND_CLOSE)
                 .forEach(seed -> run(seed, () -> new Simulation(seed).run()));
+    }
+
+    @Test
+    void shouldKeepItsPromisesWhileDurablesArePaused() {
+        Seeds.of(PAUSE_SEEDS).forEach(seed -> run(seed, () -> new Simulation(seed).runWithPauses()));
     }
 
     @Test

@@ -83,7 +83,7 @@ final class PendingRangeLimiterTest {
                         Integer.MAX_VALUE,
                         new BudgetOwner("", user, 0),
                         7,
-                        SequenceRanges.EMPTY),
+                        SequenceRanges.EMPTY, false),
                 new MemberState(member, member, "inbox", "ack." + member, Integer.MAX_VALUE, ACK_WAIT, true, false));
     }
 

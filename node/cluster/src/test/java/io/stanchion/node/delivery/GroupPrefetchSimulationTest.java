@@ -72,6 +72,22 @@ class GroupPrefetchSimulationTest {
     }
 
     @Test
+    void shouldDeliverNothingNewDuringAPauseAndLoseNothing() {
+        simulate(Seeds.of(6), history -> {
+            history.join(history.pick(List.of(1, 3)), LONG_ACK_WAIT_SECONDS);
+            history.run(List.of(() -> history.setPaused(history.random.nextBoolean())), 20 * MILLI);
+            history.setPaused(true);
+            history.publish(BACKLOG);
+            history.drain(2 * SECOND);
+            assertThat(history.seen.length()).isLessThanOrEqualTo(history.published - BACKLOG + 1);
+
+            history.setPaused(false);
+            history.drain(60 * SECOND);
+            assertThat(history.seen.cardinality()).isEqualTo(history.published);
+        });
+    }
+
+    @Test
     void shouldKeepTheOrderInAGroupWithOneMember() {
         simulate(Seeds.of(6), history -> {
             history.join(1, LONG_ACK_WAIT_SECONDS);
@@ -212,6 +228,12 @@ class GroupPrefetchSimulationTest {
                 }
             });
             return payloads;
+        }
+
+        void setPaused(boolean isPaused) {
+            CommandProto.Builder command = CommandProto.newBuilder();
+            command.getPauseDurableBuilder().setChannel(CHANNEL).setDurableName("durable").setQueueGroup("workers").setPaused(isPaused);
+            cluster.machine.append(CHANNEL, command.build(), reply -> {});
         }
 
         void publish(int count) {

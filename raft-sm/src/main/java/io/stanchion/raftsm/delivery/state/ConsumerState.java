@@ -14,6 +14,7 @@ import io.stanchion.raftsm.budget.BudgetOwner;
  * @param owner who is charged for its pending messages
  * @param sourceId the channel that has the messages; another one than {@code channelId} for a view
  * @param deleted single messages that are not stored any more
+ * @param isPaused its subscribers get nothing
  */
 public record ConsumerState(
         long id,
@@ -27,7 +28,7 @@ public record ConsumerState(
         long reservedSequence,
         BudgetOwner owner,
         long sourceId,
-        SequenceRanges deleted) {
+        SequenceRanges deleted, boolean isPaused) {
     /** A consumer that no client owns, of a channel that has all its messages itself. */
     public ConsumerState(
             long id,
@@ -51,7 +52,7 @@ public record ConsumerState(
                 reservedSequence,
                 BudgetOwner.adminOf(channel),
                 channelId,
-                SequenceRanges.EMPTY);
+                SequenceRanges.EMPTY, false);
     }
 
     /**

@@ -50,6 +50,9 @@ public final class FeatureLevel {
     /** The record of an MQTT session can be replaced while the storage is full. */
     public static final int MQTT = 8;
 
+    /** A durable of NATS Streaming can be paused. */
+    public static final int PAUSED_DURABLES = 9;
+
     private FeatureLevel() {}
 
     /** The first version of the program that knows each level, from the first level on. */
@@ -62,7 +65,8 @@ public final class FeatureLevel {
                 "0.1.0 with stream IDs",
                 "0.1.0 with many consumers",
                 "0.1.0 with the features of NATS 2.15",
-                "0.1.0 with mapping functions");
+                "0.1.0 with mapping functions",
+                "0.1.0 with order per key");
     }
 
     /** The level that a command needs, if it is not the first one. */
@@ -70,6 +74,8 @@ public final class FeatureLevel {
         return Map.of(
                 CommandCase.ASSIGN_LINKS,
                 LINKS,
+                CommandCase.PAUSE_DURABLE,
+                PAUSED_DURABLES,
                 CommandCase.STREAM,
                 JETSTREAM,
                 CommandCase.PUT_CONSUMER,
