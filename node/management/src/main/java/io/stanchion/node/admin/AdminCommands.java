@@ -1,5 +1,7 @@
 package io.stanchion.node.admin;
 
+import io.stanchion.proto.admin.PauseDurableRequest;
+import io.stanchion.proto.command.PauseDurableProto;
 import static io.stanchion.node.admin.HumanFormat.count;
 
 import io.stanchion.gateway.service.ReplicatedLog;
@@ -122,6 +124,7 @@ public final class AdminCommands {
                     PAUSE_CONSUMER,
                     SKIP_CONSUMER,
                     SKIP_DURABLE,
+                    PAUSE_DURABLE,
                     DISCONNECT,
                     OPEN,
                     IMPORT -> true;
@@ -164,6 +167,7 @@ public final class AdminCommands {
             case MOVE_CONSUMER -> streams.moveConsumer(request.getMoveConsumer());
             case PAUSE_CONSUMER -> streams.pauseConsumer(request.getPauseConsumer());
             case SKIP_CONSUMER -> streamRequests.skip(request.getSkipConsumer());
+            case PAUSE_DURABLE -> pauseDurable(request.getPauseDurable());
             case SKIP_DURABLE -> skipDurable(request.getSkipDurable());
             case CREATE_STREAM -> streamRequests.create(request.getCreateStream());
             case EDIT_STREAM -> streamRequests.edit(request.getEditStream());
@@ -412,6 +416,20 @@ public final class AdminCommands {
         ReplyProto reply = append(channel, CommandProto.newBuilder().setMoveDurable(move));
         refuse(reply, channel, durable.toString());
         return PositionChange.describe(durable, channel, reply.getMove());
+    }
+
+    private String pauseDurable(PauseDurableRequest request) throws AdminException, InterruptedException {
+        String channel = request.getChannel();
+        DurableName durable = find(channel, request.getName(), request.getClientId());
+        PauseDurableProto.Builder pause = PauseDurableProto.newBuilder()
+                .setChannel(channel)
+                .setClientId(durable.clientId())
+                .setDurableName(durable.durableName())
+                .setQueueGroup(durable.queueGroup())
+                .setConsumer(request.getConsumerId())
+                .setPaused(!request.getResume());
+        refuse(append(channel, CommandProto.newBuilder().setPauseDurable(pause)), channel, durable.toString());
+        return (request.getResume() ? "resumed " : "paused ") + durable + " of channel " + channel;
     }
 
     /** Acknowledges in the name of a subscriber. In a queue group, the ack of any member counts. */

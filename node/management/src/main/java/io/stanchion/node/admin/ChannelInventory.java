@@ -212,7 +212,7 @@ public final class ChannelInventory {
         ConsumerStatus consumer = heard.ofStored(channel.first(), channel.last());
         ConsumerInfo.Builder info = ConsumerInfo.newBuilder()
                 .setChannel(channel.name())
-                .setConsumerId(consumer.id())
+                .setConsumerId(consumer.id()).setPaused(consumer.isPaused())
                 .setLag(consumer.unsettled())
                 .setLastSent(consumer.lastSent())
                 .setFirstUnacknowledged(consumer.oldestUnsettled())

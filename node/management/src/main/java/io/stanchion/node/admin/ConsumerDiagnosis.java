@@ -82,6 +82,11 @@ final class ConsumerDiagnosis {
     }
 
     private void explainState() {
+        if (consumer.getPaused()) {
+            say("%s is paused, and %s behind. Resume it in the console, or with the request pause-durable of the HTTP API."
+                    .formatted(title(), count(consumer.getLag(), "message")));
+            return;
+        }
         MemberInfo first = consumer.getMembers(0);
         if (!first.getOnline()) {
             explainOffline(first);
@@ -108,6 +113,8 @@ final class ConsumerDiagnosis {
             return Progress.OFFLINE;
         } else if (consumer.getLag() == 0) {
             return Progress.CAUGHT_UP;
+        } else if (consumer.getPaused()) {
+            return Progress.BEHIND;
         }
         boolean isHeard = consumer.getMembersList().stream()
                 .anyMatch(member -> !member.getStarted() || !member.getNode().isEmpty());

@@ -63,7 +63,7 @@ record ConsumerRows(ChannelInventory channels, StreamInventory streams) {
         return ConsumerRow.newBuilder()
                 .setName(HumanFormat.nameOf(consumer))
                 .setSource(consumer.getChannel())
-                .setState(stateOf(consumer.getProgress()))
+                .setState(consumer.getPaused() ? State.PAUSED : stateOf(consumer.getProgress()))
                 .setLag(consumer.getLag())
                 .setLagMillis(consumer.getLagMillis())
                 .setUnacknowledged(consumer.getUnacknowledged())

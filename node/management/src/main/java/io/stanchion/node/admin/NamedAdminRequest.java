@@ -60,6 +60,7 @@ public enum NamedAdminRequest {
     MOVE_CONSUMER(Kind.CHANGE, "move-consumer", "move_consumer", List.of("stream", "name"), List.of()),
     PAUSE_CONSUMER(Kind.CHANGE, "pause-consumer", "pause_consumer", List.of("stream", "name", "for_millis"), List.of()),
     SKIP_CONSUMER(Kind.CHANGE, "skip-consumer", "skip_consumer", List.of("stream", "name", "sequence"), List.of()),
+    PAUSE_DURABLE(Kind.CHANGE, "pause-durable", "pause_durable", List.of("channel", "name"), List.of()),
     SKIP_DURABLE(Kind.CHANGE, "skip-durable", "skip_durable", List.of("channel", "name", "sequence"), List.of()),
     CREATE_STREAM(Kind.CHANGE, "create-stream", "create_stream", List.of("config"), List.of()),
     EDIT_STREAM(Kind.CHANGE, "edit-stream", "edit_stream", List.of("stream"), List.of()),

@@ -210,12 +210,22 @@ export function pauseConsumer(consumer) {
   });
 }
 
+export function pauseDurable(consumer) {
+  confirm({
+    title: 'Pause a consumer',
+    content: [h('p', {}, 'The subscribers of the ', ...mention(consumer), ' get nothing until you resume it. The limits of the channel still apply.')],
+    action: 'Pause consumer',
+    run: () => perform('pause-durable', durable(consumer))
+  });
+}
+
 export function resumeConsumer(consumer) {
   confirm({
     title: 'Resume a consumer',
     content: [h('p', {}, 'The ', ...mention(consumer), ' continues where it was paused.')],
     action: 'Resume consumer',
-    run: () => perform('pause-consumer', {...streamConsumer(consumer), for_millis: 0})
+    run: () => consumer.stream ? perform('pause-consumer', {...streamConsumer(consumer), for_millis: 0})
+      : perform('pause-durable', {...durable(consumer), resume: true})
   });
 }
 

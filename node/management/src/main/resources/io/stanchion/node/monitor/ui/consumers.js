@@ -1,6 +1,6 @@
 // The consumers of both protocols: their list, and the page on which an operator repairs one.
 
-import {deleteDurable, deleteStreamConsumer, disconnect, moveConsumer, pauseConsumer, resumeConsumer, skipMessage} from './actions.js';
+import {deleteDurable, deleteStreamConsumer, disconnect, moveConsumer, pauseConsumer, pauseDurable, resumeConsumer, skipMessage} from './actions.js';
 import {ask, Refusal} from './api.js';
 import {restricted, showingRefusal} from './details.js';
 import {button, fold, h, heading, panel, reconcile, setClass, setText, stats} from './dom.js';
@@ -11,7 +11,7 @@ import {consumerName, count, counted, duration, name, qualified, withAccount} fr
 
 const CLIENTS_SHOWN = 10;
 
-const stateOf = consumer => consumer.paused_millis > 0 ? 'paused' : consumer.progress;
+const stateOf = consumer => consumer.paused || consumer.paused_millis > 0 ? 'paused' : consumer.progress;
 const stateText = state => state.replace('_', ' ');
 const originOf = consumer => consumer.stream ? qualified(consumer.account, consumer.stream) : consumer.channel;
 const originKind = consumer => consumer.stream ? 'stream' : 'channel';
@@ -105,7 +105,7 @@ class ConsumerPage {
   constructor(title, source, find) {
     Object.assign(this, {title, find});
     const action = (text, act, attributes) => button(`${text}\u2026`, () => act(this.consumer), {hidden: true, ...attributes});
-    this.pause = action('Pause', pauseConsumer);
+    this.pause = action('Pause', source.stream ? pauseConsumer : pauseDurable);
     this.resume = action('Resume', resumeConsumer, {class: 'primary'});
     this.move = action('Move', moveConsumer);
     this.remove = source.stream ? action('Delete consumer', deleteStreamConsumer) : action('Delete durable', deleteDurable);
@@ -131,10 +131,10 @@ class ConsumerPage {
     }
     const consumer = this.consumer = await this.find();
     this.body.hidden = !consumer;
-    this.resume.hidden = !consumer?.paused_millis;
-    this.pause.hidden = !consumer?.stream || !this.resume.hidden;
     this.remove.hidden = !consumer?.stream && !consumer?.durable_name;
     this.move.hidden = this.remove.hidden && !consumer?.queue_group;
+    this.resume.hidden = !consumer || stateOf(consumer) !== 'paused';
+    this.pause.hidden = this.move.hidden || !this.resume.hidden;
     if (!consumer) {
       throw Refusal.of(`there is no consumer "${this.title}" now`, 404);
     }
