@@ -1,6 +1,5 @@
 package io.stanchion.raftsm;
 
-import io.stanchion.proto.jetstream.ListQuery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.proto.command.BeginTermProto;
@@ -14,6 +13,7 @@ import io.stanchion.proto.jetstream.ConsumerQuery;
 import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
+import io.stanchion.proto.jetstream.ListQuery;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.raftsm.budget.BudgetOwner;
@@ -206,7 +206,10 @@ public final class JetStreamLeader implements JetStreamSink {
 
     QueryReply listPassively() {
         List<QueryReply> replies = new ArrayList<>();
-        query(Query.newBuilder().setConsumers(ListQuery.newBuilder().setLimit(256).setPassive(true)), replies::add);
+        query(
+                Query.newBuilder()
+                        .setConsumers(ListQuery.newBuilder().setLimit(256).setPassive(true)),
+                replies::add);
         return replies.get(0);
     }
 

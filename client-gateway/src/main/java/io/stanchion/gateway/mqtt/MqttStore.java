@@ -362,12 +362,15 @@ final class MqttStore {
             SessionRecord stored = found.record();
             if (!stored.getId().equals(last.getId())) {
                 return deleteConsumers(last);
-            } else if (last.hasWill() || !stored.hasWill() || !stored.getConnection().equals(last.getConnection())) {
+            } else if (last.hasWill()
+                    || !stored.hasWill()
+                    || !stored.getConnection().equals(last.getConnection())) {
                 return completedFuture(null);
             }
             // The record stays held, which tells a successor that it lacks the latest packet IDs.
             Replaced former = new Replaced(found.sequence(), stored.getSerializedSize(), true);
-            return writeSession(clientId, former, stored.toBuilder().clearWill().build(), List.of()).thenAccept(sequence -> {});
+            return writeSession(clientId, former, stored.toBuilder().clearWill().build(), List.of())
+                    .thenAccept(sequence -> {});
         });
     }
 

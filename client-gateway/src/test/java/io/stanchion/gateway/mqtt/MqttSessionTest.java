@@ -1,7 +1,5 @@
 package io.stanchion.gateway.mqtt;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -15,6 +13,8 @@ import io.stanchion.proto.mqtt.WillRecord;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The orders of commits, commands and deliveries that a running cluster rarely produces. */
 class MqttSessionTest {
@@ -195,7 +195,8 @@ class MqttSessionTest {
 
     @ParameterizedTest
     @CsvSource({"true, false, 1", "false, false, 0", "true, true, 0"})
-    void shouldRemoveOnlyItsOwnDiscardedWillIfTheStoreRefusesTheRelease(boolean isDiscarded, boolean isTaken, int writes) {
+    void shouldRemoveOnlyItsOwnDiscardedWillIfTheStoreRefusesTheRelease(
+            boolean isDiscarded, boolean isTaken, int writes) {
         ApplicationMessage will = new ApplicationMessage(Subject.of("gone"), ByteString.EMPTY, 0, false);
         SessionRecord held = mqtt.claim(new SessionClaim.Request("device", false, will));
         mqtt.apply(0);
@@ -209,7 +210,9 @@ class MqttSessionTest {
         mqtt.log.streamPublications.remove(0).onError(JetStreamError.INSUFFICIENT_RESOURCES.toProto());
         mqtt.runTasks();
 
-        assertThat(mqtt.log.streamPublications).hasSize(writes).allMatch(write -> write.atomicBatch().getConditions(0).getMayUseReserve());
+        assertThat(mqtt.log.streamPublications)
+                .hasSize(writes)
+                .allMatch(write -> write.atomicBatch().getConditions(0).getMayUseReserve());
         if (writes > 0) {
             assertThat(mqtt.commit()).isEqualTo(held.toBuilder().clearWill().build());
         }

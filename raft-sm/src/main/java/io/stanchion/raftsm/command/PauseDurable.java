@@ -1,15 +1,12 @@
 package io.stanchion.raftsm.command;
 
 import io.stanchion.proto.command.PauseDurableProto;
-import io.stanchion.proto.command.MoveReply;
 import io.stanchion.proto.command.Refusal;
-import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.Consumer;
 import io.stanchion.raftsm.model.ConsumerName;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.StartPosition;
 
 /**
  * An administrator pauses or resumes the deliveries to the subscribers of a durable or a queue group.

@@ -62,7 +62,7 @@ public record ConsumerStatus(
                 channel.last,
                 Math.max(oldest, channel.first),
                 channel.last + 1 - next - channel.deleted.from(next).size() + pending,
-consumer.isPaused(),
+                consumer.isPaused(),
                 PushMember.allOf(consumer).stream().map(MemberStatus::of).toList());
     }
 
@@ -79,6 +79,7 @@ consumer.isPaused(),
                 Math.max(lastStored, last),
                 Math.max(oldestUnsettled, first),
                 Math.min(unsettled + unheard, last - first + 1),
-isPaused, members);
+                isPaused,
+                members);
     }
 }

@@ -158,7 +158,8 @@ public final class Consumer extends StoredRow {
                 reservedSequence,
                 owner(),
                 channel.source().id(),
-                channel.messages().deleted(), isPaused);
+                channel.messages().deleted(),
+                isPaused);
     }
 
     /** The last message that an earlier leader can have delivered, whatever it has reserved. */
@@ -453,7 +454,8 @@ public final class Consumer extends StoredRow {
         if (isQueueGroup()) {
             member.setGroup(id);
         } else {
-            member.setDurableName(name.durableName()).setPaused(isPaused)
+            member.setDurableName(name.durableName())
+                    .setPaused(isPaused)
                     .setLastSent(lastSent)
                     .setReservedSequence(reservedSequence)
                     .addAllFormerInboxes(storedInboxes());
@@ -480,7 +482,8 @@ public final class Consumer extends StoredRow {
     @Override
     protected ByteString value() {
         QueueGroupRecord.Builder stored = QueueGroupRecord.newBuilder()
-                .setName(name.queueGroup()).setPaused(isPaused)
+                .setName(name.queueGroup())
+                .setPaused(isPaused)
                 .setUser(owner().user())
                 .setSource(owner().source())
                 .setDurableName(name.durableName())

@@ -161,7 +161,7 @@ final class StateLoader {
             group.restoreInboxes(stored.getFormerInboxesList());
             group.addUndelivered(SequenceRanges.fromPairs(stored.getUndeliveredList()));
             group.restoreDeadLetters(stored.getDeadLetters());
-group.restorePaused(stored.getPaused());
+            group.restorePaused(stored.getPaused());
             restored.put(id, group);
         });
         subscriptions.forEach((id, stored) -> {
@@ -176,7 +176,7 @@ group.restorePaused(stored.getPaused());
                         stored.getReservedSequence());
                 plain.restoreInboxes(stored.getFormerInboxesList());
                 plain.restoreDeadLetters(stored.getDeadLetters());
-plain.restorePaused(stored.getPaused());
+                plain.restorePaused(stored.getPaused());
                 restored.put(id, plain);
             }
         });

@@ -258,7 +258,7 @@ public final class Subscriptions {
         long lastSent = start.lastSent(channel, out.timeNanos());
         Consumer moved = new Consumer(changeLog, nextId(), channel, former.name(), former.owner(), lastSent, lastSent);
         moved.restoreDeadLetters(former.deadLetters());
-moved.restorePaused(former.isPaused());
+        moved.restorePaused(former.isPaused());
         List<Subscription> members = former.members().stream()
                 .map(member -> successor(member, moved))
                 .toList();

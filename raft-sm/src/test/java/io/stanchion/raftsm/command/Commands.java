@@ -1,6 +1,5 @@
 package io.stanchion.raftsm.command;
 
-import io.stanchion.proto.command.PauseDurableProto;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.AwaitImportProto;
@@ -21,6 +20,7 @@ import io.stanchion.proto.command.ImportDurableProto;
 import io.stanchion.proto.command.ImportMessagesProto;
 import io.stanchion.proto.command.MoveDurableProto;
 import io.stanchion.proto.command.OpenSessionProto;
+import io.stanchion.proto.command.PauseDurableProto;
 import io.stanchion.proto.command.PingSessionProto;
 import io.stanchion.proto.command.PublisherProto;
 import io.stanchion.proto.command.PurgeChannelProto;
@@ -268,7 +268,12 @@ final class Commands {
     }
 
     private static PauseDurableProto.Builder encode(PauseDurable pause) {
-        return PauseDurableProto.newBuilder().setChannel(pause.channel()).setClientId(pause.name().clientId())
-                .setDurableName(pause.name().durableName()).setQueueGroup(pause.name().queueGroup()).setConsumer(pause.consumerId()).setPaused(pause.isPaused());
+        return PauseDurableProto.newBuilder()
+                .setChannel(pause.channel())
+                .setClientId(pause.name().clientId())
+                .setDurableName(pause.name().durableName())
+                .setQueueGroup(pause.name().queueGroup())
+                .setConsumer(pause.consumerId())
+                .setPaused(pause.isPaused());
     }
 }

@@ -1,6 +1,5 @@
 package io.stanchion.raftsm.command;
 
-import java.util.function.BooleanSupplier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 
 /**
  * The run of one seed: batches of three gateways, with duplicates, gaps, restarts and merged entries, applied by three
@@ -108,7 +108,8 @@ final class Simulation {
 
     private void setPaused(BooleanSupplier isPaused) {
         for (var consumer : List.copyOf(oracle.state().subscriptions().consumers())) {
-            submit(List.of(new PauseDurable(consumer.channel().name(), consumer.name(), consumer.id(), isPaused.getAsBoolean())));
+            submit(List.of(new PauseDurable(
+                    consumer.channel().name(), consumer.name(), consumer.id(), isPaused.getAsBoolean())));
         }
     }
 

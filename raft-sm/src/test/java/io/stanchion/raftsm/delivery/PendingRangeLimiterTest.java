@@ -83,7 +83,8 @@ final class PendingRangeLimiterTest {
                         Integer.MAX_VALUE,
                         new BudgetOwner("", user, 0),
                         7,
-                        SequenceRanges.EMPTY, false),
+                        SequenceRanges.EMPTY,
+                        false),
                 new MemberState(member, member, "inbox", "ack." + member, Integer.MAX_VALUE, ACK_WAIT, true, false));
     }
 

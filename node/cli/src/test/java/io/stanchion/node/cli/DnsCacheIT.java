@@ -25,7 +25,8 @@ class DnsCacheIT {
     void shouldFindANewNameAndANewAddressWithinSeconds(@TempDir Path directory) throws Exception {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String hosts = "-D" + HOSTS + "=" + Files.createFile(directory.resolve("hosts"));
-        Process lookups = new ProcessBuilder(java, hosts, "-cp", System.getProperty("java.class.path"), DnsCacheIT.class.getName())
+        Process lookups = new ProcessBuilder(
+                        java, hosts, "-cp", System.getProperty("java.class.path"), DnsCacheIT.class.getName())
                 .redirectErrorStream(true)
                 .start();
 

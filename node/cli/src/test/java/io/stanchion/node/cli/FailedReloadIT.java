@@ -1,6 +1,5 @@
 package io.stanchion.node.cli;
 
-import io.stanchion.testkit.OpensslAuthority;
 import static io.stanchion.testkit.OpensslAuthority.stapledStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -13,6 +12,7 @@ import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.OcspTestBase;
+import io.stanchion.testkit.OpensslAuthority;
 import io.stanchion.testkit.OpensslAuthority.Answer;
 import io.stanchion.testkit.Suite;
 import java.nio.file.Files;
@@ -48,7 +48,8 @@ class FailedReloadIT extends OcspTestBase {
         return """
                 listen: "127.0.0.1:-1"
                 streaming { dir: "%s", cluster { node_id: %s, peers: ["a=127.0.0.1:%d", "b=127.0.0.1:%d"], tls { %s } } }
-                """.formatted(directory.resolve(id), id, port, port + 2, authority.tlsEntries(authority.issue(id, Answer.GOOD)));
+                """.formatted(
+                directory.resolve(id), id, port, port + 2, authority.tlsEntries(authority.issue(id, Answer.GOOD)));
     }
 
     private NodeConfig load(String text) throws Exception {

@@ -3,8 +3,6 @@ package io.stanchion.node.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.nats.client.JetStreamManagement;
-import io.nats.client.api.StreamConfiguration;
 import io.nats.streaming.StreamingConnection;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.RawMqttClient;
@@ -121,7 +119,10 @@ class BrowserIT extends MqttTestBase {
             JetStreamInbox replies = js.subscribe("created");
             for (int first = 10_000; first < 20_000; first += 100) {
                 for (int i = first; i < first + 100; i++) {
-                    js.send("$JS.API.STREAM.CREATE.S" + i, "created", "{\"name\":\"S%d\",\"subjects\":[\"paged.%d\"]}".formatted(i, i));
+                    js.send(
+                            "$JS.API.STREAM.CREATE.S" + i,
+                            "created",
+                            "{\"name\":\"S%d\",\"subjects\":[\"paged.%d\"]}".formatted(i, i));
                 }
                 for (int i = 0; i < 100; i++) {
                     replies.next();

@@ -213,15 +213,15 @@ class ConsoleDataIT {
             browser.click(EVIL);
             browser.awaitText("Message 1 was redelivered", "poison");
             browser.screenshot("durable-phone");
-browser.click("Pause…");
-browser.click("Pause consumer");
-browser.awaitText("is paused, and 2 messages behind");
+            browser.click("Pause…");
+            browser.click("Pause consumer");
+            browser.awaitText("is paused, and 2 messages behind");
             browser.click("Skip this message…");
             browser.click("Skip message");
-browser.awaitText("is paused, and 1 message behind");
-assertThat(received).containsOnly(1L);
-browser.click("Resume…");
-browser.click("Resume consumer");
+            browser.awaitText("is paused, and 1 message behind");
+            assertThat(received).containsOnly(1L);
+            browser.click("Resume…");
+            browser.click("Resume consumer");
             await().until(() -> received.contains(2L));
             browser.click("channel jobs");
             browser.click("Limits…");
@@ -367,7 +367,9 @@ browser.click("Resume consumer");
             browser.awaitText("listens on events.> audit");
             browser.click("Edit…");
             browser.type("[name=max_msgs]", "77");
-            assertThat(browser.texts("[name=retention] option")).hasSize(2).noneMatch(text -> text.contains("workqueue"));
+            assertThat(browser.texts("[name=retention] option"))
+                    .hasSize(2)
+                    .noneMatch(text -> text.contains("workqueue"));
             browser.screenshot("edit-stream");
             browser.click("Save");
             browser.awaitText("changed max_msgs of stream EVENTS");

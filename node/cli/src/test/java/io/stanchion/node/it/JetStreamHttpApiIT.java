@@ -1,22 +1,17 @@
 package io.stanchion.node.it;
 
-import io.nats.streaming.StreamingConnection;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.nats.streaming.StreamingConnection;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 
 /** The requests of the HTTP API that read and change the content of streams, through a follower. */
 @InSuite(Suite.JETSTREAM)
@@ -109,7 +104,8 @@ class JetStreamHttpApiIT extends StreamOperatorTestBase {
                 .contains("skipped message 2");
 
         inbox.receives(3);
-        assertThat(post("skip-consumer", "'stream':'S','name':'C','sequence':2")).contains("nothing was changed");
+        assertThat(post("skip-consumer", "'stream':'S','name':'C','sequence':2"))
+                .contains("nothing was changed");
         assertThat(follower.page("/api/all-consumers")
                         .at("/rows/0/of_stream/first_unacknowledged")
                         .asLong())
@@ -120,7 +116,10 @@ class JetStreamHttpApiIT extends StreamOperatorTestBase {
     void shouldSkipTheMessageOfADurableOnce() throws Exception {
         try (StanClients sessions = new StanClients(cluster)) {
             StreamingConnection session = sessions.open("worker", follower);
-            session.subscribe("jobs", message -> {}, ClusterTestBase.options().durableName("d").manualAcks().build());
+            session.subscribe(
+                    "jobs",
+                    message -> {},
+                    ClusterTestBase.options().durableName("d").manualAcks().build());
             ClusterTestBase.publish(session, "jobs", "poison");
             String skip = "'channel':'jobs','name':'d','sequence':1";
 
@@ -137,7 +136,8 @@ class JetStreamHttpApiIT extends StreamOperatorTestBase {
                 .contains("created");
         List.of("d", "b", "a.x", "c")
                 .forEach(key -> post("publish-stream", "'stream':'KV_b','subject':'$KV.b." + key + "'"));
-        assertThat(post("publish-stream", "'stream':'KV_b','subject':'$KV.b.b','headers':['KV-Operation: DEL']")).contains("deleted key b of bucket b");
+        assertThat(post("publish-stream", "'stream':'KV_b','subject':'$KV.b.b','headers':['KV-Operation: DEL']"))
+                .contains("deleted key b of bucket b");
 
         JsonNode first = follower.page("/api/keys?stream=KV_b&count=2");
 

@@ -142,7 +142,10 @@ public final class PeerTls {
 
     private TlsIdentity withOcsp(TlsIdentity next, OcspSettings.Stapling stapling) throws IOException {
         OcspService service = ocsp;
-        return service == null ? next : next.withOcsp(service, service.settings().with(stapling), present().current());
+        return service == null
+                ? next
+                : next.withOcsp(
+                        service, service.settings().with(stapling), present().current());
     }
 
     /** Logs a warning if the certificate of this node or an issuer expires soon: then no other node would connect to it any more. */

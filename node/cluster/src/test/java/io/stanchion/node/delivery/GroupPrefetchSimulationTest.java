@@ -232,7 +232,11 @@ class GroupPrefetchSimulationTest {
 
         void setPaused(boolean isPaused) {
             CommandProto.Builder command = CommandProto.newBuilder();
-            command.getPauseDurableBuilder().setChannel(CHANNEL).setDurableName("durable").setQueueGroup("workers").setPaused(isPaused);
+            command.getPauseDurableBuilder()
+                    .setChannel(CHANNEL)
+                    .setDurableName("durable")
+                    .setQueueGroup("workers")
+                    .setPaused(isPaused);
             cluster.machine.append(CHANNEL, command.build(), reply -> {});
         }
 

@@ -40,7 +40,8 @@ final class AccountShares {
     /** @param describe also gets whether the item's account has time left of its equal part of {@code nanosMax} */
     static <T, R> List<R> mapWithin(
             List<T> items, Function<T, String> accountOf, long nanosMax, BiFunction<T, BooleanSupplier, R> describe) {
-        long shareNanos = nanosMax / Math.max(1, items.stream().map(accountOf).distinct().count());
+        long shareNanos =
+                nanosMax / Math.max(1, items.stream().map(accountOf).distinct().count());
         Map<String, Long> leftNanos = new HashMap<>();
         List<R> results = new ArrayList<>();
         for (T item : items) {

@@ -1,7 +1,5 @@
 package io.stanchion.node.admin;
 
-import io.stanchion.proto.admin.PauseDurableRequest;
-import io.stanchion.proto.command.PauseDurableProto;
 import static io.stanchion.node.admin.HumanFormat.count;
 
 import io.stanchion.gateway.service.ReplicatedLog;
@@ -19,6 +17,7 @@ import io.stanchion.proto.admin.DisconnectRequest;
 import io.stanchion.proto.admin.ImportRequest;
 import io.stanchion.proto.admin.LimitChannelRequest;
 import io.stanchion.proto.admin.MoveDurableRequest;
+import io.stanchion.proto.admin.PauseDurableRequest;
 import io.stanchion.proto.admin.PublishRequest;
 import io.stanchion.proto.admin.PurgeRequest;
 import io.stanchion.proto.admin.Refused;
@@ -31,6 +30,7 @@ import io.stanchion.proto.command.DeleteChannelProto;
 import io.stanchion.proto.command.DeleteDurableProto;
 import io.stanchion.proto.command.EndImportProto;
 import io.stanchion.proto.command.MoveDurableProto;
+import io.stanchion.proto.command.PauseDurableProto;
 import io.stanchion.proto.command.PurgeChannelProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.RemovalReply;

@@ -1,11 +1,10 @@
 package io.stanchion.node.admin;
 
-import java.util.function.Function;
-import io.stanchion.proto.QualifiedName;
 import static java.util.Objects.requireNonNull;
 import static java.util.function.Function.identity;
 
 import io.stanchion.node.delivery.LeaderTermLifecycle;
+import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.admin.ChannelInfo;
 import io.stanchion.proto.admin.ClientInfo;
 import io.stanchion.proto.admin.ConsumerInfo;
@@ -29,6 +28,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -168,8 +168,9 @@ public final class ChannelInventory {
         if (channels.isEmpty()) {
             return new ListPage<>(List.of(), 0);
         }
-        // The leader lists the oldest first, and all of those may belong to one account.
-        boolean isShared = channels.stream().map(ChannelInventory::accountOf).distinct().count() > 1;
+        // The leader lists the oldest first, in short steps. The first "max" of them may belong to one account.
+        boolean isShared =
+                channels.stream().map(ChannelInventory::accountOf).distinct().count() > 1;
         ListPage<ConsumerStatus> delivered =
                 delivered(channels.size() == 1 ? channels.get(0).id() : 0, isShared ? Integer.MAX_VALUE : max);
         Map<Long, ChannelStatus> byId = channels.stream().collect(Collectors.toMap(ChannelStatus::id, identity()));
@@ -212,7 +213,8 @@ public final class ChannelInventory {
         ConsumerStatus consumer = heard.ofStored(channel.first(), channel.last());
         ConsumerInfo.Builder info = ConsumerInfo.newBuilder()
                 .setChannel(channel.name())
-                .setConsumerId(consumer.id()).setPaused(consumer.isPaused())
+                .setConsumerId(consumer.id())
+                .setPaused(consumer.isPaused())
                 .setLag(consumer.unsettled())
                 .setLastSent(consumer.lastSent())
                 .setFirstUnacknowledged(consumer.oldestUnsettled())

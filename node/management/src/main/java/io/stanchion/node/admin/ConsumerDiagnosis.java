@@ -83,8 +83,9 @@ final class ConsumerDiagnosis {
 
     private void explainState() {
         if (consumer.getPaused()) {
-            say("%s is paused, and %s behind. Resume it in the console, or with the request pause-durable of the HTTP API."
-                    .formatted(title(), count(consumer.getLag(), "message")));
+            say(
+                    "%s is paused, and %s behind. Resume it in the console, or with the request pause-durable of the HTTP API."
+                            .formatted(title(), count(consumer.getLag(), "message")));
             return;
         }
         MemberInfo first = consumer.getMembers(0);

@@ -1,10 +1,5 @@
 package io.stanchion.node.admin;
 
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.Collection;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;
@@ -13,12 +8,14 @@ import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /**
  * Asks the leader for the consumers of streams. Each account has its own pages in flight, so no account waits for the replies of another. Each
@@ -101,7 +98,9 @@ final class ConsumerLister {
     }
 
     private Collection<AccountPages> plan(List<StoredStream> streams, int max) {
-        List<StoredStream> read = streams.stream().filter(stream -> stream.state().getConsumerCount() > 0).toList();
+        List<StoredStream> read = streams.stream()
+                .filter(stream -> stream.state().getConsumerCount() > 0)
+                .toList();
         Map<String, Integer> counts = new HashMap<>();
         read.forEach(stream -> counts.merge(stream.account(), stream.state().getConsumerCount(), Integer::sum));
         int cap = AccountShares.capOf(counts.values(), max);

@@ -52,7 +52,10 @@ record ConsumerRows(ChannelInventory channels, StreamInventory streams) {
         }
         List<StreamConsumerSnapshot> all = queries.consumersOf(read); // a repair needs exact figures
         reply.setUnfinished(reply.getUnfinished()
-                || read.stream().mapToLong(stream -> stream.state().getConsumerCount()).sum() > StreamInventory.CONSUMERS_MAX);
+                || read.stream()
+                                .mapToLong(stream -> stream.state().getConsumerCount())
+                                .sum()
+                        > StreamInventory.CONSUMERS_MAX);
         List<StreamConsumerSnapshot> asked = all.stream()
                 .filter(consumer -> isAsked(request, consumer.name()))
                 .toList();

@@ -31,7 +31,8 @@ final class MqttSessionCache {
     void list(MqttSessionsRequest request, AdminReply.Builder reply) throws AdminException, InterruptedException {
         MqttSessionLister.Listing listing = renewed();
         if (listing == null) {
-            throw new AdminException(Refused.UNAVAILABLE, "the leader is still reading the sessions; try again in a moment");
+            throw new AdminException(
+                    Refused.UNAVAILABLE, "the leader is still reading the sessions; try again in a moment");
         }
         reply.addAllMqttSessions(ListSelection.of(request).page(listing.sessions(), reply));
         if (!listing.isComplete()) {

@@ -1,13 +1,7 @@
 package io.stanchion.node.admin;
 
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
-import java.util.Comparator;
 import io.stanchion.gateway.mqtt.MqttSessionStatus;
-import io.stanchion.node.admin.ChannelInventory.BusyLeaderException;
-import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.MqttSessionInfo;
-import io.stanchion.proto.admin.MqttSessionsRequest;
 import io.stanchion.proto.jetstream.BatchQuery;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;
@@ -15,6 +9,7 @@ import io.stanchion.proto.jetstream.MessageBatch;
 import io.stanchion.proto.jetstream.MessageQuery;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.StoredMessage;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +17,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the MQTT sessions of all accounts, which share the limits. Each instance serves one listing, on the thread of its caller. */
 final class MqttSessionLister {
@@ -115,7 +111,9 @@ final class MqttSessionLister {
         BlockingQueue<LeaderReply> answer = new ArrayBlockingQueue<>(1);
         inventory.view().leader().call(request, answer::add);
         LeaderReply reply = answer.poll(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-        return reply == null || reply.getFailure() != LeaderReply.Failure.NONE ? null : reply.getRead().getBatch();
+        return reply == null || reply.getFailure() != LeaderReply.Failure.NONE
+                ? null
+                : reply.getRead().getBatch();
     }
 
     private MqttSessionInfo.Builder describe(MqttSessionStatus session, long storedNanos, Map<String, Long> lags) {

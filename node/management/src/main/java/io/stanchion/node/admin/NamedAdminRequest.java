@@ -28,7 +28,11 @@ public enum NamedAdminRequest {
             List.of("totals", "consumers", "stream_consumers", "jetstream", "unfinished")),
     HISTORY(Kind.QUERY, "history", "history", List.of(), List.of("step_millis", "samples")),
     MQTT_SESSIONS(
-            Kind.READ_MESSAGES, "mqtt-sessions", "mqtt_sessions", List.of(), List.of("mqtt_sessions", "total", "left_out")),
+            Kind.READ_MESSAGES,
+            "mqtt-sessions",
+            "mqtt_sessions",
+            List.of(),
+            List.of("mqtt_sessions", "total", "left_out")),
     CHANNELS(Kind.QUERY, "channels", "channels", List.of(), List.of("channels", "patterns", "total", "left_out")),
     DURABLES(Kind.QUERY, "durables", "consumers", List.of(), List.of("consumers", "total", "left_out")),
     CLIENTS(Kind.QUERY, "clients", "clients", List.of(), List.of("clients", "total", "left_out")),

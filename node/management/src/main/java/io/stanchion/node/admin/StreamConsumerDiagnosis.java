@@ -241,7 +241,8 @@ final class StreamConsumerDiagnosis {
     }
 
     private void suggestPeek(long sequence) {
-        say("Look at it with \"stanchion peek %s --from %d --count 1\".".formatted(HumanFormat.argument(consumer.stream().qualifiedName()), sequence));
+        say("Look at it with \"stanchion peek %s --from %d --count 1\"."
+                .formatted(HumanFormat.argument(consumer.stream().qualifiedName()), sequence));
     }
 
     private String streamArgument() {

@@ -68,7 +68,8 @@ public final class StreamInventory {
      */
     public List<StreamConsumerSnapshot> consumers(List<StoredStream> streams)
             throws InterruptedException, TimeoutException {
-        ConsumerLister.Listing listing = new ConsumerLister(view.leader(), ConsumerLister.Mode.EXACT).list(streams, CONSUMERS_MAX);
+        ConsumerLister.Listing listing =
+                new ConsumerLister(view.leader(), ConsumerLister.Mode.EXACT).list(streams, CONSUMERS_MAX);
         if (!listing.isAnswered()) {
             throw new TimeoutException("no leader has answered");
         }

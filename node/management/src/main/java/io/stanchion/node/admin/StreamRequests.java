@@ -1,10 +1,5 @@
 package io.stanchion.node.admin;
 
-import io.stanchion.proto.jetstream.ConsumerQuery;
-import io.stanchion.proto.jetstream.Query;
-import io.stanchion.proto.JetStreamError;
-import io.stanchion.proto.Wildcards;
-import java.util.regex.Matcher;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -12,7 +7,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.jetstream.JetStreamAdminClient;
 import io.stanchion.gateway.wire.Json;
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.LargeMessageReference;
+import io.stanchion.proto.PatternOverlapIndex;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.admin.CreateStreamRequest;
 import io.stanchion.proto.admin.EditStreamRequest;
@@ -20,9 +17,11 @@ import io.stanchion.proto.admin.PublishStreamRequest;
 import io.stanchion.proto.admin.Refused;
 import io.stanchion.proto.admin.SkipConsumerRequest;
 import io.stanchion.proto.jetstream.ConsumerAck;
+import io.stanchion.proto.jetstream.ConsumerQuery;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;
+import io.stanchion.proto.jetstream.Query;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -139,7 +139,8 @@ final class StreamRequests {
         if (StreamKind.of(stream) != StreamKind.BUCKET || tokens.length < 3 || !marker.find()) {
             return "";
         }
-        return (marker.group(1).equals("DEL") ? "deleted" : "purged") + " key " + tokens[2] + " of bucket " + tokens[1] + ": ";
+        return (marker.group(1).equals("DEL") ? "deleted" : "purged") + " key " + tokens[2] + " of bucket " + tokens[1]
+                + ": ";
     }
 
     private static void checkSubject(String subject, StoredStream stream) throws AdminException {
@@ -178,9 +179,13 @@ final class StreamRequests {
             throw new AdminException(
                     Refused.INVALID, title + " has not delivered message " + sequence + "; move the consumer instead");
         }
-        Query.Builder check = Query.newBuilder().setStream(stream.name())
-                .setConsumerInfo(ConsumerQuery.newBuilder().setName(request.getName()).setSequence(sequence));
-        if (askLeader(stream, LeaderRequest.newBuilder().setRead(check)).getRead().getSettled()) {
+        Query.Builder check = Query.newBuilder()
+                .setStream(stream.name())
+                .setConsumerInfo(
+                        ConsumerQuery.newBuilder().setName(request.getName()).setSequence(sequence));
+        if (askLeader(stream, LeaderRequest.newBuilder().setRead(check))
+                .getRead()
+                .getSettled()) {
             return nothingToSkip(title, sequence);
         }
         ConsumerRequest.Builder term = ConsumerRequest.newBuilder()
@@ -201,7 +206,8 @@ final class StreamRequests {
         return consumer + " does not wait for an ack of message " + sequence + " any more, so nothing was changed";
     }
 
-    private LeaderReply askLeader(StoredStream stream, LeaderRequest.Builder request) throws AdminException, InterruptedException {
+    private LeaderReply askLeader(StoredStream stream, LeaderRequest.Builder request)
+            throws AdminException, InterruptedException {
         CompletableFuture<LeaderReply> answer = new CompletableFuture<>();
         view.leader().call(request.setAccount(stream.account()).build(), answer::complete);
         LeaderReply reply = await(answer);
@@ -221,21 +227,21 @@ final class StreamRequests {
         return successOf(title, response);
     }
 
-    /** The error of the API names no stream. Returns if this replica does not have the other stream yet. */
+    /** The error of the API names no stream. Returns if this replica does not have the other stream yet, or the search takes too long. */
     private void refuseOverlap(String title, String account, String name, ObjectNode config) throws AdminException {
         List<String> wanted = new ArrayList<>();
         config.path("subjects").forEach(subject -> wanted.add(subject.asText()));
-        if (wanted.isEmpty()) {
-            wanted.add(name);
-        }
+        PatternOverlapIndex index = PatternOverlapIndex.of(wanted.isEmpty() ? List.of(name) : wanted);
         for (StoredStream other : view.streams()) {
             if (!other.account().equals(account) || other.name().equals(name)) {
                 continue;
             }
             for (String taken : other.config().getSubjectsList()) {
-                if (wanted.stream().anyMatch(subject -> Wildcards.overlap(subject, taken))) {
-                    throw new AdminException(Refused.OTHER, title + ": its subjects overlap with " + taken + " of stream "
-                            + other.qualifiedName() + "; choose other subjects, or edit that stream");
+                if (!index.isExhausted() && !index.findOverlap(taken).isEmpty()) {
+                    throw new AdminException(
+                            Refused.OTHER,
+                            title + ": its subjects overlap with " + taken + " of stream " + other.qualifiedName()
+                                    + "; choose other subjects, or edit that stream");
                 }
             }
         }

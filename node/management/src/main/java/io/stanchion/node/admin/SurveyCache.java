@@ -1,6 +1,5 @@
 package io.stanchion.node.admin;
 
-import io.stanchion.raftsm.model.view.ListPage;
 import static java.util.Objects.requireNonNull;
 
 import io.stanchion.gateway.mqtt.MqttSessionStatus;
@@ -10,6 +9,7 @@ import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.ChannelInfo;
 import io.stanchion.proto.admin.ConsumerInfo;
 import io.stanchion.proto.admin.StreamConsumerSummary;
+import io.stanchion.raftsm.model.view.ListPage;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,7 +114,10 @@ final class SurveyCache {
                         + KEPT_MILLIS_PER_CONSUMER * Math.min(consumerCount, 2L * ChannelInventory.LIST_MAX));
         try {
             ListPage<ConsumerInfo> ofChannels = channels.consumers(
-                    replica.channels(0, Integer.MAX_VALUE).items(), replica.subscriptions(), ChannelInventory.LIST_MAX, READ_NANOS_MAX);
+                    replica.channels(0, Integer.MAX_VALUE).items(),
+                    replica.subscriptions(),
+                    ChannelInventory.LIST_MAX,
+                    READ_NANOS_MAX);
             ConsumerLister.Listing ofStreams = streams.observe(streams.isServed() ? read : List.of());
             List<Survey.Consumer> consumers = consumersOf(ofChannels.items(), byName);
             consumers.addAll(consumersOf(ofStreams.consumers()));

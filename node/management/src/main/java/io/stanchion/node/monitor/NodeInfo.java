@@ -1,8 +1,8 @@
 package io.stanchion.node.monitor;
 
-import java.util.Set;
 import io.stanchion.memory.MemoryPlan;
 import java.time.Instant;
+import java.util.Set;
 
 /**
  * Values that do not change while a node runs.

@@ -31,6 +31,8 @@ final class MqttSessionCacheTest {
         AdminReply.Builder reply = AdminReply.newBuilder();
         cache.list(MqttSessionsRequest.getDefaultInstance(), reply);
         assertThat(reply.getParagraphs(0)).contains("there may be more");
-        return reply.getMqttSessionsList().stream().map(MqttSessionInfo::getAccount).toList();
+        return reply.getMqttSessionsList().stream()
+                .map(MqttSessionInfo::getAccount)
+                .toList();
     }
 }

@@ -188,7 +188,9 @@ public final class StoredStreams implements JetStreamView {
     public LeaderRpcClient leader() {
         return (request, onReply) -> {
             if (!hasLeader) {
-                onReply.accept(LeaderReply.newBuilder().setFailure(LeaderReply.Failure.UNAVAILABLE).build());
+                onReply.accept(LeaderReply.newBuilder()
+                        .setFailure(LeaderReply.Failure.UNAVAILABLE)
+                        .build());
             } else if (!request.getAccount().equals(ignoredAccount)) {
                 onReply.accept(answer(request));
             }
@@ -221,8 +223,12 @@ public final class StoredStreams implements JetStreamView {
     /** Each message is an MQTT session, and counts as 4 MB. */
     private static LeaderReply sessionAt(long sequence) {
         LeaderReply.Builder reply = LeaderReply.newBuilder();
-        reply.getReadBuilder().getBatchBuilder().setBytes(4 << 20).addMessagesBuilder()
-                .setSequence(sequence).setSubject(ByteString.copyFromUtf8("$MQTT.sess.device" + sequence));
+        reply.getReadBuilder()
+                .getBatchBuilder()
+                .setBytes(4 << 20)
+                .addMessagesBuilder()
+                .setSequence(sequence)
+                .setSubject(ByteString.copyFromUtf8("$MQTT.sess.device" + sequence));
         return reply.build();
     }
 }

@@ -1,6 +1,5 @@
 package io.stanchion.node.admin;
 
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.proto.admin.ChannelInfo;
@@ -9,6 +8,7 @@ import io.stanchion.proto.admin.ConsumerInfo;
 import io.stanchion.proto.admin.MemberInfo;
 import io.stanchion.proto.admin.Progress;
 import io.stanchion.proto.admin.StreamConsumerSummary;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -89,7 +89,13 @@ final class SurveyTest {
         for (int i = 0; i < 9; i++) {
             consumers.add(durable("noisy" + i, Progress.STUCK, 100));
         }
-        consumers.add(Survey.Consumer.of(2, ConsumerInfo.newBuilder().setChannel("B/orders").setProgress(Progress.STUCK).addMembers(MemberInfo.newBuilder()).build()));
+        consumers.add(Survey.Consumer.of(
+                2,
+                ConsumerInfo.newBuilder()
+                        .setChannel("B/orders")
+                        .setProgress(Progress.STUCK)
+                        .addMembers(MemberInfo.newBuilder())
+                        .build()));
 
         assertThat(new Survey(0, List.of(), List.of(), consumers, null).urgent())
                 .extracting(Survey.Consumer::account)

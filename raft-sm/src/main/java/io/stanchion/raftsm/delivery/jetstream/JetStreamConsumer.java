@@ -410,7 +410,8 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     /** Whether it has passed this message, and an ack would change nothing. */
     boolean isSettled(long sequence) {
-        return !redeliveries.exhausted().hasAny(sequence, sequence) && member.settled().encloses(sequence, sequence);
+        return !redeliveries.exhausted().hasAny(sequence, sequence)
+                && member.settled().encloses(sequence, sequence);
     }
 
     /** Lacks what a prefetch buffer has not reported yet. If {@code num_pending} is outdated, it is counted for a later call. */

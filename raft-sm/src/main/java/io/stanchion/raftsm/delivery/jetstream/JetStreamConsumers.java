@@ -297,7 +297,8 @@ public final class JetStreamConsumers {
                         .build());
             } else {
                 long sequence = query.getConsumerInfo().getSequence();
-                QueryReply.Builder reply = QueryReply.newBuilder().setSettled(sequence > 0 && demand.isSettled(sequence));
+                QueryReply.Builder reply =
+                        QueryReply.newBuilder().setSettled(sequence > 0 && demand.isSettled(sequence));
                 collect(List.of(demand), query.getConsumerInfo().getAsCreated(), reply, onReply);
             }
             return;

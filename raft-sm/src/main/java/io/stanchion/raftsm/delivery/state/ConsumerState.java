@@ -28,7 +28,8 @@ public record ConsumerState(
         long reservedSequence,
         BudgetOwner owner,
         long sourceId,
-        SequenceRanges deleted, boolean isPaused) {
+        SequenceRanges deleted,
+        boolean isPaused) {
     /** A consumer that no client owns, of a channel that has all its messages itself. */
     public ConsumerState(
             long id,
@@ -52,7 +53,8 @@ public record ConsumerState(
                 reservedSequence,
                 BudgetOwner.adminOf(channel),
                 channelId,
-                SequenceRanges.EMPTY, false);
+                SequenceRanges.EMPTY,
+                false);
     }
 
     /**
