@@ -142,7 +142,7 @@ class BrowserIT extends MqttTestBase {
         browser.awaitText("New stream", "S10000");
         browser.press("/PAGED.", Keys.ESCAPE);
         await().until(() -> browser.driver().getCurrentUrl().contains("search=PAGED."));
-        browser.awaitText("50 of 10\u202f000");
+        browser.awaitText("50 of 10 000");
         browser.press("]");
         awaitRows("S10050");
         browser.click("Messages");
