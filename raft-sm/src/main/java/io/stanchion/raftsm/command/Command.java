@@ -39,6 +39,7 @@ public sealed interface Command
                 PurgeChannel,
                 DeleteDurable,
                 MoveDurable,
+                PauseDurable,
                 CreateChannel,
                 SetChannelLimits,
                 SetPatternLimits,

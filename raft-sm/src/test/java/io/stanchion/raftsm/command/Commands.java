@@ -20,6 +20,7 @@ import io.stanchion.proto.command.ImportDurableProto;
 import io.stanchion.proto.command.ImportMessagesProto;
 import io.stanchion.proto.command.MoveDurableProto;
 import io.stanchion.proto.command.OpenSessionProto;
+import io.stanchion.proto.command.PauseDurableProto;
 import io.stanchion.proto.command.PingSessionProto;
 import io.stanchion.proto.command.PublisherProto;
 import io.stanchion.proto.command.PurgeChannelProto;
@@ -120,6 +121,8 @@ final class Commands {
             proto.setDeleteDurable(encode(remove));
         } else if (command instanceof MoveDurable move) {
             proto.setMoveDurable(encode(move));
+        } else if (command instanceof PauseDurable pause) {
+            proto.setPauseDurable(encode(pause));
         } else if (command instanceof CreateChannel create) {
             proto.setCreateChannel(CreateChannelProto.newBuilder().setChannel(create.channel()));
         } else if (command instanceof SetChannelLimits limit) {
@@ -264,5 +267,15 @@ final class Commands {
                 .setSession(heartbeat.session())
                 .setAnswered(heartbeat.answered())
                 .build();
+    }
+
+    private static PauseDurableProto.Builder encode(PauseDurable pause) {
+        return PauseDurableProto.newBuilder()
+                .setChannel(pause.channel())
+                .setClientId(pause.name().clientId())
+                .setDurableName(pause.name().durableName())
+                .setQueueGroup(pause.name().queueGroup())
+                .setConsumer(pause.consumerId())
+                .setPaused(pause.isPaused());
     }
 }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 
 /**
  * The run of one seed: batches of three gateways, with duplicates, gaps, restarts and merged entries, applied by three
@@ -38,6 +39,7 @@ final class Simulation {
     private long term = 1;
     private long ledTerm;
     private long index;
+    private boolean hasPauses;
 
     private static final class Gateway {
         final String name;
@@ -60,6 +62,11 @@ final class Simulation {
         }
     }
 
+    void runWithPauses() {
+        hasPauses = true;
+        run();
+    }
+
     void run() {
         takeOver();
         for (int step = 0; step < STEPS; step++) {
@@ -71,6 +78,9 @@ final class Simulation {
                 takeOver();
             } else if (ledTerm == term) {
                 arriveLate();
+            }
+            if (hasPauses && random.nextInt(5) == 0) {
+                setPaused(random::nextBoolean);
             }
             switch (random.nextInt(20)) {
                 case 0 -> repeat(gateway());
@@ -90,7 +100,17 @@ final class Simulation {
                 default -> submit(draw());
             }
         }
+        if (hasPauses) {
+            setPaused(() -> false);
+        }
         settleEverything();
+    }
+
+    private void setPaused(BooleanSupplier isPaused) {
+        for (var consumer : List.copyOf(oracle.state().subscriptions().consumers())) {
+            submit(List.of(new PauseDurable(
+                    consumer.channel().name(), consumer.name(), consumer.id(), isPaused.getAsBoolean())));
+        }
     }
 
     /** The log's clock, as a leader sees it. */

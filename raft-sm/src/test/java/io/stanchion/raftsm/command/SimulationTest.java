@@ -12,6 +12,7 @@ final class SimulationTest {
     private static final int SEEDS = 1000;
     private static final int JETSTREAM_SEEDS = 150;
     private static final int KEY_ORDER_SEEDS = 40;
+    private static final int PAUSE_SEEDS = 100;
     private static final int BRIDGE_SEEDS = 20;
     private static final int BATCH_SEEDS = 20;
     private static final int DEAD_LETTER_SEEDS = 30;
@@ -26,6 +27,11 @@ final class SimulationTest {
     void shouldKeepItsPromisesWhateverHappens() {
         Seeds.of(SEEDS, IMPORT_SKIPS_SEQUENCES, ACK_AFTER_FAILOVER_AND_CLOSE)
                 .forEach(seed -> run(seed, () -> new Simulation(seed).run()));
+    }
+
+    @Test
+    void shouldKeepItsPromisesWhileDurablesArePaused() {
+        Seeds.of(PAUSE_SEEDS).forEach(seed -> run(seed, () -> new Simulation(seed).runWithPauses()));
     }
 
     @Test

@@ -119,7 +119,7 @@ class ConsoleDataIT {
         try (Browser browser = Browser.start()) {
             logIn(browser, "overview");
             browser.click("Repair");
-            browser.awaitText("Message 3 was delivered", "\"total\": null", "t-3");
+            browser.awaitText("Message 3 was redelivered", "\"total\": null", "t-3");
             browser.screenshot("consumer");
             browser.click("Skip this message…");
             browser.click("Skip message");
@@ -235,10 +235,17 @@ class ConsoleDataIT {
             browser.awaitText("published 1 message", "second");
             browser.press("g", "c");
             browser.click(EVIL);
-            browser.awaitText("Message 1 was delivered", "poison");
+            browser.awaitText("Message 1 was redelivered", "poison");
             browser.screenshot("durable-phone");
+            browser.click("Pause…");
+            browser.click("Pause consumer");
+            browser.awaitText("is paused, and 2 messages behind");
             browser.click("Skip this message…");
             browser.click("Skip message");
+            browser.awaitText("is paused, and 1 message behind");
+            assertThat(received).containsOnly(1L);
+            browser.click("Resume…");
+            browser.click("Resume consumer");
             await().until(() -> received.contains(2L));
             browser.click("channel jobs");
             browser.click("Limits…");
@@ -381,8 +388,12 @@ class ConsoleDataIT {
             browser.type("[name=name]", "EVENTS");
             browser.type("[name=subjects]", "events.> audit");
             browser.type("[name=max_age]", "400" + Keys.ENTER);
+            browser.awaitText("listens on events.> audit");
             browser.click("Edit…");
             browser.type("[name=max_msgs]", "77");
+            assertThat(browser.texts("[name=retention] option"))
+                    .hasSize(2)
+                    .noneMatch(text -> text.contains("workqueue"));
             browser.screenshot("edit-stream");
             browser.click("Save");
             browser.awaitText("changed max_msgs of stream EVENTS");

@@ -17,6 +17,7 @@ import io.stanchion.proto.admin.DisconnectRequest;
 import io.stanchion.proto.admin.ImportRequest;
 import io.stanchion.proto.admin.LimitChannelRequest;
 import io.stanchion.proto.admin.MoveDurableRequest;
+import io.stanchion.proto.admin.PauseDurableRequest;
 import io.stanchion.proto.admin.PublishRequest;
 import io.stanchion.proto.admin.PurgeRequest;
 import io.stanchion.proto.admin.Refused;
@@ -30,6 +31,7 @@ import io.stanchion.proto.command.DeleteChannelProto;
 import io.stanchion.proto.command.DeleteDurableProto;
 import io.stanchion.proto.command.EndImportProto;
 import io.stanchion.proto.command.MoveDurableProto;
+import io.stanchion.proto.command.PauseDurableProto;
 import io.stanchion.proto.command.PurgeChannelProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.RemovalReply;
@@ -130,6 +132,7 @@ public final class AdminCommands {
                     SKIP_CONSUMER,
                     SKIP_DURABLE,
                     RESEND,
+                    PAUSE_DURABLE,
                     DISCONNECT,
                     OPEN,
                     IMPORT -> true;
@@ -172,6 +175,7 @@ public final class AdminCommands {
             case MOVE_CONSUMER -> streams.moveConsumer(request.getMoveConsumer());
             case PAUSE_CONSUMER -> streams.pauseConsumer(request.getPauseConsumer());
             case SKIP_CONSUMER -> streamRequests.skip(request.getSkipConsumer());
+            case PAUSE_DURABLE -> pauseDurable(request.getPauseDurable());
             case SKIP_DURABLE -> skipDurable(request.getSkipDurable());
             case RESEND -> resend(request.getResend(), answer);
             case CREATE_STREAM -> streamRequests.create(request.getCreateStream());
@@ -423,6 +427,20 @@ public final class AdminCommands {
         return PositionChange.describe(durable, channel, reply.getMove());
     }
 
+    private String pauseDurable(PauseDurableRequest request) throws AdminException, InterruptedException {
+        String channel = request.getChannel();
+        DurableName durable = find(channel, request.getName(), request.getClientId());
+        PauseDurableProto.Builder pause = PauseDurableProto.newBuilder()
+                .setChannel(channel)
+                .setClientId(durable.clientId())
+                .setDurableName(durable.durableName())
+                .setQueueGroup(durable.queueGroup())
+                .setConsumer(request.getConsumerId())
+                .setPaused(!request.getResume());
+        refuse(append(channel, CommandProto.newBuilder().setPauseDurable(pause)), channel, durable.toString());
+        return (request.getResume() ? "resumed " : "paused ") + durable + " of channel " + channel;
+    }
+
     /** Acknowledges in the name of a subscriber. In a queue group, the ack of any member counts. */
     private String skipDurable(SkipDurableRequest request) throws AdminException, InterruptedException {
         String channel = request.getChannel();
@@ -438,6 +456,9 @@ public final class AdminCommands {
         ChannelStatus present = replica.channel(channel);
         if (present == null || (request.getChannelId() != 0 && request.getChannelId() != present.id())) {
             throw gone("channel " + channel + " was deleted");
+        }
+        if (replica.isSettled(member.id(), sequence)) {
+            return StreamRequests.nothingToSkip(durable + " of channel " + channel, sequence);
         }
         AckProto.Builder ack = AckProto.newBuilder()
                 .setAckInbox(member.ackInbox())

@@ -216,7 +216,7 @@ final class StreamConsumerDiagnosis {
         if (activity.getWorstRedeliveries() >= REDELIVERIES_MANY) {
             say("Message %d was redelivered %d times, so the client probably fails on it."
                     .formatted(activity.getWorstSequence(), activity.getWorstRedeliveries()));
-            suggestGet(activity.getWorstSequence());
+            suggestPeek(activity.getWorstSequence());
         } else if (summary.getProgress() == Progress.STUCK
                 && activity.getDeadLetterProblem().isEmpty()) {
             say(
@@ -251,7 +251,7 @@ final class StreamConsumerDiagnosis {
                             count(activity.getExhausted(), "message has", "messages have"),
                             consumer.config().getMaxDeliver(),
                             activity.getLastExhausted()));
-            suggestGet(activity.getLastExhausted());
+            suggestPeek(activity.getLastExhausted());
         }
     }
 
@@ -292,8 +292,9 @@ final class StreamConsumerDiagnosis {
         }
     }
 
-    private void suggestGet(long sequence) {
-        say("Look at it with \"nats stream get %s %d\".".formatted(streamArgument(), sequence));
+    private void suggestPeek(long sequence) {
+        say("Look at it with \"stanchion peek %s --from %d --count 1\"."
+                .formatted(HumanFormat.argument(consumer.stream().qualifiedName()), sequence));
     }
 
     private String streamArgument() {

@@ -467,7 +467,24 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         onChanged();
     }
 
+    /** Whether it has passed this message, and an ack would change nothing. */
+    boolean isSettled(long sequence) {
+        return !redeliveries.exhausted().hasAny(sequence, sequence)
+                && member.settled().encloses(sequence, sequence);
+    }
+
+    /** Lacks what a prefetch buffer has not reported yet. If {@code num_pending} is outdated, it is counted for a later call. */
+    ConsumerInfo observe() {
+        cursor.requireCount();
+        return knownInfo();
+    }
+
     private ConsumerInfo info() {
+        receivers.refresh(touch());
+        return knownInfo();
+    }
+
+    private ConsumerInfo knownInfo() {
         ConsumerInfo.Builder info = ConsumerInfo.newBuilder()
                 .setStream(state.stream())
                 .setName(state.record().getName())
@@ -486,7 +503,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
                 .setPauseRemainingNanos(Math.max(0, state.config().getPauseUntilNanos() - logNanos.getAsLong()))
                 .setNumPending(sender.undelivered() + member.undelivered().size())
                 .setActivity(activity());
-        receivers.addTo(info, touch());
+        receivers.addTo(info);
         return info.build();
     }
 

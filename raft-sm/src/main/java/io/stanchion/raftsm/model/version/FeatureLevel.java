@@ -56,6 +56,9 @@ public final class FeatureLevel {
     /** Consumers of JetStream have dead letters, and the dead letters of both protocols can be sent back. */
     public static final int DEAD_LETTERS = 9;
 
+    /** A durable of NATS Streaming can be paused. */
+    public static final int PAUSED_DURABLES = 9;
+
     private FeatureLevel() {}
 
     /** The first version of the program that knows each level, from the first level on. */
@@ -79,6 +82,8 @@ public final class FeatureLevel {
                 LINKS,
                 CommandCase.RESEND,
                 DEAD_LETTERS,
+                CommandCase.PAUSE_DURABLE,
+                PAUSED_DURABLES,
                 CommandCase.STREAM,
                 JETSTREAM,
                 CommandCase.PUT_CONSUMER,
