@@ -14,6 +14,7 @@ import io.stanchion.proto.jetstream.ConsumerQuery;
 import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
+import io.stanchion.proto.jetstream.ListQuery;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.raftsm.budget.BudgetOwner;
@@ -212,6 +213,15 @@ public final class JetStreamLeader implements JetStreamSink {
         query(Query.newBuilder().setConsumerInfo(ConsumerQuery.newBuilder().setName(consumer)), replies::add);
         runUntilIdle();
         return replies.get(0).getConsumers(0);
+    }
+
+    QueryReply listPassively() {
+        List<QueryReply> replies = new ArrayList<>();
+        query(
+                Query.newBuilder()
+                        .setConsumers(ListQuery.newBuilder().setLimit(256).setPassive(true)),
+                replies::add);
+        return replies.get(0);
     }
 
     void query(Query.Builder query, Consumer<QueryReply> onReply) {

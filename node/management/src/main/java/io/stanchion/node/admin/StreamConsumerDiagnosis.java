@@ -4,6 +4,7 @@ import static io.stanchion.node.admin.HumanFormat.count;
 import static io.stanchion.node.admin.HumanFormat.duration;
 
 import io.stanchion.proto.GoQuote;
+import io.stanchion.proto.DeadLetterSubject;
 import io.stanchion.proto.Wildcards;
 import io.stanchion.proto.admin.Progress;
 import io.stanchion.proto.admin.StreamConsumerSummary;
@@ -219,7 +220,7 @@ final class StreamConsumerDiagnosis {
         if (activity.getWorstRedeliveries() >= REDELIVERIES_MANY) {
             say("Message %d was redelivered %d times, so the client probably fails on it."
                     .formatted(activity.getWorstSequence(), activity.getWorstRedeliveries()));
-            suggestGet(activity.getWorstSequence());
+            suggestPeek(activity.getWorstSequence());
         } else if (summary.getProgress() == Progress.STUCK
                 && activity.getDeadLetterProblem().isEmpty()) {
             say(
@@ -254,11 +255,18 @@ final class StreamConsumerDiagnosis {
                             count(activity.getExhausted(), "message has", "messages have"),
                             consumer.config().getMaxDeliver(),
                             activity.getLastExhausted()));
-            suggestGet(activity.getLastExhausted());
+            suggestPeek(activity.getLastExhausted());
         }
     }
 
     private void explainDeadLetters() {
+        if (consumer.config().getDeadLetterSubject().isEmpty()
+                && consumer.config().getMetadataList().stream()
+                        .anyMatch(entry -> entry.getKey().equals(DeadLetterSubject.METADATA_KEY)
+                                && !entry.getValue().isEmpty())) {
+            say("Its metadata %s has no effect, because an earlier version has stored it. Update the consumer."
+                    .formatted(DeadLetterSubject.METADATA_KEY));
+        }
         String problem = info.getActivity().getDeadLetterProblem();
         if (!problem.isEmpty()) {
             say("Failed messages stay unacknowledged, because their dead letters cannot be stored on %s."
@@ -288,8 +296,9 @@ final class StreamConsumerDiagnosis {
         }
     }
 
-    private void suggestGet(long sequence) {
-        say("Look at it with \"nats stream get %s %d\".".formatted(streamArgument(), sequence));
+    private void suggestPeek(long sequence) {
+        say("Look at it with \"stanchion peek %s --from %d --count 1\"."
+                .formatted(HumanFormat.argument(consumer.stream().qualifiedName()), sequence));
     }
 
     private String streamArgument() {

@@ -8,6 +8,7 @@ import io.stanchion.proto.admin.ConsumerInfo;
 import io.stanchion.proto.admin.MemberInfo;
 import io.stanchion.proto.admin.Progress;
 import io.stanchion.proto.admin.StreamConsumerSummary;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -80,5 +81,24 @@ final class SurveyTest {
                         .setConsumers(1)
                         .setLag(3)
                         .build());
+    }
+
+    @Test
+    void shouldNotLetOneAccountFillTheConsumersThatNeedAttention() {
+        List<Survey.Consumer> consumers = new ArrayList<>();
+        for (int i = 0; i < 9; i++) {
+            consumers.add(durable("noisy" + i, Progress.STUCK, 100));
+        }
+        consumers.add(Survey.Consumer.of(
+                2,
+                ConsumerInfo.newBuilder()
+                        .setChannel("B/orders")
+                        .setProgress(Progress.STUCK)
+                        .addMembers(MemberInfo.newBuilder())
+                        .build()));
+
+        assertThat(new Survey(0, List.of(), List.of(), consumers, null).urgent())
+                .extracting(Survey.Consumer::account)
+                .containsExactly("", "B", "", "", "");
     }
 }

@@ -113,7 +113,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         sequences = new ConsumerSequences(state.record().getProgress(), isCreated);
         firstDeliveries =
                 new FirstDeliverySequences(state.record().getProgress().getFloorConsumerSeq());
-        deadLetters = new DeadLetterBacklog(member, this.state, logNanos, this::endWithoutDeadLetter);
+        deadLetters = new DeadLetterBacklog(member, this.state, logNanos, this::endWithoutDeadLetter, this::giveUp);
         member.setDeadLetterSource(deadLetters);
         redeliveries = new Redeliveries(member, state, advisories, deadLetters, term);
         acks = new Acknowledgements(member, state.config(), redeliveries, firstDeliveries, advisories, deadLetters);
@@ -263,8 +263,12 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             member.settleDeadLetter(message.first());
             acks.add(message.first(), message.last());
         } else {
-            redeliveries.giveUp(message);
+            giveUp(message);
         }
+    }
+
+    private void giveUp(Range message) {
+        redeliveries.giveUp(message);
     }
 
     /** The consumer was deleted or replaced. */
@@ -463,7 +467,24 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         onChanged();
     }
 
+    /** Whether it has passed this message, and an ack would change nothing. */
+    boolean isSettled(long sequence) {
+        return !redeliveries.exhausted().hasAny(sequence, sequence)
+                && member.settled().encloses(sequence, sequence);
+    }
+
+    /** Lacks what a prefetch buffer has not reported yet. If {@code num_pending} is outdated, it is counted for a later call. */
+    ConsumerInfo observe() {
+        cursor.requireCount();
+        return knownInfo();
+    }
+
     private ConsumerInfo info() {
+        receivers.refresh(touch());
+        return knownInfo();
+    }
+
+    private ConsumerInfo knownInfo() {
         ConsumerInfo.Builder info = ConsumerInfo.newBuilder()
                 .setStream(state.stream())
                 .setName(state.record().getName())
@@ -482,7 +503,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
                 .setPauseRemainingNanos(Math.max(0, state.config().getPauseUntilNanos() - logNanos.getAsLong()))
                 .setNumPending(sender.undelivered() + member.undelivered().size())
                 .setActivity(activity());
-        receivers.addTo(info, touch());
+        receivers.addTo(info);
         return info.build();
     }
 

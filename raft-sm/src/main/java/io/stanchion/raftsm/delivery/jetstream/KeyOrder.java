@@ -306,7 +306,7 @@ final class KeyOrder implements PendingMessages.Listener {
         List<ConsumerAck> current = new ArrayList<>();
         for (ConsumerAck ack : others) {
             Range range = pending.rangeContaining(ack.getStreamSeq());
-            if (range != null && isWaiting(range)) {
+            if (range != null && isWaiting(range) && !ack.getSkip()) {
                 until = Math.min(until, ack.getStreamSeq() - 1);
             } else if (range == null || !isOutdated(ack, range)) {
                 current.add(ack);

@@ -56,6 +56,9 @@ public final class FeatureLevel {
     /** Consumers of JetStream have dead letters, and the dead letters of both protocols can be sent back. */
     public static final int DEAD_LETTERS = 9;
 
+    /** A durable of NATS Streaming can be paused. */
+    public static final int PAUSED_DURABLES = 9;
+
     /** Old messages may move to object storage. */
     public static final int TIERED_STORAGE = 10;
 
@@ -87,6 +90,8 @@ public final class FeatureLevel {
  TIERED_STORAGE,
  CommandCase.RESEND,
                 DEAD_LETTERS,
+                CommandCase.PAUSE_DURABLE,
+                PAUSED_DURABLES,
                 CommandCase.STREAM,
                 JETSTREAM,
                 CommandCase.PUT_CONSUMER,
