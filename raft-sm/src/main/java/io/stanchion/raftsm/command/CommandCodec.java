@@ -5,8 +5,10 @@ import io.stanchion.proto.Login;
 import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.CloseSubscriptionProto;
 import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.CompareDigestsProto;
 import io.stanchion.proto.command.DeleteChannelProto;
 import io.stanchion.proto.command.DeleteDurableProto;
+import io.stanchion.proto.command.ExpireChannelProto;
 import io.stanchion.proto.command.HeartbeatProto;
 import io.stanchion.proto.command.OpenSessionProto;
 import io.stanchion.proto.command.PublisherProto;
@@ -63,9 +65,7 @@ final class CommandCodec {
             case RELEASE_OBJECTS -> ReleaseObjects.from(proto.getReleaseObjects());
             case ASSIGN_LINKS -> AssignLinks.from(proto.getAssignLinks());
             case EXPIRE_CHANNEL ->
-                new ExpireChannel(
-                        proto.getExpireChannel().getChannel(),
-                        proto.getExpireChannel().getChannelId());
+                expireChannel(proto.getExpireChannel());
             case DELETE_CHANNEL -> deleteChannel(proto.getDeleteChannel());
             case PURGE_CHANNEL -> purgeChannel(proto.getPurgeChannel());
             case DELETE_DURABLE -> deleteDurable(proto.getDeleteDurable());
@@ -76,10 +76,7 @@ final class CommandCodec {
             case SET_PATTERN_LIMITS -> SetPatternLimits.from(proto.getSetPatternLimits());
             case RAISE_FEATURE_LEVEL -> RaiseFeatureLevel.from(proto.getRaiseFeatureLevel());
             case COMPARE_DIGESTS ->
-                new CompareDigests(
-                        proto.getCompareDigests().getVersion(),
-                        proto.getCompareDigests().getMembersList(),
-                        proto.getCompareDigests().getBegin());
+                compare(proto.getCompareDigests());
             case REPORT_DIGEST -> report(proto.getReportDigest());
             case AWAIT_IMPORT -> new AwaitImport();
             case END_IMPORT -> new EndImport();
@@ -178,4 +175,8 @@ final class CommandCodec {
     private static ReportDigest report(ReportDigestProto proto) {
         return new ReportDigest(proto.getRound(), proto.getNodeId(), Digest.from(proto.getDigest()));
     }
+
+private static CompareDigests compare(CompareDigestsProto proto) { return new CompareDigests(proto.getVersion(), proto.getMembersList(), proto.getBegin()); }
+
+private static ExpireChannel expireChannel(ExpireChannelProto proto) { return new ExpireChannel(proto.getChannel(), proto.getChannelId()); }
 }

@@ -41,10 +41,6 @@ final class Commands {
         CommandProto.Builder proto = CommandProto.newBuilder();
         if (command instanceof ChannelAppend append) {
             proto.setAppend(encode(append));
-        } else if (command instanceof Offload offload) {
-            return offload.toProto();
-        } else if (command instanceof ReleaseObjects release) {
-            return release.toProto();
         } else if (command instanceof Ack ack) {
             proto.setAck(AckProto.newBuilder()
                     .setAckInbox(ack.ackInbox())
@@ -108,14 +104,14 @@ final class Commands {
                 .setTerm(configure.term());
     }
 
-    /** Encodes the commands of an administrator. */
+    /** Encodes the commands of an administrator and of tiered storage. */
     private static void encodeChange(Command command, CommandProto.Builder proto) {
         if (command instanceof DeleteChannel remove) {
             proto.setDeleteChannel(DeleteChannelProto.newBuilder()
                     .setChannel(remove.channel())
                     .setChannelId(remove.channelId())
                     .setForce(remove.force()));
-        } else if (command instanceof PurgeChannel purge) {
+        } else if (command instanceof Offload offload) { proto.mergeFrom(offload.toProto()); } else if (command instanceof ReleaseObjects release) { proto.mergeFrom(release.toProto()); } else if (command instanceof PurgeChannel purge) {
             proto.setPurgeChannel(PurgeChannelProto.newBuilder()
                     .setChannel(purge.channel())
                     .setLast(purge.last())

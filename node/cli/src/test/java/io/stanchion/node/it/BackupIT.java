@@ -167,7 +167,8 @@ class BackupIT {
             node.stopAbruptly();
             node.loseData();
             assertThat(run(new RestoreCommand(), backups.toString(), "-c", configOf(node))).as(out.toString()).isZero();
-            startFrom(cluster, node);
+            cluster.restart(node);
+cluster.awaitReady();
 
             try (StanClients clients = new StanClients(cluster)) {
                 StreamingConnection bob = clients.open("bob", node);

@@ -1,6 +1,7 @@
 package io.stanchion.node.remote;
 
 import io.stanchion.node.config.RemoteStorageConfig;
+import io.stanchion.raftsm.model.row.IndexStore.Entry;
 import io.stanchion.raftsm.remote.RemoteStorage;
 import io.stanchion.thread.Threads;
 import java.io.ByteArrayInputStream;
@@ -126,7 +127,7 @@ public final class S3RemoteStorage implements RemoteStorage {
                 if (key == null || !key.startsWith(request.prefix()) || object.size() == null || object.lastModified() == null) {
                     throw failure("list", prefix, "the answer has an incomplete or foreign entry", null);
                 }
-                if (!key.endsWith("/")) { // consoles store folders as such objects
+                if (!key.endsWith("/")) { // consoles store directories as such objects
                     visitor.visit(new Entry(key.substring(root.length()), object.size(), object.lastModified()));
                 }
             }
