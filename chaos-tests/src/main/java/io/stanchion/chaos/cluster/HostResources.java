@@ -70,7 +70,10 @@ final class HostResources implements AutoCloseable {
                                 .formatted(ClusterRequirements.JETSTREAM_DOMAIN, ClusterRequirements.EXPOSED_PREFIX)
                         : "")
                 + (hasMqtt ? "mqtt { listen: \"" + node.host() + ":-1\" }\n" : "")
-                + (isTiered ? "tiered_storage { url: '%s', local_bytes: 4KB, object_bytes: 16KB, grace_period: '30s' }\n".formatted(plan.objectDirectory()) : "")
+                + (isTiered
+                        ? "tiered_storage { url: '%s', local_bytes: 4KB, object_bytes: 16KB, grace_period: '30s' }\n"
+                                .formatted(plan.objectDirectory())
+                        : "")
                 + (linked == null ? "" : linked.links().ofNode(plan.nodes().indexOf(node)))
                 + plan.configurationOf(node);
     }

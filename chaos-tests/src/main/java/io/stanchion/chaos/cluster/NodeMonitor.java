@@ -92,7 +92,8 @@ public final class NodeMonitor {
     /** A metric without labels; empty if the node does not answer, or does not have it. */
     public OptionalLong metric(String name) {
         HttpResponse<String> answer = tryGet("/metrics");
-        return (answer == null ? "" : answer.body()).lines()
+        return (answer == null ? "" : answer.body())
+                .lines()
                 .filter(line -> line.startsWith(name + " "))
                 .mapToLong(line -> (long) Double.parseDouble(line.substring(name.length())))
                 .findFirst();

@@ -48,12 +48,17 @@ final class TieredStorageFault {
     }
 
     private static Nemesis ofStore(String name, Damage damage) {
-        return new Fault(name, Targets.FOLLOWER, TIERED, Guarantee.SHORT,
+        return new Fault(
+                name,
+                Targets.FOLLOWER,
+                TIERED,
+                Guarantee.SHORT,
                 (chosen, cluster, random, faults) -> inject(damage, chosen.get(0), cluster, random, faults));
     }
 
     /** The workload fits into the caches. So a node restarts without replaying its log, and leads during the fault. */
-    private static void inject(Damage damage, NodeProcess node, ProcessCluster cluster, RandomGenerator random, FaultLog faults)
+    private static void inject(
+            Damage damage, NodeProcess node, ProcessCluster cluster, RandomGenerator random, FaultLog faults)
             throws IOException, InterruptedException {
         awaitCount(node, "stanchion_tier_offloaded_bytes");
         faults.record("SIGTERM " + node.id());
@@ -66,9 +71,16 @@ final class TieredStorageFault {
             cluster.runAdminCommand(node, "transfer", node.id());
             FaultDuration.between(2_000, 4_000, random);
         }
-        faults.record("repaired the object store after " + node.monitor().metric("stanchion_tier_fetch_failures_total").orElse(0) + " failed reads");
-        Await.until("no client has read an offloaded message", LIMIT, () -> cluster.nodes().stream()
-                .anyMatch(each -> each.monitor().metric("stanchion_tier_fetched_blocks_total").orElse(0) > 0));
+        faults.record("repaired the object store after "
+                + node.monitor().metric("stanchion_tier_fetch_failures_total").orElse(0) + " failed reads");
+        Await.until(
+                "no client has read an offloaded message",
+                LIMIT,
+                () -> cluster.nodes().stream()
+                        .anyMatch(each -> each.monitor()
+                                        .metric("stanchion_tier_fetched_blocks_total")
+                                        .orElse(0)
+                                > 0));
     }
 
     private static void awaitCount(NodeProcess node, String metric) {

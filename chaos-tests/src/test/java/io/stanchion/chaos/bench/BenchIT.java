@@ -61,7 +61,8 @@ class BenchIT {
 
     @Test
     void shouldReplayEveryMessageAfterATieredRun(@TempDir Path objects) {
-        String output = bench("tiered", "--stored=40MB", "--local=4MB", "--baseline=4MB", "--rest=0", "--url=" + objects);
+        String output =
+                bench("tiered", "--stored=40MB", "--local=4MB", "--baseline=4MB", "--rest=0", "--url=" + objects);
 
         assertThat(output).contains("replayed every message").doesNotContain("NaN", "Infinity");
         assertThat(objects).isNotEmptyDirectory();

@@ -39,8 +39,8 @@ final class JetStreamMutations {
             queries.setAccessible(true);
             BooleanSupplier never = MethodHandleProxies.asInterfaceInstance(
                     BooleanSupplier.class, MethodHandles.constant(boolean.class, false));
-            QueryReply reply =
-                    ((LeaderRequestHandler) queries.get(server)).read(request.getAccount(), request.getRead(), never, WaitingReader.Policy.NEVER);
+            QueryReply reply = ((LeaderRequestHandler) queries.get(server))
+                    .read(request.getAccount(), request.getRead(), never, WaitingReader.Policy.NEVER);
             onReply.accept(LeaderReply.newBuilder().setRead(reply).build());
             return true;
         }

@@ -31,17 +31,36 @@ public final class S3Server implements AutoCloseable {
                 {"identities": [{"name": "test", "credentials": [{"accessKey": "%s", "secretKey": "%s"}], "actions": ["Admin"]}]}
                 """.formatted(ACCESS_KEY_ID, SECRET_ACCESS_KEY));
         ProcessBuilder weed = ExternalProgram.SEAWEEDFS.command(
-                "-logtostderr", "server", "-dir=" + directory, "-ip=127.0.0.1", "-master.peers=none", "-master.telemetry=false", "-master.volumeSizeLimitMB=1024",
-                "-volume.max=1000", "-volume.minFreeSpace=100MiB", "-filer.localSocket=filer.sock", "-s3", "-s3.config=users.json", "-s3.localSocket=s3.sock", "-s3.port.iceberg=0");
+                "-logtostderr",
+                "server",
+                "-dir=" + directory,
+                "-ip=127.0.0.1",
+                "-master.peers=none",
+                "-master.telemetry=false",
+                "-master.volumeSizeLimitMB=1024",
+                "-volume.max=1000",
+                "-volume.minFreeSpace=100MiB",
+                "-filer.localSocket=filer.sock",
+                "-s3",
+                "-s3.config=users.json",
+                "-s3.localSocket=s3.sock",
+                "-s3.port.iceberg=0");
         for (int i = 0; i < PARTS.size(); i++) {
             weed.command().add("-" + PARTS.get(i) + ".port=" + (port + 2 * i));
             weed.command().add("-" + PARTS.get(i) + ".port.grpc=" + (port + 2 * i + 1));
         }
         if (!certificateFile.isEmpty()) {
-            weed.command().addAll(List.of("-s3.port.https=" + tlsPort(), "-s3.cert.file=" + certificateFile, "-s3.key.file=" + keyFile));
+            weed.command()
+                    .addAll(List.of(
+                            "-s3.port.https=" + tlsPort(),
+                            "-s3.cert.file=" + certificateFile,
+                            "-s3.key.file=" + keyFile));
         }
         log = directory.resolve("weed.log");
-        process = weed.directory(directory.toFile()).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        process = weed.directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
     }
 
     /** Returns a server that stores objects. The caller deletes the directory afterwards. */
@@ -50,7 +69,8 @@ public final class S3Server implements AutoCloseable {
     }
 
     /** The server also listens at {@link #tlsPort}. */
-    public static S3Server start(Path directory, String certificateFile, String keyFile) throws IOException, InterruptedException {
+    public static S3Server start(Path directory, String certificateFile, String keyFile)
+            throws IOException, InterruptedException {
         S3Server server = new S3Server(Files.createDirectories(directory).toAbsolutePath(), certificateFile, keyFile);
         try {
             // The filer needs no signature, and creates the bucket with its first file.

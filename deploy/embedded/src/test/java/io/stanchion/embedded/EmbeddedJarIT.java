@@ -92,12 +92,25 @@ class EmbeddedJarIT {
     /** The AWS SDK finds classes and resources by their names. */
     @Test
     void shouldReachS3(@TempDir Path directory) throws Exception {
-        URL[] jars = {JAR.toUri().toURL(), Logger.class.getProtectionDomain().getCodeSource().getLocation()};
+        URL[] jars = {
+            JAR.toUri().toURL(),
+            Logger.class.getProtectionDomain().getCodeSource().getLocation()
+        };
         try (S3Server server = S3Server.start(directory);
                 var loader = new URLClassLoader(jars, ClassLoader.getPlatformClassLoader())) {
             Object id = create(loader, "config.type.Secret", S3Server.ACCESS_KEY_ID);
             Object secret = create(loader, "config.type.Secret", S3Server.SECRET_ACCESS_KEY);
-            Object config = create(loader, "config.RemoteStorageConfig", "s3://" + S3Server.BUCKET, "http://127.0.0.1:" + server.port(), "", true, "", id, secret, Timeouts.TIMEOUT);
+            Object config = create(
+                    loader,
+                    "config.RemoteStorageConfig",
+                    "s3://" + S3Server.BUCKET,
+                    "http://127.0.0.1:" + server.port(),
+                    "",
+                    true,
+                    "",
+                    id,
+                    secret,
+                    Timeouts.TIMEOUT);
             try (var storage = (AutoCloseable) create(loader, "remote.S3RemoteStorage", config)) {
                 storage.getClass().getMethod("put", String.class, byte[].class).invoke(storage, "a", new byte[1]);
             }
@@ -105,7 +118,9 @@ class EmbeddedJarIT {
     }
 
     private static Object create(ClassLoader loader, String name, Object... arguments) throws Exception {
-        return loader.loadClass("io.stanchion.node." + name).getConstructors()[0].newInstance(arguments);
+        return loader.loadClass("io.stanchion.node." + name)
+                .getConstructors()[0]
+                .newInstance(arguments);
     }
 
     @Test

@@ -60,12 +60,12 @@ final class CommandCodec {
                         ReplicatedSettings.from(proto.getConfigure().getSettings()),
                         proto.getConfigure().getTerm());
             case TICK -> new Tick();
-            case CONFIRM_LOCATION -> new ConfirmLocation(proto.getConfirmLocation().getTerm());
+            case CONFIRM_LOCATION ->
+                new ConfirmLocation(proto.getConfirmLocation().getTerm());
             case OFFLOAD -> Offload.from(proto.getOffload());
             case RELEASE_OBJECTS -> ReleaseObjects.from(proto.getReleaseObjects());
             case ASSIGN_LINKS -> AssignLinks.from(proto.getAssignLinks());
-            case EXPIRE_CHANNEL ->
-                expireChannel(proto.getExpireChannel());
+            case EXPIRE_CHANNEL -> expireChannel(proto.getExpireChannel());
             case DELETE_CHANNEL -> deleteChannel(proto.getDeleteChannel());
             case PURGE_CHANNEL -> purgeChannel(proto.getPurgeChannel());
             case DELETE_DURABLE -> deleteDurable(proto.getDeleteDurable());
@@ -75,8 +75,7 @@ final class CommandCodec {
             case SET_CHANNEL_LIMITS -> SetChannelLimits.from(proto.getSetChannelLimits());
             case SET_PATTERN_LIMITS -> SetPatternLimits.from(proto.getSetPatternLimits());
             case RAISE_FEATURE_LEVEL -> RaiseFeatureLevel.from(proto.getRaiseFeatureLevel());
-            case COMPARE_DIGESTS ->
-                compare(proto.getCompareDigests());
+            case COMPARE_DIGESTS -> compare(proto.getCompareDigests());
             case REPORT_DIGEST -> report(proto.getReportDigest());
             case AWAIT_IMPORT -> new AwaitImport();
             case END_IMPORT -> new EndImport();
@@ -176,7 +175,11 @@ final class CommandCodec {
         return new ReportDigest(proto.getRound(), proto.getNodeId(), Digest.from(proto.getDigest()));
     }
 
-private static CompareDigests compare(CompareDigestsProto proto) { return new CompareDigests(proto.getVersion(), proto.getMembersList(), proto.getBegin()); }
+    private static CompareDigests compare(CompareDigestsProto proto) {
+        return new CompareDigests(proto.getVersion(), proto.getMembersList(), proto.getBegin());
+    }
 
-private static ExpireChannel expireChannel(ExpireChannelProto proto) { return new ExpireChannel(proto.getChannel(), proto.getChannelId()); }
+    private static ExpireChannel expireChannel(ExpireChannelProto proto) {
+        return new ExpireChannel(proto.getChannel(), proto.getChannelId());
+    }
 }

@@ -8,7 +8,9 @@ import io.stanchion.raftsm.model.Tiers;
 /** A follower sees the same object store as the leader of this term. */
 public record ConfirmLocation(long term) implements Command {
     public CommandProto toProto() {
-        return CommandProto.newBuilder().setConfirmLocation(ConfirmLocationProto.newBuilder().setTerm(term)).build();
+        return CommandProto.newBuilder()
+                .setConfirmLocation(ConfirmLocationProto.newBuilder().setTerm(term))
+                .build();
     }
 
     @Override

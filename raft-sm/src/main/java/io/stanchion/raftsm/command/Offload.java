@@ -18,8 +18,14 @@ public record Offload(ObjectBlock block, int runs) implements Command {
     public static final int RUNS_MAX = 1_024;
 
     static Offload from(OffloadProto proto) {
-        ObjectBlock block = new ObjectBlock(ObjectId.from(proto.getObject()), proto.getChannelId(), proto.getFirst(),
-                proto.getLast(), proto.getOffset(), proto.getLength(), proto.getChecksum());
+        ObjectBlock block = new ObjectBlock(
+                ObjectId.from(proto.getObject()),
+                proto.getChannelId(),
+                proto.getFirst(),
+                proto.getLast(),
+                proto.getOffset(),
+                proto.getLength(),
+                proto.getChecksum());
         return new Offload(block, proto.getRuns());
     }
 

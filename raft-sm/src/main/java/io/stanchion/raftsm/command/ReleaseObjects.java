@@ -12,7 +12,8 @@ public record ReleaseObjects(List<ObjectId> objects, long graceNanos) implements
     public static final int OBJECTS_MAX = 32;
 
     static ReleaseObjects from(ReleaseObjectsProto proto) {
-        return new ReleaseObjects(proto.getObjectsList().stream().map(ObjectId::from).toList(), proto.getGraceNanos());
+        return new ReleaseObjects(
+                proto.getObjectsList().stream().map(ObjectId::from).toList(), proto.getGraceNanos());
     }
 
     static String check(ReleaseObjectsProto proto) {

@@ -35,6 +35,7 @@ public final class DirtyConsumers {
 
     /** Consumers that may have exhausted messages, and have reported them as pending. */
     private final Set<Dispatcher> withExhausted = new LinkedHashSet<>();
+
     private final Set<Long> withPausedDeadLetters = new HashSet<>();
 
     private boolean isBlockedOnReservation;

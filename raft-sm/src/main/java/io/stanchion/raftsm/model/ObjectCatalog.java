@@ -83,7 +83,8 @@ final class ObjectCatalog {
     MachineRecord.Builder addTo(MachineRecord.Builder record) {
         return space == null
                 ? record
-                : record.setObjects(ObjectCatalogRecord.newBuilder().setSpace(space.toRow()).setNewest(newest.toProto()));
+                : record.setObjects(
+                        ObjectCatalogRecord.newBuilder().setSpace(space.toRow()).setNewest(newest.toProto()));
     }
 
     private static IndexKey keyOf(IndexSpace space, ObjectId id) {
@@ -115,7 +116,8 @@ final class ObjectCatalog {
             return Optional.empty();
         }
         IndexKey key = keyOf(space, id);
-        return index.scan(space, key, key.successor(), Order.ASCENDING, 1, Row::new).stream().findFirst();
+        return index.scan(space, key, key.successor(), Order.ASCENDING, 1, Row::new).stream()
+                .findFirst();
     }
 
     /** Adds an object that belongs to no channel. */

@@ -27,7 +27,8 @@ public final class Tiers {
     private final ObjectCatalog objects;
 
     /** @param stream null for a channel of NATS Streaming, even an exposed one */
-    public record LocalPart(long channelId, String name, @Nullable StreamConfig stream, long bytes) {
+    public record LocalPart(
+            long channelId, String name, @Nullable StreamConfig stream, long bytes) {
         /** About what {@code bytes} counts for each message besides its record. */
         public int messageOverheadBytes() {
             return stream == null ? 0 : StreamAppender.FILE_OVERHEAD_BYTES;
@@ -67,7 +68,8 @@ public final class Tiers {
         }
         Channel channel = state.channelById(block.channelId());
         ChunkedData data = state.largeMessages().byId(block.channelId());
-        boolean isAccepted = channel != null ? tryOffload(channel, block, runs) : data != null && data.tryOffload(block);
+        boolean isAccepted =
+                channel != null ? tryOffload(channel, block, runs) : data != null && data.tryOffload(block);
         if (isAccepted) {
             objects.add(block);
             state.changeLog().listOffloaded(block);
@@ -78,12 +80,16 @@ public final class Tiers {
     private boolean tryOffload(Channel channel, ObjectBlock block, int runs) {
         ChannelMessageStats messages = channel.messages();
         long next = messages.offloadedLast() + 1;
-        if (block.first() < next || block.last() > channel.last() || state.largeMessages().hasLocalChunks(block)) {
+        if (block.first() < next
+                || block.last() > channel.last()
+                || state.largeMessages().hasLocalChunks(block)) {
             return false;
         }
         Stream stream = channel.stream();
         StreamContent index = stream == null ? null : stream.indexed();
-        long bytes = channel.isOfJetStream() ? indexedBytes(Objects.requireNonNull(index), next, block, runs) : channelBytes(messages, next, block, runs);
+        long bytes = channel.isOfJetStream()
+                ? indexedBytes(Objects.requireNonNull(index), next, block, runs)
+                : channelBytes(messages, next, block, runs);
         if (bytes == INCOMPLETE) {
             return false;
         }
@@ -131,7 +137,7 @@ public final class Tiers {
 
     /** Begins the grace period of an orphan, or of an object without stored messages; that is final. After the period, forgets the object. */
     public void release(ObjectId id, long graceNanos) {
- ObjectCatalog.Row row = isOrphan(id) ? objects.addOrphan(id) : objects.get(id);
+        ObjectCatalog.Row row = isOrphan(id) ? objects.addOrphan(id) : objects.get(id);
         if (row == null || hasMessages(row.channelId, row.first, row.last)) {
             return;
         }
@@ -154,8 +160,10 @@ public final class Tiers {
         Channel channel = state.channelById(channelId);
         if (channel == null) {
             return state.largeMessages().byId(channelId) != null;
-        } else if (last < channel.first() || !channel.isOfJetStream() || contentOf(channel).holes() == 0) {
- return channel.first() <= last;
+        } else if (last < channel.first()
+                || !channel.isOfJetStream()
+                || contentOf(channel).holes() == 0) {
+            return channel.first() <= last;
         }
         RunManifest run = contentOf(channel).runFrom(first);
         return run != null && run.next(first) <= last;
@@ -201,7 +209,11 @@ public final class Tiers {
         long bytes = channel.messages().localBytes();
         return stream == null
                 ? new LocalPart(channel.id(), channel.name(), null, bytes)
-                : new LocalPart(channel.id(), Streams.channelName(stream.account(), stream.config().getName()), stream.config(), bytes);
+                : new LocalPart(
+                        channel.id(),
+                        Streams.channelName(stream.account(), stream.config().getName()),
+                        stream.config(),
+                        bytes);
     }
 
     public Optional<RecordedObject> object(ObjectId id) {
@@ -219,14 +231,18 @@ public final class Tiers {
         if (data == null) {
             places.add("messages " + row.first + " to " + row.last + " of " + titleOf(row.channelId));
         } else {
-            data.forEachMessage((channelId, sequence) -> places.add("message " + sequence + " of " + titleOf(channelId)));
+            data.forEachMessage(
+                    (channelId, sequence) -> places.add("message " + sequence + " of " + titleOf(channelId)));
         }
         return String.join(" and ", places);
     }
 
     private String titleOf(long channelId) {
         Channel channel = state.channelById(channelId);
-        return channel == null ? "a deleted channel" : (channel.isOfJetStream() ? "stream " : "channel ") + localPartOf(channel).name();
+        return channel == null
+                ? "a deleted channel"
+                : (channel.isOfJetStream() ? "stream " : "channel ")
+                        + localPartOf(channel).name();
     }
 
     /** At most {@code max} objects, in the order of their uploads. */
@@ -235,10 +251,16 @@ public final class Tiers {
     }
 
     private RecordedObject describe(ObjectCatalog.Row row) {
-        return new RecordedObject(row.id, row.bytes, hasMessages(row.channelId, row.first, row.last), row.releasedNanos);
+        return new RecordedObject(
+                row.id, row.bytes, hasMessages(row.channelId, row.first, row.last), row.releasedNanos);
     }
 
     public Summary summary() {
-        return new Summary(state.origin().foundedNanos(), state.header().locationConfirmedTerm, objects.newest(), state.localBytes(), state.offloadedBytes());
+        return new Summary(
+                state.origin().foundedNanos(),
+                state.header().locationConfirmedTerm,
+                objects.newest(),
+                state.localBytes(),
+                state.offloadedBytes());
     }
 }

@@ -242,7 +242,8 @@ final class Replica {
      */
     long releaseLog(Supplier<long[]> followers) {
         // Offloaded messages count, because their stubs and their index may be most of a checkpoint.
-        long index = retention.release(store.oldestOpenCheckpoint(), followers, Store.storedBytes(state) + state.offloadedBytes());
+        long index = retention.release(
+                store.oldestOpenCheckpoint(), followers, Store.storedBytes(state) + state.offloadedBytes());
         if (index > store.position().index()) {
             throw new IllegalStateException(
                     "the log must not be cut at " + index + ": the database is at " + store.position());
@@ -293,8 +294,8 @@ final class Replica {
 
     /** May be called from any thread. */
     long offloadedBytes() {
- return offloadedBytes;
- }
+        return offloadedBytes;
+    }
 
     TierReader tiers() {
         return store.tiers();

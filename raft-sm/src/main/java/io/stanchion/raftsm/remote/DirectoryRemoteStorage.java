@@ -104,7 +104,8 @@ public final class DirectoryRemoteStorage implements RemoteStorage {
                 }
                 Instant modified = attributes.lastModifiedTime().toInstant();
                 if (!SEGMENT.matcher(name).matches()) {
-                    if (name.startsWith(PARTIAL) && modified.plus(PARTIAL_AGE_MAX).isBefore(Instant.now())) {
+                    if (name.startsWith(PARTIAL)
+                            && modified.plus(PARTIAL_AGE_MAX).isBefore(Instant.now())) {
                         Files.deleteIfExists(file);
                     }
                 } else if (attributes.isDirectory() && (key.startsWith(prefix) || prefix.startsWith(key + "/"))) {

@@ -65,8 +65,8 @@ record ApplyBatch(
                 if (cursor.hasBlob()) {
                     batch.delete(database.blobs(), key);
                 } else {
- database.replacedBytes().addAndGet(run.bytes());
- }
+                    database.replacedBytes().addAndGet(run.bytes());
+                }
             }
         } finally {
             open.unlock();
@@ -93,7 +93,10 @@ record ApplyBatch(
             BitSet kept = shrunk.isEmpty() ? null : shrunk.remove(new RunKey(run.channelId(), run.first()));
             ObjectBlock block = blockOf(run.channelId(), run.first(), blocks);
             if (block != null && (kept == null || !kept.isEmpty())) {
-                batch.put(database.messages(), TableKeys.run(run.channelId(), run.first()), RunStub.of(RunStore.summary(run), block));
+                batch.put(
+                        database.messages(),
+                        TableKeys.run(run.channelId(), run.first()),
+                        RunStub.of(RunStore.summary(run), block));
             } else if (kept == null) {
                 buffer.put(run, database, batch);
             } else if (!kept.isEmpty()) {

@@ -176,7 +176,10 @@ final class BlockFetcher {
         try {
             cache.add(new BlockCache.Entry(block, read(block), blocksAfter(block), download.account, download.user));
         } catch (NoSuchFileException e) {
-            onFailure(download, "the object " + block.object().key() + " does not exist; check tiered_storage.url, or restore the object from a copy");
+            onFailure(
+                    download,
+                    "the object " + block.object().key()
+                            + " does not exist; check tiered_storage.url, or restore the object from a copy");
             return;
         } catch (IOException | RuntimeException e) {
             onFailure(download, Objects.requireNonNullElse(e.getMessage(), e.toString()));
@@ -188,7 +191,8 @@ final class BlockFetcher {
     private List<PutRun> read(ObjectBlock block) throws IOException {
         RemoteStorage from = storage;
         if (from == null) {
-            throw new IOException("no object store is configured; use a configuration with the tiered_storage block of the cluster");
+            throw new IOException(
+                    "no object store is configured; use a configuration with the tiered_storage block of the cluster");
         }
         byte[] bytes = from.get(block.object().key(), block.offset(), block.length());
         return ObjectFormat.decode(block, bytes, database.codec());
@@ -254,7 +258,10 @@ final class BlockFetcher {
     synchronized boolean isHanging() {
         long before = System.nanoTime() - HANGING_NANOS;
         return succeededNanos - before < 0
-                && runningSinceNanos.values().stream().filter(since -> since - before < 0).count() >= HANGING_REQUESTS_MIN;
+                && runningSinceNanos.values().stream()
+                                .filter(since -> since - before < 0)
+                                .count()
+                        >= HANGING_REQUESTS_MIN;
     }
 
     synchronized int failures(ObjectBlock block) {

@@ -6,7 +6,6 @@ import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.row.ChangeSet;
-import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
 import io.stanchion.raftsm.store.SpaceReclaimer.BlobFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -147,7 +147,8 @@ final class MessageBatchReader {
             }
             work.checkInterrupted();
             // A page that waited for many objects would time out, so it ends early if it can.
-            boolean mayEnd = page.getMessagesCount() > 0 && (!isMultiLast || System.nanoTime() - begunNanos > FETCH_NANOS_MAX);
+            boolean mayEnd =
+                    page.getMessagesCount() > 0 && (!isMultiLast || System.nanoTime() - begunNanos > FETCH_NANOS_MAX);
             StreamReader source = mayEnd ? reader.waiting(WaitingReader.Policy.NEVER) : reader;
             StoredMessage message;
             try {

@@ -34,7 +34,12 @@ final class MessagePageExporter implements MessageReader.ReferenceSink {
     private record Listed(FilterMatches matches, long last) {}
 
     /** @param defaultSubject for the messages that NATS Streaming has stored */
-    MessagePageExporter(StreamReader streams, MessageReader messages, WaitingReader.Policy fetching, ExportQuery query, ByteString defaultSubject) {
+    MessagePageExporter(
+            StreamReader streams,
+            MessageReader messages,
+            WaitingReader.Policy fetching,
+            ExportQuery query,
+            ByteString defaultSubject) {
         this.streams = streams;
         this.messages = new WaitingReader(messages, miss -> page.getMessagesCount() == 0 && fetching.tryAwait(miss));
         this.query = query;

@@ -48,7 +48,8 @@ public final class ObjectPacker {
         ByteBuffer content = ByteBuffer.allocate(openBytes);
         open.forEach(run -> ObjectFormat.write(run, codec, content));
         PutRun last = open.get(open.size() - 1);
-        closed.add(new Encoded(last.channelId(), open.get(0).first(), StoredChannel.lastOf(last), open.size(), content.flip()));
+        closed.add(new Encoded(
+                last.channelId(), open.get(0).first(), StoredChannel.lastOf(last), open.size(), content.flip()));
         open.clear();
         openBytes = 0;
     }
@@ -68,7 +69,9 @@ public final class ObjectPacker {
             int length = block.content.remaining();
             block.content.get(object, offset, length);
             int checksum = ObjectFormat.checksum(object, offset, length);
-            blocks.accept(new ObjectBlock(id, block.channelId, block.first, block.last, offset, length, checksum), block.runs);
+            blocks.accept(
+                    new ObjectBlock(id, block.channelId, block.first, block.last, offset, length, checksum),
+                    block.runs);
             offset += length;
         }
         closed.clear();

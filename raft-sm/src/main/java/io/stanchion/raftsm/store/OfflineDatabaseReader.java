@@ -25,7 +25,8 @@ public final class OfflineDatabaseReader {
      * @param position the last entry that was applied to the copy
      * @param objects those of tiered storage that have messages of the copy
      */
-    public record Content(LogPosition position, MachineTotals totals, StreamTotals streams, List<Tiers.RecordedObject> objects) {
+    public record Content(
+            LogPosition position, MachineTotals totals, StreamTotals streams, List<Tiers.RecordedObject> objects) {
         private static final int PAGE_OBJECTS = 1024;
 
         public static Content of(MachineState state, LogPosition position) {
@@ -61,7 +62,8 @@ public final class OfflineDatabaseReader {
      *
      * @param tiered has the offloaded messages. If it is null, reading such a message fails
      */
-    public static <T> T read(Path directory, Encryption encryption, @Nullable RemoteStorage tiered, Reading<T> reading) throws IOException {
+    public static <T> T read(Path directory, Encryption encryption, @Nullable RemoteStorage tiered, Reading<T> reading)
+            throws IOException {
         try (Database database = Database.openReadOnly(directory, encryption)) {
             RunStore runs = new RunStore(database, StoreSettings.defaults());
             runs.fetchFrom(tiered);

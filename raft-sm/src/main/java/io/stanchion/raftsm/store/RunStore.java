@@ -276,10 +276,20 @@ public final class RunStore implements RunIndex, MessageReader {
 
     @Override
     public void requireFetched(long channelId, long sequence) {
-        if (lastInMemory(channelId, sequence, sequence) < sequence) { requireLocal(channelId, sequence); } }
+        if (lastInMemory(channelId, sequence, sequence) < sequence) {
+            requireLocal(channelId, sequence);
+        }
+    }
 
-private void requireLocal(long channelId, long sequence) {
-Lock open = database.use(); try (RunCursor cursor = database.cursor(channelId, 0)) { if (cursor.seek(sequence)) { requireLocal(cursor, sequence); } } finally { open.unlock(); }
+    private void requireLocal(long channelId, long sequence) {
+        Lock open = database.use();
+        try (RunCursor cursor = database.cursor(channelId, 0)) {
+            if (cursor.seek(sequence)) {
+                requireLocal(cursor, sequence);
+            }
+        } finally {
+            open.unlock();
+        }
     }
 
     /** @throws NotFetchedException if the cursor is at an offloaded run with this message */
@@ -419,12 +429,12 @@ Lock open = database.use(); try (RunCursor cursor = database.cursor(channelId, 0
         long expected = next;
         Lock open = database.use();
         try (RunCursor cursor = database.cursor(channelId, readaheadBytes(next, end))) {
- for (boolean more = cursor.seek(next);
+            for (boolean more = cursor.seek(next);
                     more && expected <= end && bytes < PAGE_BYTES;
                     more = cursor.next()) {
                 PutRun run = cursor.read();
                 if (run == null && page.isEmpty()) {
- requireLocal(channelId, next); // a stub may have replaced the blob since this cursor was opened
+                    requireLocal(channelId, next); // a stub may have replaced the blob since this cursor was opened
                 }
                 if (run == null || (!page.isEmpty() && run.first() != expected)) {
                     break; // the next round finds out whether this is a hole

@@ -146,7 +146,8 @@ final class SpaceReclaimer implements AutoCloseable {
      * make room for new messages do not count, because apply would wait for the writer under steady load.
      */
     boolean isBehind(Usage applied) {
-        return usage.storedBytes - applied.storedBytes >= settings.reclaimBytesMin() || usage.offloadedBytes - applied.offloadedBytes >= settings.reclaimBytesMin();
+        return usage.storedBytes - applied.storedBytes >= settings.reclaimBytesMin()
+                || usage.offloadedBytes - applied.offloadedBytes >= settings.reclaimBytesMin();
     }
 
     private void reclaimOrReport(Consumer<Throwable> onFault) {

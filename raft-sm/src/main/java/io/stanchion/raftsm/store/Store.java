@@ -255,8 +255,14 @@ public final class Store implements AutoCloseable {
         ChangeSet changes = drain(state);
         changes.runs().forEach(run -> keep(run, state));
         changes.trims().forEach(runs::trim);
-        writer.write(
-                new ApplyBatch(waiting, changes.offloaded(), changes.holes(), changes.trims(), changes.rows(), changes.index(), position));
+        writer.write(new ApplyBatch(
+                waiting,
+                changes.offloaded(),
+                changes.holes(),
+                changes.trims(),
+                changes.rows(),
+                changes.index(),
+                position));
         reclaimer.onSubmitted(usage(state));
         waiting = new ArrayList<>();
         writingBytes = waitingBytes;

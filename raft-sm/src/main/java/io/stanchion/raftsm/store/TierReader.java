@@ -58,7 +58,8 @@ public final class TierReader {
         for (PutRun run : page) {
             long expected = next;
             if (run.first() > expected && query(tiers -> tiers.hasMessages(channelId, expected, run.first() - 1))) {
-                throw new CorruptMessageException("messages before " + RunValue.describeLocation(channelId, run.first()) + " are missing");
+                throw new CorruptMessageException(
+                        "messages before " + RunValue.describeLocation(channelId, run.first()) + " are missing");
             }
             next = run.first() + run.count();
         }
@@ -70,10 +71,13 @@ public final class TierReader {
         long bytes = 0;
         Lock open = database.use();
         try (RunCursor cursor = database.consistentCursor(channelId, 0)) {
-            for (boolean more = cursor.seek(from); more && bytes < PAGE_BYTES && cursor.offloaded() == null; more = cursor.next()) {
+            for (boolean more = cursor.seek(from);
+                    more && bytes < PAGE_BYTES && cursor.offloaded() == null;
+                    more = cursor.next()) {
                 PutRun run = cursor.read();
                 if (run == null) {
-                    throw new CorruptMessageException(RunValue.describeLocation(channelId, cursor.run().first()) + " has no blob");
+                    throw new CorruptMessageException(
+                            RunValue.describeLocation(channelId, cursor.run().first()) + " has no blob");
                 }
                 page.add(run);
                 bytes += StoredChannel.bytesOf(run);

@@ -28,13 +28,15 @@ public final class LocationProbe {
     }
 
     /** For a follower. Returns whether it has found and confirmed the probe. */
-    public static boolean tryConfirm(TierContext context, TierReader store, long term) throws IOException, InterruptedException {
+    public static boolean tryConfirm(TierContext context, TierReader store, long term)
+            throws IOException, InterruptedException {
         try {
             context.storage().get(key(store, term), 0, 1);
         } catch (NoSuchFileException e) {
             return false;
         }
-        return !TierContext.await(context.log().apply(new ConfirmLocation(term).toProto())).hasRefusal();
+        return !TierContext.await(context.log().apply(new ConfirmLocation(term).toProto()))
+                .hasRefusal();
     }
 
     private static String key(TierReader store, long term) throws IOException {

@@ -93,7 +93,8 @@ public final class ObjectCollector {
 
     private void onRecorded(Tiers.RecordedObject object) throws IOException {
         ObjectId id = object.id();
-        boolean isExpired = object.releasedNanos() != 0 && context.clockNanos().getAsLong() - object.releasedNanos() >= graceNanos;
+        boolean isExpired =
+                object.releasedNanos() != 0 && context.clockNanos().getAsLong() - object.releasedNanos() >= graceNanos;
         if (isExpired && (id.owner() != owner || tryDelete(id.key()))) {
             context.metrics().deletedObjects.addAndGet(id.owner() == owner ? 1 : 0);
             release(id);
@@ -151,8 +152,12 @@ public final class ObjectCollector {
         if (missing < MISSING_MAX) {
             missing++;
             String messages = store.query(tiers -> tiers.messagesOf(id));
-            log.error("the object {} with {} is {} in {}; check tiered_storage.url, restore the object, or purge these messages",
-                    id.key(), messages, problem, context.storage());
+            log.error(
+                    "the object {} with {} is {} in {}; check tiered_storage.url, restore the object, or purge these messages",
+                    id.key(),
+                    messages,
+                    problem,
+                    context.storage());
         }
     }
 
@@ -167,7 +172,11 @@ public final class ObjectCollector {
         } catch (IOException e) {
             if (failedDeletes++ == 0) {
                 context.metrics().collectionFailures.incrementAndGet();
-                log.warn("cannot delete {} in {}, the next collection tries again: {}", key, context.storage(), e.toString());
+                log.warn(
+                        "cannot delete {} in {}, the next collection tries again: {}",
+                        key,
+                        context.storage(),
+                        e.toString());
             }
             return false;
         }
@@ -193,4 +202,3 @@ public final class ObjectCollector {
         }
     }
 }
-

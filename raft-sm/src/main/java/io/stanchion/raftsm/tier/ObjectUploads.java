@@ -2,13 +2,11 @@ package io.stanchion.raftsm.tier;
 
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.command.Offload;
-import io.stanchion.raftsm.model.Tiers;
 import io.stanchion.raftsm.model.row.ObjectId;
 import io.stanchion.raftsm.remote.RemoteStorage;
 import io.stanchion.raftsm.store.ObjectPacker;
 import io.stanchion.raftsm.store.TierReader;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -73,7 +71,8 @@ final class ObjectUploads {
                 int length = each.block().length();
                 byte[] read = storage.get(key, offset, length);
                 if (!Arrays.equals(read, 0, read.length, content, offset, offset + length)) {
-                    throw new IOException("the object " + key + " was read back with other bytes; check the object store");
+                    throw new IOException(
+                            "the object " + key + " was read back with other bytes; check the object store");
                 }
             }
         } catch (IOException e) {

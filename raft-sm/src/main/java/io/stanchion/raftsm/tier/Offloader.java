@@ -72,7 +72,11 @@ public final class Offloader {
                 long id = each.part.channelId();
                 if (each.part.bytes() > 0) {
                     long bytes = each.limits.bytes();
-                    takeTurn(each.part, new TierPolicy.Local(each.limits.ageNanos(), sharesTotal(each) ? Math.min(bytes, shareBytes) : bytes), ageChecks);
+                    takeTurn(
+                            each.part,
+                            new TierPolicy.Local(
+                                    each.limits.ageNanos(), sharesTotal(each) ? Math.min(bytes, shareBytes) : bytes),
+                            ageChecks);
                 } else if (nextAgeChecks.containsKey(id)) {
                     ageChecks.put(id, nextAgeChecks.get(id));
                 }
@@ -92,7 +96,8 @@ public final class Offloader {
         while (!page.isEmpty()) {
             for (Tiers.LocalPart part : page) {
                 StreamConfig stream = part.stream();
-                found.add(new Candidate(part, stream == null ? policy.ofChannel(part.name()) : policy.ofStream(part.name(), stream)));
+                found.add(new Candidate(
+                        part, stream == null ? policy.ofChannel(part.name()) : policy.ofStream(part.name(), stream)));
             }
             page = partsAfter(page.get(page.size() - 1).channelId());
         }
@@ -100,12 +105,17 @@ public final class Offloader {
     }
 
     private boolean sharesTotal(Candidate candidate) {
-        return candidate.limits.bytes() > 0 && candidate.limits.bytes() <= context.policy().defaults().bytes();
+        return candidate.limits.bytes() > 0
+                && candidate.limits.bytes() <= context.policy().defaults().bytes();
     }
 
     /** The most that each channel may keep within the total (max-min fairness). For 1, 6 and 9 GB and a total of 7 GB, that is 3 GB. */
     private long shareBytes(List<Candidate> candidates) {
-        long[] sizes = candidates.stream().filter(this::sharesTotal).mapToLong(each -> Math.min(each.part.bytes(), each.limits.bytes())).sorted().toArray();
+        long[] sizes = candidates.stream()
+                .filter(this::sharesTotal)
+                .mapToLong(each -> Math.min(each.part.bytes(), each.limits.bytes()))
+                .sorted()
+                .toArray();
         long leftBytes = context.policy().defaults().bytes();
         for (int i = 0; i < sizes.length; i++) {
             long share = leftBytes / (sizes.length - i);
@@ -121,7 +131,8 @@ public final class Offloader {
         return store.query(tiers -> tiers.localPartsAfter(channelId, CHANNELS_PER_QUERY));
     }
 
-    private void takeTurn(Tiers.LocalPart part, TierPolicy.Local limits, Map<Long, Long> ageChecks) throws IOException, InterruptedException {
+    private void takeTurn(Tiers.LocalPart part, TierPolicy.Local limits, Map<Long, Long> ageChecks)
+            throws IOException, InterruptedException {
         TierPolicy policy = context.policy();
         long id = part.channelId();
         long untilNanos = limits.ageNanos() == 0 ? Long.MIN_VALUE : checkAge(id, limits.ageNanos(), ageChecks);
@@ -131,7 +142,8 @@ public final class Offloader {
             bytesMin = Math.min(objects * policy.objectBytes(), part.bytes() - limits.bytes() / 2);
         }
         if (bytesMin > 0 || untilNanos != Long.MIN_VALUE) {
-            Goal goal = new Goal(bytesMin, untilNanos, (long) TURN_OBJECTS * policy.objectBytes(), part.messageOverheadBytes());
+            Goal goal = new Goal(
+                    bytesMin, untilNanos, (long) TURN_OBJECTS * policy.objectBytes(), part.messageOverheadBytes());
             if (move(id, goal) >= goal.bytesMax) {
                 ageChecks.remove(id);
             }

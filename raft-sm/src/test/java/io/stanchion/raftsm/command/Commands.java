@@ -111,7 +111,11 @@ final class Commands {
                     .setChannel(remove.channel())
                     .setChannelId(remove.channelId())
                     .setForce(remove.force()));
-        } else if (command instanceof Offload offload) { proto.mergeFrom(offload.toProto()); } else if (command instanceof ReleaseObjects release) { proto.mergeFrom(release.toProto()); } else if (command instanceof PurgeChannel purge) {
+        } else if (command instanceof Offload offload) {
+            proto.mergeFrom(offload.toProto());
+        } else if (command instanceof ReleaseObjects release) {
+            proto.mergeFrom(release.toProto());
+        } else if (command instanceof PurgeChannel purge) {
             proto.setPurgeChannel(PurgeChannelProto.newBuilder()
                     .setChannel(purge.channel())
                     .setLast(purge.last())

@@ -462,7 +462,9 @@ final class Scenario {
         return tiers.summary().localBytes() + " local, " + tiers.summary().offloadedBytes() + " offloaded"
                 + tiers.objectsAfter(ObjectId.NONE, 10).stream()
                         .map(object -> " | object " + object.id().number()
-                                + (object.releasedNanos() == 0 ? "" : " released at " + seconds(object.releasedNanos())))
+                                + (object.releasedNanos() == 0
+                                        ? ""
+                                        : " released at " + seconds(object.releasedNanos())))
                         .collect(Collectors.joining());
     }
 

@@ -127,7 +127,8 @@ final class Script {
 
     private static Offload offload(List<String> names, Map<String, String> options) {
         SequenceRanges range = ranges(names.get(1));
-        return new Offload(new ObjectBlock(object(options), Long.parseLong(names.get(0)), range.first(0), range.last(0), 0, 1, 0),
+        return new Offload(
+                new ObjectBlock(object(options), Long.parseLong(names.get(0)), range.first(0), range.last(0), 0, 1, 0),
                 (int) number(options, "runs", 1));
     }
 

@@ -47,7 +47,8 @@ class BlockCacheTest {
     }
 
     private void add(String account, long sequence) {
-        cache.add(new BlockCache.Entry(block(sequence, sequence), List.of(Runs.of(1, sequence, 1, 7)), List.of(), account, ""));
+        cache.add(new BlockCache.Entry(
+                block(sequence, sequence), List.of(Runs.of(1, sequence, 1, 7)), List.of(), account, ""));
     }
 
     private LongStream cached() {

@@ -51,12 +51,14 @@ class BlockFetcherTest {
         fetch(1);
         List<Long> found = new ArrayList<>();
 
-        NotFetchedException miss = assertThrows(NotFetchedException.class,
+        NotFetchedException miss = assertThrows(
+                NotFetchedException.class,
                 () -> runs.read(channel, 1, MESSAGES, (sequence, nanos, record) -> found.add(sequence)));
 
         assertThat(found).containsExactly(1L);
         assertThat(miss.sequence()).isEqualTo(2);
-        assertThat(runs.timestampOf(channel, 9)).isEqualTo(runs.runAt(channel, 9).timestampNanos());
+        assertThat(runs.timestampOf(channel, 9))
+                .isEqualTo(runs.runAt(channel, 9).timestampNanos());
         assertThat(runs.fetchStats().blocks()).isEqualTo(1);
     }
 
@@ -107,7 +109,8 @@ class BlockFetcherTest {
     }
 
     private void fetch(long sequence) {
-        assertThat(Runs.read(WaitingReader.offline(runs), channel, sequence, sequence)).hasSize(1);
+        assertThat(Runs.read(WaitingReader.offline(runs), channel, sequence, sequence))
+                .hasSize(1);
     }
 
     private NotFetchedException missAt(long sequence) {

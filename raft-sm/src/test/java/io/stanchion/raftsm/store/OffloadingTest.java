@@ -67,9 +67,9 @@ class OffloadingTest {
     private long diskBytes() throws IOException {
         cluster.crashLeader(); // RocksDB deletes files in the background
         return FileOperations.list(directory.resolve("node0/db")).stream()
-                        .filter(file -> Checkpoint.isImmutable(file.getFileName().toString()))
-                        .mapToLong(file -> file.toFile().length())
-                        .sum();
+                .filter(file -> Checkpoint.isImmutable(file.getFileName().toString()))
+                .mapToLong(file -> file.toFile().length())
+                .sum();
     }
 
     @Test
@@ -85,7 +85,8 @@ class OffloadingTest {
         cluster.offload();
 
         assertThat(cluster.keys()).hasSize(1);
-        assertThat(cluster.leader().state().channel(CHANNEL).messages().offloadedLast()).isEqualTo(11);
+        assertThat(cluster.leader().state().channel(CHANNEL).messages().offloadedLast())
+                .isEqualTo(11);
     }
 
     @Test
@@ -99,7 +100,8 @@ class OffloadingTest {
         cluster.offload();
 
         assertThat(cluster.summary().localBytes()).isBetween(16L << 10, 64L << 10);
-        assertThat(cluster.leader().state().channel(CHANNEL).messages().offloadedLast()).isZero();
+        assertThat(cluster.leader().state().channel(CHANNEL).messages().offloadedLast())
+                .isZero();
     }
 
     @Test
@@ -168,7 +170,8 @@ class OffloadingTest {
         Files.write(cluster.objects.resolve(cluster.keys().get(0)), new byte[1]);
 
         assertThat(cluster.collect().missing()).isEqualTo(2);
-        assertThat(new Tiers(cluster.leader().state()).messagesOf(newest)).isEqualTo("messages 3 to 3 of channel orders");
+        assertThat(new Tiers(cluster.leader().state()).messagesOf(newest))
+                .isEqualTo("messages 3 to 3 of channel orders");
     }
 
     @Test
@@ -176,7 +179,13 @@ class OffloadingTest {
         open(0, 1);
         TierReader store = cluster.leader().store().tiers();
         TierContext same = cluster.context;
-        TierContext other = new TierContext(same.policy(), new DirectoryRemoteStorage(directory), same.log(), same.leaderTerm(), same.clockNanos(), same.metrics());
+        TierContext other = new TierContext(
+                same.policy(),
+                new DirectoryRemoteStorage(directory),
+                same.log(),
+                same.leaderTerm(),
+                same.clockNanos(),
+                same.metrics());
         for (int term = 1; term <= 2; term++) {
             assertThat(LocationProbe.offer(same, store, term)).isFalse();
             assertThat(LocationProbe.tryConfirm(other, store, term)).isFalse();
@@ -198,11 +207,15 @@ class OffloadingTest {
         for (int offset = 0; offset < data.size(); offset += LargeMessageUpload.CHUNK_BYTES) {
             cluster.apply(upload.chunk(offset, data.substring(offset, offset + upload.chunkBytes(offset))));
         }
-        cluster.apply(Tiering.append(CHANNEL, List.of(ByteString.EMPTY)).setUpload(upload.toProto()).build());
+        cluster.apply(Tiering.append(CHANNEL, List.of(ByteString.EMPTY))
+                .setUpload(upload.toProto())
+                .build());
         cluster.offload();
         assertThat(cluster.summary().localBytes()).isZero();
-        long id = cluster.leader().state().largeMessages().all().iterator().next().id();
-        ByteString reference = RunRecordCursor.first(new LargeMessageReference(id, data.size(), ByteString.EMPTY).toRun());
+        long id =
+                cluster.leader().state().largeMessages().all().iterator().next().id();
+        ByteString reference =
+                RunRecordCursor.first(new LargeMessageReference(id, data.size(), ByteString.EMPTY).toRun());
         cluster.apply(Tiering.append("dead", List.of(reference)).build());
 
         cluster.apply(Tiering.purge(CHANNEL, 1));
@@ -228,7 +241,8 @@ class OffloadingTest {
 
     private void publish(int runs, int bytes) {
         for (int i = 0; i < runs; i++) {
-            ByteString record = MsgProto.newBuilder().setData(data(bytes)).build().toByteString();
+            ByteString record =
+                    MsgProto.newBuilder().setData(data(bytes)).build().toByteString();
             cluster.apply(Tiering.append(CHANNEL, List.of(record)).build());
         }
     }

@@ -76,7 +76,8 @@ class RunStoreTest {
         trims.forEach(runs::trim);
         try (WriteBatch batch = new WriteBatch()) {
             new ApplyBatch(
-                            written, List.of(),
+                            written,
+                            List.of(),
                             List.of(),
                             trims,
                             List.of(),

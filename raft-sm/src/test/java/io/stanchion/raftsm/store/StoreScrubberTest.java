@@ -39,7 +39,14 @@ class StoreScrubberTest {
         List<PutRun> written = List.of(Runs.of(CHANNEL, 1, MESSAGES, 10));
         written.forEach(runs::add);
         try (WriteBatch batch = new WriteBatch()) {
-            new ApplyBatch(written, List.of(), List.of(), List.of(), List.of(), StreamRowCache.Writes.NONE, new LogPosition(1, 1))
+            new ApplyBatch(
+                            written,
+                            List.of(),
+                            List.of(),
+                            List.of(),
+                            List.of(),
+                            StreamRowCache.Writes.NONE,
+                            new LogPosition(1, 1))
                     .writeTo(
                             batch,
                             database,

@@ -94,7 +94,8 @@ final class StoredReplica implements AutoCloseable {
     void crashAndRestart(List<Batch> log, ToLongFunction<Batch> terms) throws IOException {
         store.close();
         store = Store.open(directory, settings, encryption, faults::add);
-        log.subList((int) Math.max(0, store.position().index()), log.size()).forEach(entry -> apply(terms.applyAsLong(entry), entry));
+        log.subList((int) Math.max(0, store.position().index()), log.size())
+                .forEach(entry -> apply(terms.applyAsLong(entry), entry));
     }
 
     @Override

@@ -49,7 +49,9 @@ class TierSimulationTest {
     @Test
     void shouldLoseNoMessageAndLeakNoObject(@TempDir Path directory) {
         Seeds.of(2).forEach(seed -> {
-            Encryption encryption = seed % 2 == 0 ? Encryption.off() : Encryption.with(DataKey.derive("a passphrase", "orders", Aead.AES, 1));
+            Encryption encryption = seed % 2 == 0
+                    ? Encryption.off()
+                    : Encryption.with(DataKey.derive("a passphrase", "orders", Aead.AES, 1));
             TierPolicy.Local limits = new TierPolicy.Local(20 * Tiering.SECOND, 8 << 10);
             try (Tiering opened = new Tiering(directory.resolve("seed-" + seed), 2, encryption, limits)) {
                 cluster = opened;
@@ -65,9 +67,14 @@ class TierSimulationTest {
     }
 
     private void play() throws IOException, InterruptedException {
-        JetStreamSettings.Builder jetStream = JetStreamSettings.newBuilder().setEnabled(true).setHomeAccount(StreamCommands.ACCOUNT).addExpose(CHANNEL);
+        JetStreamSettings.Builder jetStream = JetStreamSettings.newBuilder()
+                .setEnabled(true)
+                .setHomeAccount(StreamCommands.ACCOUNT)
+                .addExpose(CHANNEL);
         cluster.apply(CommandProto.newBuilder()
-                .setConfigure(ConfigureProto.newBuilder().setSettings(SettingsProto.newBuilder().setJetstream(jetStream))).build());
+                .setConfigure(ConfigureProto.newBuilder()
+                        .setSettings(SettingsProto.newBuilder().setJetstream(jetStream)))
+                .build());
         cluster.apply(StreamCommands.create(StreamCommands.config().setMaxMsgsPerSubject(5)));
         publishToChannel();
         cluster.beforeStep = this::interfere;
@@ -127,7 +134,9 @@ class TierSimulationTest {
         long sequence = random.nextLong(channel.first(), channel.last() + 2);
         int dice = random.nextInt(20);
         if (dice == 0) {
-            apply(name, StreamCommand.newBuilder().setPurge(PurgeProto.newBuilder().setSequence(sequence)));
+            apply(
+                    name,
+                    StreamCommand.newBuilder().setPurge(PurgeProto.newBuilder().setSequence(sequence)));
         } else if (dice < 5) {
             apply(name, StreamCommand.newBuilder().setDeleteMessage(sequence));
         } else if (channel.isOfJetStream()) {
@@ -144,7 +153,10 @@ class TierSimulationTest {
     private void publishToChannel() {
         List<ByteString> records = new ArrayList<>();
         for (int i = random.nextInt(6); i >= 0; i--) {
-            records.add(MsgProto.newBuilder().setData(StreamCommands.utf8(data())).build().toByteString());
+            records.add(MsgProto.newBuilder()
+                    .setData(StreamCommands.utf8(data()))
+                    .build()
+                    .toByteString());
         }
         cluster.apply(Tiering.append(CHANNEL, records).build());
         onPublished(CHANNEL, records);
@@ -156,13 +168,19 @@ class TierSimulationTest {
             messages.add(StreamCommands.Message.of("s." + random.nextInt(1 + random.nextInt(20)), data()));
         }
         cluster.apply(StreamCommands.publish(messages));
-        onPublished(StreamCommands.NAME, messages.stream()
-                .map(each -> StreamRecordCursor.of(StreamCommands.utf8(each.subject()), ByteString.EMPTY, StreamCommands.utf8(each.data())))
-                .toList());
+        onPublished(
+                StreamCommands.NAME,
+                messages.stream()
+                        .map(each -> StreamRecordCursor.of(
+                                StreamCommands.utf8(each.subject()),
+                                ByteString.EMPTY,
+                                StreamCommands.utf8(each.data())))
+                        .toList());
     }
 
     private void onPublished(String name, List<ByteString> records) {
-        Map<Long, ByteString> all = published.computeIfAbsent(stream(name).channel().id(), id -> new TreeMap<>());
+        Map<Long, ByteString> all =
+                published.computeIfAbsent(stream(name).channel().id(), id -> new TreeMap<>());
         records.forEach(record -> all.put(all.size() + 1L, record));
     }
 
@@ -195,6 +213,8 @@ class TierSimulationTest {
     }
 
     private void apply(String name, StreamCommand.Builder command) {
-        cluster.apply(CommandProto.newBuilder().setStream(command.setAccount(StreamCommands.ACCOUNT).setName(name)).build());
+        cluster.apply(CommandProto.newBuilder()
+                .setStream(command.setAccount(StreamCommands.ACCOUNT).setName(name))
+                .build());
     }
 }

@@ -25,7 +25,6 @@ import io.stanchion.raftsm.tier.TierMetrics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +63,8 @@ final class Tiering implements AutoCloseable {
             replicas.add(new StoredReplica(directory.resolve("node" + i), SMALL, encryption));
         }
         TierPolicy policy = new TierPolicy(limits, Map.of(), Map.of(), OBJECT_BYTES, GRACE_NANOS);
-        context = new TierContext(policy, new FaultyStorage(), this::propose, () -> term, () -> nowNanos, new TierMetrics());
+        context = new TierContext(
+                policy, new FaultyStorage(), this::propose, () -> term, () -> nowNanos, new TierMetrics());
         elect();
     }
 
@@ -72,12 +72,16 @@ final class Tiering implements AutoCloseable {
         return CommandProto.newBuilder()
                 .setAppend(AppendProto.newBuilder()
                         .setChannel(channel)
-                        .addPublishers(PublisherProto.newBuilder().setAdmin(true).setCount(records.size()))
+                        .addPublishers(
+                                PublisherProto.newBuilder().setAdmin(true).setCount(records.size()))
                         .setRecords(Runs.records(records)));
     }
 
     static CommandProto purge(String channel, long last) {
-        return CommandProto.newBuilder().setPurgeChannel(PurgeChannelProto.newBuilder().setChannel(channel).setLast(last)).build();
+        return CommandProto.newBuilder()
+                .setPurgeChannel(
+                        PurgeChannelProto.newBuilder().setChannel(channel).setLast(last))
+                .build();
     }
 
     StoredReplica leader() {
@@ -109,7 +113,8 @@ final class Tiering implements AutoCloseable {
         for (StoredReplica replica : replicas) {
             if (replica != leader()) {
                 assertThat(replica.apply(term, entry).reply()).isEqualTo(result.reply());
-                assertThat(replica.state().comparison().digest()).isEqualTo(leader().state().digest());
+                assertThat(replica.state().comparison().digest())
+                        .isEqualTo(leader().state().digest());
             }
         }
         return StreamCommands.replyOf(result);
@@ -146,7 +151,12 @@ final class Tiering implements AutoCloseable {
     Map<Long, ByteString> read(StoredReplica replica, Channel channel) {
         replica.store().runs().fetchFrom(storage);
         Map<Long, ByteString> found = new TreeMap<>();
-        WaitingReader.offline(replica.store().runs()).read(channel.id(), channel.first(), channel.last(), (sequence, timestampNanos, record) -> found.put(sequence, record));
+        WaitingReader.offline(replica.store().runs())
+                .read(
+                        channel.id(),
+                        channel.first(),
+                        channel.last(),
+                        (sequence, timestampNanos, record) -> found.put(sequence, record));
         return found;
     }
 

@@ -39,7 +39,9 @@ public final class SizingCommand implements Callable<Integer> {
 
     @Option(
             names = "--stored",
-            paramLabel = "SIZE", defaultValue = "10GB", converter = SizeConverter.class,
+            paramLabel = "SIZE",
+            defaultValue = "10GB",
+            converter = SizeConverter.class,
             description = "Messages on each node, in MB or GB (${DEFAULT-VALUE}).")
     private long storedBytes;
 

@@ -37,26 +37,50 @@ public final class TieredCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Option(names = "--stored", paramLabel = "SIZE", defaultValue = "20GB", converter = SizeConverter.class, description = "Payloads with tiered storage, in MB or GB (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--stored",
+            paramLabel = "SIZE",
+            defaultValue = "20GB",
+            converter = SizeConverter.class,
+            description = "Payloads with tiered storage, in MB or GB (${DEFAULT-VALUE}).")
     private long storedBytes;
 
-    @Option(names = "--local", paramLabel = "SIZE", defaultValue = "1GB", converter = SizeConverter.class, description = "How much of that stays on each node (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--local",
+            paramLabel = "SIZE",
+            defaultValue = "1GB",
+            converter = SizeConverter.class,
+            description = "How much of that stays on each node (${DEFAULT-VALUE}).")
     private long localBytes;
 
-    @Option(names = "--baseline", paramLabel = "SIZE", defaultValue = "4GB", converter = SizeConverter.class, description = "Payloads without tiered storage (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--baseline",
+            paramLabel = "SIZE",
+            defaultValue = "4GB",
+            converter = SizeConverter.class,
+            description = "Payloads without tiered storage (${DEFAULT-VALUE}).")
     private long baselineBytes;
 
     @Option(names = "--size", paramLabel = "BYTES", description = "The size of a payload (${DEFAULT-VALUE}).")
     private int payloadBytes = 4096;
 
-    @Option(names = "--window", paramLabel = "N", description = "Unacknowledged messages of a publisher; many if this is left out.")
+    @Option(
+            names = "--window",
+            paramLabel = "N",
+            description = "Unacknowledged messages of a publisher; many if this is left out.")
     private int window;
 
-    @Option(names = "--rest", paramLabel = "S", description = "Seconds for the nodes to free disk space before it is measured (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--rest",
+            paramLabel = "S",
+            description = "Seconds for the nodes to free disk space before it is measured (${DEFAULT-VALUE}).")
     private int restSeconds = 60;
 
-    @Option(names = "--url", paramLabel = "URL", description = "A directory, or s3://bucket/prefix with the variables AWS_*. The objects stay there."
-            + " If this is left out, SeaweedFS runs on this machine.")
+    @Option(
+            names = "--url",
+            paramLabel = "URL",
+            description = "A directory, or s3://bucket/prefix with the variables AWS_*. The objects stay there."
+                    + " If this is left out, SeaweedFS runs on this machine.")
     private String url = "";
 
     @Option(names = "--data", paramLabel = "DIR", description = "For the data during the run (${DEFAULT-VALUE}).")
@@ -64,11 +88,16 @@ public final class TieredCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        require(payloadBytes >= RandomPayloads.BYTES_MIN && payloadBytes <= RandomPayloads.BYTES_MAX,
+        require(
+                payloadBytes >= RandomPayloads.BYTES_MIN && payloadBytes <= RandomPayloads.BYTES_MAX,
                 "--size must be from " + RandomPayloads.BYTES_MIN + " to " + RandomPayloads.BYTES_MAX);
         require(localBytes > 0 && localBytes < storedBytes, "--local must be above 0 and below --stored");
-        require(baselineBytes >= 4L * payloadBytes && baselineBytes <= storedBytes, "--baseline must be from four messages to --stored");
-        require(!url.isEmpty() || ExternalProgram.SEAWEEDFS.isInstalled(), "put weed of SeaweedFS into PATH, or name a --url");
+        require(
+                baselineBytes >= 4L * payloadBytes && baselineBytes <= storedBytes,
+                "--baseline must be from four messages to --stored");
+        require(
+                !url.isEmpty() || ExternalProgram.SEAWEEDFS.isInstalled(),
+                "put weed of SeaweedFS into PATH, or name a --url");
         Path directory = Files.createTempDirectory(Files.createDirectories(data).toAbsolutePath(), "stanchion-bench-");
         try {
             Map<String, Double> baseline = run(directory.resolve("baseline"), baselineBytes, "");
@@ -89,7 +118,11 @@ public final class TieredCommand implements Callable<Integer> {
         Path nodes = Files.createDirectories(logs.resolve("nodes"));
         String settings = "jetstream { max_file_store: " + 10 * storedBytes + " }\n" + block;
         try (LoadCluster cluster = LoadCluster.start(nodes, logs, 0, settings)) {
-            TieredRun.Load load = new TieredRun.Load(Math.toIntExact(bytes / 2 / payloadBytes), Math.toIntExact(baselineBytes / 4 / payloadBytes), payloadBytes, window > 0 ? window : AsyncPublisher.wideWindow(payloadBytes));
+            TieredRun.Load load = new TieredRun.Load(
+                    Math.toIntExact(bytes / 2 / payloadBytes),
+                    Math.toIntExact(baselineBytes / 4 / payloadBytes),
+                    payloadBytes,
+                    window > 0 ? window : AsyncPublisher.wideWindow(payloadBytes));
             return new TieredRun(cluster, load, step -> line("%s: %s", logs.getFileName(), step))
                     .run(block.isEmpty() ? Long.MAX_VALUE : localBytes, Duration.ofSeconds(restSeconds));
         }

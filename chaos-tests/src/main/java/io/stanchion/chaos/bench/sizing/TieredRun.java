@@ -74,7 +74,9 @@ final class TieredRun {
         fillStream();
         NodeMonitor first = cluster.node(0).monitor();
         LongSupplier local = () -> first.metric("stanchion_tier_local_bytes").orElse(Long.MAX_VALUE);
-        report("offloading after the last publish, s", await("offloading", () -> local.getAsLong() <= localBytes, local));
+        report(
+                "offloading after the last publish, s",
+                await("offloading", () -> local.getAsLong() <= localBytes, local));
         long rested = System.nanoTime() + rest.toNanos();
         await("the rest", () -> System.nanoTime() - rested >= 0, System::nanoTime);
         report("largest data directory at rest, MB", sampleDisks() / MEGABYTE);
@@ -91,11 +93,14 @@ final class TieredRun {
     }
 
     private void fillChannel() throws InterruptedException {
-        AsyncPublisher publisher = new AsyncPublisher(cluster, List.of(new AckLedger(CHANNEL)), load.payloadBytes(), load.publishWindow());
+        AsyncPublisher publisher =
+                new AsyncPublisher(cluster, List.of(new AckLedger(CHANNEL)), load.payloadBytes(), load.publishWindow());
         publisher.stopAfter(load.warmUpMessages());
         time(publisher, publisher::acknowledged);
         publisher.stopAfter(load.messages());
-        report("NATS Streaming publish, msg/s", (load.messages() - load.warmUpMessages()) / time(publisher, publisher::acknowledged));
+        report(
+                "NATS Streaming publish, msg/s",
+                (load.messages() - load.warmUpMessages()) / time(publisher, publisher::acknowledged));
     }
 
     private void fillStream() throws InterruptedException {
@@ -116,18 +121,23 @@ final class TieredRun {
     /** Deliveries come from the leader, so the rebuilt node becomes the leader for the replays. */
     private void rebuild() throws IOException, InterruptedException {
         ProcessCluster processes = cluster.processes();
-        NodeProcess node = processes.followersOf(processes.awaitLeader(STALL_LIMIT)).get(0);
+        NodeProcess node =
+                processes.followersOf(processes.awaitLeader(STALL_LIMIT)).get(0);
         node.kill();
         Directories.delete(node.dataDirectory());
         node.start();
-        report("rebuild of a follower, s", await("the rebuild", node.monitor()::isReady, () -> NodeSampler.diskBytes(node.dataDirectory())));
+        report(
+                "rebuild of a follower, s",
+                await("the rebuild", node.monitor()::isReady, () -> NodeSampler.diskBytes(node.dataDirectory())));
         cluster.awaitSetUp("node " + node.id() + " to lead", () -> cluster.tryTransferLeadership(node, onStep));
         processes.awaitReady(STALL_LIMIT);
     }
 
     private void replayChannel(LoadClient client) throws IOException, InterruptedException {
         CountDownLatch unread = new CountDownLatch(load.messages());
-        SubscriptionRequest.Builder request = LoadClient.subscriptionTo(CHANNEL).setStartPosition(StartPosition.First).setMaxInFlight(window);
+        SubscriptionRequest.Builder request = LoadClient.subscriptionTo(CHANNEL)
+                .setStartPosition(StartPosition.First)
+                .setMaxInFlight(window);
         client.subscribe(request, message -> {
             check(message.getData());
             unread.countDown();
@@ -153,13 +163,15 @@ final class TieredRun {
         if (!RandomPayloads.isIntact(payload, load.payloadBytes())) {
             throw new ClusterException("message " + expected + " is corrupt");
         } else if (RandomPayloads.number(payload) != expected) {
-            throw new ClusterException("received message " + RandomPayloads.number(payload) + " instead of " + expected);
+            throw new ClusterException(
+                    "received message " + RandomPayloads.number(payload) + " instead of " + expected);
         }
     }
 
     /** Runs a client of the leader to its end, and returns its seconds. */
     private double time(ClientLoop.Task task, LongSupplier progress) throws InterruptedException {
-        int leader = cluster.indexOf(cluster.processes().awaitLeader(STALL_LIMIT).id());
+        int leader =
+                cluster.indexOf(cluster.processes().awaitLeader(STALL_LIMIT).id());
         try (ClientLoop client = cluster.run(leader, task)) {
             return await("a client", client::isDone, progress);
         }
@@ -170,7 +182,8 @@ final class TieredRun {
         long start = System.nanoTime();
         long changedNanos = start;
         long seen = -1;
-        while (!LoadCluster.await(SAMPLE_INTERVAL, condition) && cluster.errors().isEmpty()) {
+        while (!LoadCluster.await(SAMPLE_INTERVAL, condition)
+                && cluster.errors().isEmpty()) {
             sampleDisks();
             long now = progress.getAsLong();
             if (now != seen) {
@@ -187,7 +200,10 @@ final class TieredRun {
     }
 
     private long sampleDisks() {
-        long largest = cluster.processes().nodes().stream().mapToLong(node -> NodeSampler.diskBytes(node.dataDirectory())).max().orElseThrow();
+        long largest = cluster.processes().nodes().stream()
+                .mapToLong(node -> NodeSampler.diskBytes(node.dataDirectory()))
+                .max()
+                .orElseThrow();
         peakDiskBytes = Math.max(peakDiskBytes, largest);
         return largest;
     }

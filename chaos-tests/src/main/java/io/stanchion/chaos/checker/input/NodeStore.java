@@ -133,11 +133,13 @@ public record NodeStore(
     /** @param isWanted takes a sequence and its record; a run may still hold messages that were removed from a stream */
     private static StoredChannel read(Store store, Channel channel, BiPredicate<Long, ByteString> isWanted) {
         List<StoredMessage> messages = new ArrayList<>();
-        WaitingReader.offline(store.runs()).read(channel.id(), channel.first(), channel.last(), (sequence, timestamp, record) -> {
-            if (isWanted.test(sequence, record)) {
-                messages.add(new StoredMessage(sequence, timestamp, record.size(), stampOf(record.toByteArray())));
-            }
-        });
+        WaitingReader.offline(store.runs())
+                .read(channel.id(), channel.first(), channel.last(), (sequence, timestamp, record) -> {
+                    if (isWanted.test(sequence, record)) {
+                        messages.add(
+                                new StoredMessage(sequence, timestamp, record.size(), stampOf(record.toByteArray())));
+                    }
+                });
         return new StoredChannel(channel.first(), channel.last(), messages);
     }
 

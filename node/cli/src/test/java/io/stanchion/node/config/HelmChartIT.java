@@ -237,7 +237,9 @@ class HelmChartIT {
                 .contains(ADMIN_LABEL, "[Ingress, Egress]", "port: 53", "port: 5432")
                 .doesNotContain("4222");
         String job = chart.only("CronJob");
-        assertThat(job).contains(ADMIN_LABEL, "s3://bucket/backups/orders", "key: awsSecretKeyId").doesNotContain("claimName");
+        assertThat(job)
+                .contains(ADMIN_LABEL, "s3://bucket/backups/orders", "key: awsSecretKeyId")
+                .doesNotContain("claimName");
         assertThat(chart.loader(job).loadPeerSecurity(chart.createFiles(job)).isOn())
                 .isTrue();
     }
@@ -251,7 +253,8 @@ class HelmChartIT {
                 """);
         String pod = Files.readString(RenderedChart.KUBERNETES.resolve("restore.yaml"));
 
-        var run = (ConfigLoader.Run) chart.loader(pod).load("-c", chart.createFiles(pod), "-cluster_node_id", "orders-0");
+        var run =
+                (ConfigLoader.Run) chart.loader(pod).load("-c", chart.createFiles(pod), "-cluster_node_id", "orders-0");
 
         TieredStorageConfig tiers = run.config().tieredStorage();
         assertThat(tiers.policy().defaults().ageNanos()).isEqualTo(1_000_000_000);

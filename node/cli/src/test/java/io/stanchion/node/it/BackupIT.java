@@ -156,7 +156,8 @@ class BackupIT {
     @Test
     void shouldReadTheObjectsOfTheOriginalAndDeleteOnlyItsOwn(@TempDir Path objects) throws Exception {
         String settings = "tiered_storage { url: '%s', local_bytes: 1, grace_period: '1s' }\n".formatted(objects);
-        try (TestCluster cluster = TestCluster.startWith(index -> settings, 1, List.of("store_limits { max_msgs: 1 }"))) {
+        try (TestCluster cluster =
+                TestCluster.startWith(index -> settings, 1, List.of("store_limits { max_msgs: 1 }"))) {
             TestNode node = cluster.awaitLeader();
             try (StanClients clients = new StanClients(cluster)) {
                 ClusterTestBase.publish(clients.open("alice", node), "orders", "old");
@@ -166,9 +167,11 @@ class BackupIT {
             backUp(cluster);
             node.stopAbruptly();
             node.loseData();
-            assertThat(run(new RestoreCommand(), backups.toString(), "-c", configOf(node))).as(out.toString()).isZero();
+            assertThat(run(new RestoreCommand(), backups.toString(), "-c", configOf(node)))
+                    .as(out.toString())
+                    .isZero();
             cluster.restart(node);
-cluster.awaitReady();
+            cluster.awaitReady();
 
             try (StanClients clients = new StanClients(cluster)) {
                 StreamingConnection bob = clients.open("bob", node);
@@ -187,7 +190,8 @@ cluster.awaitReady();
     }
 
     private static void awaitTierMetric(TestNode node, String name, int value) {
-        await().untilAsserted(() -> assertThat(TieredReadsTestBase.metric(node, name)).as(name).isEqualTo(value));
+        await().untilAsserted(() ->
+                assertThat(TieredReadsTestBase.metric(node, name)).as(name).isEqualTo(value));
     }
 
     /** The others become members without a command, and copy the data. */

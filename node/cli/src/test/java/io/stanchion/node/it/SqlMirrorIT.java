@@ -91,10 +91,12 @@ class SqlMirrorIT {
             await().until(() -> TieredReadsTestBase.metric(node, "offloaded_bytes") > 0);
             node.stop();
             Path away = Files.move(objects, root.resolve("away"));
-            node.start(settings -> tiered + settings.replace("streaming {", "streaming {\n" + mirror.setting("sql_mirror") + "\n"));
+            node.start(settings ->
+                    tiered + settings.replace("streaming {", "streaming {\n" + mirror.setting("sql_mirror") + "\n"));
             String[] export = {"export", "--sql", exported.database().source(), "--create-tables"};
 
-            awaitTables().untilAsserted(() -> assertThat(mirror.messages("local")).containsExactly("1a"));
+            awaitTables()
+                    .untilAsserted(() -> assertThat(mirror.messages("local")).containsExactly("1a"));
             assertThat(mirror.messages("old")).isEmpty();
             assertThat(Shell.run(node, export).err()).contains("nothing was exported", "tiered storage");
 

@@ -349,7 +349,8 @@ class SqlTransferIT {
                 BackupReader.read(
                         backups,
                         backups.latest(Instant.MAX),
-                        Encryption.off(), null,
+                        Encryption.off(),
+                        null,
                         (state, messages) -> writeWithSession(database, state, messages));
             }
 

@@ -121,7 +121,9 @@ abstract class TieredReadsTestBase {
         cluster.restart(rebuilt);
         leadWithEmptyCaches(rebuilt);
 
-        assertThat(Shell.run(rebuilt, "peek", "old", "--from", "20", "--count", "1").out()).contains("text-0020");
+        assertThat(Shell.run(rebuilt, "peek", "old", "--from", "20", "--count", "1")
+                        .out())
+                .contains("text-0020");
         assertThat(bodies(js.ask("$JS.API.DIRECT.GET.S", "{'multi_last':['s.1','s.40']}"), 2))
                 .containsExactly(TEXTS.get(0), TEXTS.get(39));
         assertTexts(bodies(js.ask("$JS.API.DIRECT.GET.S", "{'seq':1,'batch':60}"), TEXTS.size()));
@@ -199,7 +201,8 @@ abstract class TieredReadsTestBase {
     }
 
     private String copy(long sequence) throws IOException {
-        String data = js.api("STREAM.MSG.GET.COPY", "'seq':" + sequence).succeeds().text("/message/data");
+        String data =
+                js.api("STREAM.MSG.GET.COPY", "'seq':" + sequence).succeeds().text("/message/data");
         return new String(Base64.getDecoder().decode(data), UTF_8);
     }
 
@@ -240,10 +243,15 @@ abstract class TieredReadsTestBase {
 
         Replay() throws Exception {
             for (int i = 0; i < READERS; i++) {
-                subscribers.add(subscribe(session, "old", options().deliverAllAvailable().maxInFlight(1 + 5 * i)));
+                subscribers.add(subscribe(
+                        session, "old", options().deliverAllAvailable().maxInFlight(1 + 5 * i)));
             }
             Received member = new Received();
-            session.subscribe("old", "workers", member, options().deliverAllAvailable().maxInFlight(1).build());
+            session.subscribe(
+                    "old",
+                    "workers",
+                    member,
+                    options().deliverAllAvailable().maxInFlight(1).build());
             subscribers.add(member);
             js.createConsumer("'max_deliver':1");
             pulled = js.pull(TEXTS.size());
@@ -268,7 +276,8 @@ abstract class TieredReadsTestBase {
     /** A failure does not print megabytes. */
     private static void assertTexts(List<String> texts) {
         assertThat(texts.stream().map(TEXTS::indexOf))
-                .containsExactlyElementsOf(IntStream.range(0, TEXTS.size()).boxed().toList());
+                .containsExactlyElementsOf(
+                        IntStream.range(0, TEXTS.size()).boxed().toList());
     }
 
     private static List<String> bodies(JetStreamInbox inbox, int count) {

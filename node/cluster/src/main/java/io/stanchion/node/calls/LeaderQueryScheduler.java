@@ -55,10 +55,7 @@ final class LeaderQueryScheduler implements AutoCloseable {
      * @param cachedReader returns whether it has answered a query, see {@link LeaderRequestHandler#readIfCached}
      * @param reader answers a query, as {@link LeaderRequestHandler#read} does
      */
-    LeaderQueryScheduler(
-            LeaderCallContext context,
-            Predicate<ReceivedCall> cachedReader,
-            QueryReader reader) {
+    LeaderQueryScheduler(LeaderCallContext context, Predicate<ReceivedCall> cachedReader, QueryReader reader) {
         this.context = context;
         this.sliceStartNanos = context.nanos();
         this.cachedReader = cachedReader;
@@ -123,7 +120,8 @@ final class LeaderQueryScheduler implements AutoCloseable {
         private boolean tryAwait(NotFetchedException miss) {
             return executor == offloadedReads
                     && !isExpired()
-                    && miss.awaitUnlessFailing(call.request().getAccount(), call.request().getUser());
+                    && miss.awaitUnlessFailing(
+                            call.request().getAccount(), call.request().getUser());
         }
 
         @Override

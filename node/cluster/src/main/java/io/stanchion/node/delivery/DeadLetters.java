@@ -104,7 +104,8 @@ final class DeadLetters {
                 break;
             }
             ExhaustedMessage.OfStream stream = message.stream();
-            DeadLetterProto letter = ifFetched(message, () -> stream == null ? letter(message) : letter(message, stream));
+            DeadLetterProto letter =
+                    ifFetched(message, () -> stream == null ? letter(message) : letter(message, stream));
             if (letter != null) {
                 messages.add(message);
                 letters.addLetters(letter);

@@ -235,7 +235,8 @@ final class JetStreamEncoder {
 
         @Override
         public boolean isAbandoned() {
-            return outbox.isMemberGone || routers.apply(to.account()).destination(subjectOf(to), to.recipient()) == null;
+            return outbox.isMemberGone
+                    || routers.apply(to.account()).destination(subjectOf(to), to.recipient()) == null;
         }
 
         /** Each iteration flushes the outboxes, and the consumers poll a congested destination. */

@@ -40,7 +40,8 @@ final class S3Clients {
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .serviceConfiguration(service -> service.chunkedEncodingEnabled(false))
-                .overrideConfiguration(calls -> calls.apiCallTimeout(config.timeout()).retryStrategy(RetryMode.STANDARD));
+                .overrideConfiguration(
+                        calls -> calls.apiCallTimeout(config.timeout()).retryStrategy(RetryMode.STANDARD));
         if (!endpoint.isEmpty()) {
             builder.endpointOverride(URI.create(endpoint)).region(Region.US_EAST_1);
         }
@@ -73,11 +74,14 @@ final class S3Clients {
     private static AwsCredentialsProvider credentials(RemoteStorageConfig config) {
         return config.accessKeyId().isEmpty()
                 ? DefaultCredentialsProvider.builder().build()
-                : StaticCredentialsProvider.create(AwsBasicCredentials.create(config.accessKeyId().value(), config.secretAccessKey().value()));
+                : StaticCredentialsProvider.create(AwsBasicCredentials.create(
+                        config.accessKeyId().value(), config.secretAccessKey().value()));
     }
 
     private static String orVariable(String configured, String... variables) {
-        return Stream.concat(Stream.of(configured), Stream.of(variables).map(name -> System.getenv().getOrDefault(name, "")))
+        return Stream.concat(
+                        Stream.of(configured),
+                        Stream.of(variables).map(name -> System.getenv().getOrDefault(name, "")))
                 .filter(value -> !value.isEmpty())
                 .findFirst()
                 .orElse("");

@@ -75,7 +75,10 @@ public final class S3RemoteStorage implements RemoteStorage {
     @Override
     public void put(String key, byte[] content) throws IOException {
         // RequestBody.fromBytes would copy the content.
-        put(key, RequestBody.fromContentProvider(() -> new ByteArrayInputStream(content), content.length, CONTENT_TYPE), config.timeout());
+        put(
+                key,
+                RequestBody.fromContentProvider(() -> new ByteArrayInputStream(content), content.length, CONTENT_TYPE),
+                config.timeout());
     }
 
     private void put(String key, RequestBody body, Duration timeout) throws IOException {
@@ -86,7 +89,8 @@ public final class S3RemoteStorage implements RemoteStorage {
                     .overrideConfiguration(call -> call.apiCallTimeout(timeout));
             // Without TLS, the signature has a checksum of the content already.
             if (!S3Clients.endpoint(config).startsWith("http:")) {
-                request.contentMD5(Md5Utils.md5AsBase64(body.contentStreamProvider().newStream()));
+                request.contentMD5(
+                        Md5Utils.md5AsBase64(body.contentStreamProvider().newStream()));
             }
             return s3.putObject(request.build(), body);
         });
@@ -101,13 +105,24 @@ public final class S3RemoteStorage implements RemoteStorage {
     @Override
     public byte[] get(String key, long offset, int length) throws IOException {
         String range = offset + "-" + (offset + length - 1);
-        GetObjectRequest request = GetObjectRequest.builder().bucket(bucket).key(root + key).range("bytes=" + range).build();
-        return call("read", key, config.timeout(), s3 -> s3.getObject(request, (response, body) -> readRange(response, body, range, length)));
+        GetObjectRequest request = GetObjectRequest.builder()
+                .bucket(bucket)
+                .key(root + key)
+                .range("bytes=" + range)
+                .build();
+        return call(
+                "read",
+                key,
+                config.timeout(),
+                s3 -> s3.getObject(request, (response, body) -> readRange(response, body, range, length)));
     }
 
-    private static byte[] readRange(GetObjectResponse response, AbortableInputStream body, String range, int length) throws IOException {
+    private static byte[] readRange(GetObjectResponse response, AbortableInputStream body, String range, int length)
+            throws IOException {
         // A server may answer without a range if that is the whole object.
-        boolean isRange = response.contentRange() == null ? range.startsWith("0-") : response.contentRange().startsWith("bytes " + range + "/");
+        boolean isRange = response.contentRange() == null
+                ? range.startsWith("0-")
+                : response.contentRange().startsWith("bytes " + range + "/");
         byte[] bytes = new byte[length];
         if (!isRange || body.readNBytes(bytes, 0, length) < length || body.read() >= 0) {
             body.abort(); // closing would read the rest
@@ -118,13 +133,17 @@ public final class S3RemoteStorage implements RemoteStorage {
 
     @Override
     public void list(String prefix, Visitor visitor) throws IOException {
-        ListObjectsV2Request.Builder next = ListObjectsV2Request.builder().bucket(bucket).prefix(root + prefix);
+        ListObjectsV2Request.Builder next =
+                ListObjectsV2Request.builder().bucket(bucket).prefix(root + prefix);
         while (true) {
             ListObjectsV2Request request = next.build();
             ListObjectsV2Response page = call("list", prefix, config.timeout(), s3 -> s3.listObjectsV2(request));
             for (S3Object object : page.contents()) {
                 String key = object.key();
-                if (key == null || !key.startsWith(request.prefix()) || object.size() == null || object.lastModified() == null) {
+                if (key == null
+                        || !key.startsWith(request.prefix())
+                        || object.size() == null
+                        || object.lastModified() == null) {
                     throw failure("list", prefix, "the answer has an incomplete or foreign entry", null);
                 }
                 if (!key.endsWith("/")) { // consoles store directories as such objects
@@ -145,7 +164,11 @@ public final class S3RemoteStorage implements RemoteStorage {
     @Override
     public void delete(String key) throws IOException {
         try {
-            call("delete", key, config.timeout(), s3 -> s3.deleteObject(request -> request.bucket(bucket).key(root + key)));
+            call(
+                    "delete",
+                    key,
+                    config.timeout(),
+                    s3 -> s3.deleteObject(request -> request.bucket(bucket).key(root + key)));
         } catch (NoSuchFileException e) {
             // Amazon reports success for a missing object, and some other servers do not.
         }
@@ -158,12 +181,18 @@ public final class S3RemoteStorage implements RemoteStorage {
             return task.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-            if (cause instanceof S3Exception refusal && refusal.awsErrorDetails() != null && "NoSuchKey".equals(refusal.awsErrorDetails().errorCode())) {
+            if (cause instanceof S3Exception refusal
+                    && refusal.awsErrorDetails() != null
+                    && "NoSuchKey".equals(refusal.awsErrorDetails().errorCode())) {
                 throw new NoSuchFileException(this + "/" + key, null, "no such object");
             }
             throw failure(verb, key, reason(cause), cause);
         } catch (TimeoutException e) {
-            throw failure(verb, key, "no complete answer within " + timeout.toMillis() + " ms; check the endpoint and the network", e);
+            throw failure(
+                    verb,
+                    key,
+                    "no complete answer within " + timeout.toMillis() + " ms; check the endpoint and the network",
+                    e);
         } catch (RejectedExecutionException | CancellationException e) {
             throw failure(verb, key, "the client is closed", e);
         } catch (InterruptedException e) {
@@ -179,15 +208,17 @@ public final class S3RemoteStorage implements RemoteStorage {
     private static String reason(Throwable failure) {
         String text = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
         if (failure instanceof S3Exception refusal) {
-            return text + switch (refusal.statusCode()) {
-                case 301, 400 -> "; check the region and the endpoint";
-                case 401, 403 -> "; check the credentials and their permissions";
-                case 404 -> "; create the bucket, or correct its name";
-                default -> "";
-            };
+            return text
+                    + switch (refusal.statusCode()) {
+                        case 301, 400 -> "; check the region and the endpoint";
+                        case 401, 403 -> "; check the credentials and their permissions";
+                        case 404 -> "; create the bucket, or correct its name";
+                        default -> "";
+                    };
         }
         return text.startsWith("Unable to load credentials")
-                ? "found no credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give this process a role. " + text
+                ? "found no credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give this process a role. "
+                        + text
                 : text;
     }
 

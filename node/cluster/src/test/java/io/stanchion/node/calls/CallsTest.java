@@ -171,7 +171,8 @@ class CallsTest {
         }
 
         @Override
-        public QueryReply read(String account, Query query, BooleanSupplier isInterrupted, WaitingReader.Policy fetching) {
+        public QueryReply read(
+                String account, Query query, BooleanSupplier isInterrupted, WaitingReader.Policy fetching) {
             return content;
         }
 
@@ -441,13 +442,14 @@ class CallsTest {
     void shouldAnswerAShortQueryWhileEndlessQueriesOfManyAccountsRun() {
         CountDownLatch answered = new CountDownLatch(1);
         ReceivedCall.Replies path = new ReceivedCall.Replies((request, reply) -> {}, account -> true);
-        try (LeaderQueryScheduler reads = new LeaderQueryScheduler(a.context, call -> false, (call, isInterrupted, fetching) -> {
-            if (call.number() > 0) {
-                await().pollInterval(Duration.ofMillis(1)).until(isInterrupted::getAsBoolean);
-                throw new CancellationException();
-            }
-            answered.countDown();
-        })) {
+        try (LeaderQueryScheduler reads =
+                new LeaderQueryScheduler(a.context, call -> false, (call, isInterrupted, fetching) -> {
+                    if (call.number() > 0) {
+                        await().pollInterval(Duration.ofMillis(1)).until(isInterrupted::getAsBoolean);
+                        throw new CancellationException();
+                    }
+                    answered.countDown();
+                })) {
             for (int i = 10; i >= 0; i--) {
                 reads.add(new ReceivedCall(
                         "a", i, QUERY.toBuilder().setAccount("A" + i).build(), 0, path));
@@ -469,8 +471,8 @@ class CallsTest {
             pass(1);
             return atOnce.add(call.number());
         };
-        try (LeaderQueryScheduler reads =
-                new LeaderQueryScheduler(a.context, cached, (call, isInterrupted, fetching) -> later.add(call.number()))) {
+        try (LeaderQueryScheduler reads = new LeaderQueryScheduler(
+                a.context, cached, (call, isInterrupted, fetching) -> later.add(call.number()))) {
             for (int i = 1; i <= 3; i++) {
                 reads.add(new ReceivedCall("a", i, QUERY, 0, path));
             }

@@ -34,7 +34,8 @@ abstract class RemoteStorageTestBase {
         storage.put("a/b/c", CONTENT);
         storage.put("a/b/c", large);
 
-        assertThat(Arrays.mismatch(storage.get("a/b/c", 0, large.length), large)).isEqualTo(-1);
+        assertThat(Arrays.mismatch(storage.get("a/b/c", 0, large.length), large))
+                .isEqualTo(-1);
         assertThat(storage.get("a/b/c", 8_388_600, 100)).isEqualTo(Arrays.copyOfRange(large, 8_388_600, 8_388_700));
     }
 
@@ -44,7 +45,10 @@ abstract class RemoteStorageTestBase {
 
         assertThatThrownBy(() -> storage.get("b", 0, 1)).isInstanceOf(NoSuchFileException.class);
         for (int offset : new int[] {0, 4, 5}) {
-            assertThatThrownBy(() -> storage.get("a", offset, 6)).isInstanceOf(IOException.class).isNotInstanceOf(NoSuchFileException.class).hasMessageContaining(storage.toString());
+            assertThatThrownBy(() -> storage.get("a", offset, 6))
+                    .isInstanceOf(IOException.class)
+                    .isNotInstanceOf(NoSuchFileException.class)
+                    .hasMessageContaining(storage.toString());
         }
     }
 

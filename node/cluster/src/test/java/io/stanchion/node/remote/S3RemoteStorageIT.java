@@ -61,7 +61,8 @@ class S3RemoteStorageIT extends RemoteStorageTestBase {
     }
 
     private RemoteStorage connect(String endpoint, String caFile) {
-        return RemoteStorages.open(new RemoteStorageConfig(url, endpoint, "", null, caFile, new Secret(S3Server.ACCESS_KEY_ID), new Secret(secret), timeout));
+        return RemoteStorages.open(new RemoteStorageConfig(
+                url, endpoint, "", null, caFile, new Secret(S3Server.ACCESS_KEY_ID), new Secret(secret), timeout));
     }
 
     @Test
@@ -96,7 +97,9 @@ class S3RemoteStorageIT extends RemoteStorageTestBase {
         }
         secret = "hidden";
         try (RemoteStorage refused = connect(server.port())) {
-            assertThatThrownBy(() -> refused.put("a", CONTENT)).hasMessageContaining("check the credentials").hasMessageNotContaining(secret);
+            assertThatThrownBy(() -> refused.put("a", CONTENT))
+                    .hasMessageContaining("check the credentials")
+                    .hasMessageNotContaining(secret);
         }
     }
 
@@ -112,7 +115,8 @@ class S3RemoteStorageIT extends RemoteStorageTestBase {
             assertThat(Thread.interrupted()).isFalse();
 
             proxy.heal();
-            await().ignoreExceptions().untilAsserted(() -> assertThat(distant.get("a", 0, 5)).isEqualTo(CONTENT));
+            await().ignoreExceptions()
+                    .untilAsserted(() -> assertThat(distant.get("a", 0, 5)).isEqualTo(CONTENT));
         }
     }
 

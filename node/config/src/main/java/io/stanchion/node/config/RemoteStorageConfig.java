@@ -45,7 +45,8 @@ public record RemoteStorageConfig(
         boolean isValid = isS3() ? url.matches("s3://[\\w.-]+(/[\\w=-][\\w.=-]*)*/?") : !url.matches("\\w{2,}:/.*");
         return isValid
                 ? Optional.empty()
-                : Optional.of("the location must be the path of a directory, or s3://bucket/prefix with only letters, digits and ._-= between the slashes");
+                : Optional.of(
+                        "the location must be the path of a directory, or s3://bucket/prefix with only letters, digits and ._-= between the slashes");
     }
 
     /** As {@link #urlProblem}. */

@@ -118,7 +118,8 @@ class SecretsTest {
                         "pass",
                         "token",
                         "ft_secret",
-"access_key_id", "secret_access_key",
+                        "access_key_id",
+                        "secret_access_key",
                         "source", // of sql
                         "source", // of sql_mirror
                         "encryption_key",

@@ -480,7 +480,8 @@ public final class AdminCommands {
             throw NameSuggestions.unknownChannel(replica, channel);
         }
         MessageReader reader = storedMessages.newReader();
-        ResendPlan plan = isStream ? ResendPlan.ofStream(request, inventory) : ResendPlan.ofChannel(request, replica, reader);
+        ResendPlan plan =
+                isStream ? ResendPlan.ofStream(request, inventory) : ResendPlan.ofChannel(request, replica, reader);
         DeadLetterResender.Log log = command -> {
             checkPublishing();
             ReplyProto reply = append(

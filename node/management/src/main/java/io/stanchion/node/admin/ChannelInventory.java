@@ -226,7 +226,7 @@ public final class ChannelInventory {
             info.setLagMillis(oldest == 0 ? 0 : Math.max(1, millisSince(oldest)));
             if (mayRead.getAsBoolean()) {
                 info.setFetchWaitMillis(
-                    messages.fetchWaitMillis(channel.id(), consumer.oldestUnsettled(), consumer.lastSent() + 1));
+                        messages.fetchWaitMillis(channel.id(), consumer.oldestUnsettled(), consumer.lastSent() + 1));
             }
         }
         for (MemberStatus member : consumer.members()) {

@@ -14,8 +14,8 @@ import io.stanchion.proto.command.ResentLetter;
 import io.stanchion.raftsm.model.FilterMatches;
 import io.stanchion.raftsm.model.Resending;
 import io.stanchion.raftsm.store.MessageReader;
-import java.util.LongSummaryStatistics;
 import io.stanchion.raftsm.store.NotFetchedException;
+import java.util.LongSummaryStatistics;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 

@@ -100,7 +100,8 @@ public final class StoredMessageReader {
     }
 
     /** A seek for each message would be slow. The ranges grow, so that little is read needlessly if the messages are large. */
-    private static void read(MessageReader reader, long channelId, long first, long last, int count, StoredMessageDecoder page) {
+    private static void read(
+            MessageReader reader, long channelId, long first, long last, int count, StoredMessageDecoder page) {
         long next = first;
         for (int range = 1;
                 next <= last && page.messages() < count && !page.isFull();

@@ -106,18 +106,45 @@ final class MetricsPage {
         counter("stanchion_tier_upload_failures", "Failed attempts to offload", tiers.uploadFailures::get);
         counter("stanchion_tier_deleted_objects", "Unused objects deleted", tiers.deletedObjects::get);
         counter("stanchion_tier_collection_failures", "Failed attempts to do so", tiers.collectionFailures::get);
-        gauge("stanchion_tier_objects", "Recorded objects at this leader's last collection", () -> tiers.inventory().objects());
-        gauge("stanchion_tier_object_bytes", "Bytes of these objects", () -> tiers.inventory().bytes());
-        gauge("stanchion_tier_inherited_objects", "Of these, the objects from before a restore", () -> tiers.inventory().inherited());
-        gauge("stanchion_tier_missing_objects", "Objects with stored messages that the object store lacks", () -> tiers.inventory().missing());
+        gauge(
+                "stanchion_tier_objects",
+                "Recorded objects at this leader's last collection",
+                () -> tiers.inventory().objects());
+        gauge(
+                "stanchion_tier_object_bytes",
+                "Bytes of these objects",
+                () -> tiers.inventory().bytes());
+        gauge(
+                "stanchion_tier_inherited_objects",
+                "Of these, the objects from before a restore",
+                () -> tiers.inventory().inherited());
+        gauge(
+                "stanchion_tier_missing_objects",
+                "Objects with stored messages that the object store lacks",
+                () -> tiers.inventory().missing());
     }
 
     private void fetches(NodeView node) {
-        counter("stanchion_tier_fetched_blocks", "Blocks read from tiered storage", () -> node.fetches().blocks());
-        counter("stanchion_tier_fetched_bytes", "Bytes of these blocks", () -> node.fetches().bytes());
-        counter("stanchion_tier_fetch_failures", "Reads from tiered storage that failed or returned wrong bytes", () -> node.fetches().failures());
-        gauge("stanchion_tier_cache_bytes", "Memory of the cache of fetched blocks", () -> node.fetches().cachedBytes());
-        gauge("stanchion_tier_fetch_wait_seconds", "The longest present wait of a reader for tiered storage; 0 below a second", () -> node.fetches().waitMillis() / 1e3);
+        counter(
+                "stanchion_tier_fetched_blocks",
+                "Blocks read from tiered storage",
+                () -> node.fetches().blocks());
+        counter(
+                "stanchion_tier_fetched_bytes",
+                "Bytes of these blocks",
+                () -> node.fetches().bytes());
+        counter(
+                "stanchion_tier_fetch_failures",
+                "Reads from tiered storage that failed or returned wrong bytes",
+                () -> node.fetches().failures());
+        gauge(
+                "stanchion_tier_cache_bytes",
+                "Memory of the cache of fetched blocks",
+                () -> node.fetches().cachedBytes());
+        gauge(
+                "stanchion_tier_fetch_wait_seconds",
+                "The longest present wait of a reader for tiered storage; 0 below a second",
+                () -> node.fetches().waitMillis() / 1e3);
     }
 
     private void comparison(NodeView node) {

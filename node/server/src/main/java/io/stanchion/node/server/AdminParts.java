@@ -67,7 +67,8 @@ final class AdminParts {
 
     /** @param condition the health of this node */
     AdminService newService(ClusterPeers links, FeatureLevelUpgrader level, Supplier<NodeInfo> condition) {
-        StoredMessageReader messages = new StoredMessageReader(replica.machine().view(), streams, replica.machine().messages());
+        StoredMessageReader messages = new StoredMessageReader(
+                replica.machine().view(), streams, replica.machine().messages());
         AdminCommands adminCommands = new AdminCommands(
                 replica.log(),
                 new OldServerStoppedCheck(replica.importWait(), stan.access()::hasDuplicateServer),

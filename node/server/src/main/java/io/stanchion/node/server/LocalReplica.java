@@ -63,7 +63,9 @@ record LocalReplica(
                 storage.space()::isTight,
                 reports::onSnapshotDue));
         if (config.tieredStorage().isOn()) {
-            machine.fetchFrom(closeStack.add("reads from tiered storage", RemoteStorages.open(config.tieredStorage().storage())));
+            machine.fetchFrom(closeStack.add(
+                    "reads from tiered storage",
+                    RemoteStorages.open(config.tieredStorage().storage())));
         }
         RaftNode raft = new RaftNode(ComponentConfigs.raft(config), storage.data(), machine, links::stats, links.tls());
         closeStack.add("raft", raft, raft::closeForExit);

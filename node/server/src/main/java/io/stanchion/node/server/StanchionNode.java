@@ -247,7 +247,12 @@ public final class StanchionNode implements AutoCloseable {
 
     private void startTieredStorage() {
         if (config.tieredStorage().isOn()) {
-            closeStack.add("offloading", new TierService(config.tieredStorage(), replica, tierMetrics, member.reports()::onLeaderFault)).start();
+            closeStack
+                    .add(
+                            "offloading",
+                            new TierService(
+                                    config.tieredStorage(), replica, tierMetrics, member.reports()::onLeaderFault))
+                    .start();
         } else {
             TierService.watchWithoutStorage(replica, tierMetrics, timers);
         }

@@ -25,7 +25,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,7 +51,8 @@ final class TierService implements AutoCloseable {
     private final ExecutorService uploaders = Executors.newCachedThreadPool(Threads.numberedDaemons("tier-upload"));
 
     /** For both jobs, and for the gauges. */
-    private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(3, Threads.numberedDaemons("tier"));
+    private final ScheduledExecutorService threads =
+            Executors.newScheduledThreadPool(3, Threads.numberedDaemons("tier"));
 
     // Owned by the job that offloads.
     private @Nullable Offloader offloader;
@@ -64,11 +64,20 @@ final class TierService implements AutoCloseable {
         void run(TierReader store, long term) throws IOException, InterruptedException;
     }
 
-    TierService(TieredStorageConfig config, LocalReplica replica, TierMetrics metrics, BiConsumer<String, Throwable> onCorruption) {
+    TierService(
+            TieredStorageConfig config,
+            LocalReplica replica,
+            TierMetrics metrics,
+            BiConsumer<String, Throwable> onCorruption) {
         this.replica = replica;
         this.onCorruption = onCorruption;
-        context = new TierContext(config.policy(), RemoteStorages.open(config.storage()), this::propose, this::leaderTerm,
-                replica.machine()::logClockNanos, metrics);
+        context = new TierContext(
+                config.policy(),
+                RemoteStorages.open(config.storage()),
+                this::propose,
+                this::leaderTerm,
+                replica.machine()::logClockNanos,
+                metrics);
     }
 
     /** For a node without the block {@code tiered_storage}, which would otherwise look healthy until it leads. */
@@ -76,16 +85,25 @@ final class TierService implements AutoCloseable {
         Runnable check = () -> {
             long bytes = replica.machine().offloadedBytes();
             if (metrics.offloadedBytes.getAndSet(bytes) == 0 && bytes > 0) {
-                log.error("this node cannot read the messages that are in object storage; add the block tiered_storage to its configuration");
+                log.error(
+                        "this node cannot read the messages that are in object storage; add the block tiered_storage to its configuration");
             }
         };
         FailureLoggingTask.schedule(timers, "looking for offloaded messages", check, POLL_MILLIS, RETRY_MILLIS_MAX);
     }
 
     void start() {
-        long collectionMillis = Math.min(COLLECTION_MILLIS_MAX, TimeUnit.NANOSECONDS.toMillis(context.policy().graceNanos()) / COLLECTIONS_PER_GRACE_PERIOD);
+        long collectionMillis = Math.min(
+                COLLECTION_MILLIS_MAX,
+                TimeUnit.NANOSECONDS.toMillis(context.policy().graceNanos()) / COLLECTIONS_PER_GRACE_PERIOD);
         new Job("moving old messages to", this::offload, this::term, 0, context.metrics().uploadFailures).schedule();
-        new Job("deleting unused objects in", this::collect, this::leaderTerm, collectionMillis, context.metrics().collectionFailures).schedule();
+        new Job(
+                        "deleting unused objects in",
+                        this::collect,
+                        this::leaderTerm,
+                        collectionMillis,
+                        context.metrics().collectionFailures)
+                .schedule();
         FailureLoggingTask.schedule(threads, "measuring the tiers", this::measure, 0, POLL_MILLIS);
     }
 
@@ -97,7 +115,9 @@ final class TierService implements AutoCloseable {
 
     /** 0 while there is no leader, or the cluster lacks the feature level. */
     private long term() {
-        boolean isActive = !threads.isShutdown() && !replica.raft().leader().isEmpty() && replica.machine().featureLevel() >= FeatureLevel.TIERED_STORAGE;
+        boolean isActive = !threads.isShutdown()
+                && !replica.raft().leader().isEmpty()
+                && replica.machine().featureLevel() >= FeatureLevel.TIERED_STORAGE;
         return isActive ? replica.raft().term() : 0;
     }
 
@@ -128,7 +148,9 @@ final class TierService implements AutoCloseable {
         if (!isLocationShared(store, term) || leaderTerm() != term) {
             return;
         }
-        Offloader ofTerm = offloader == null || offloader.term() != term ? new Offloader(context, store, term, uploaders) : offloader;
+        Offloader ofTerm = offloader == null || offloader.term() != term
+                ? new Offloader(context, store, term, uploaders)
+                : offloader;
         offloader = ofTerm;
         while (ofTerm.runPass()) {
             log.debug("moved messages to {}", context.storage());
@@ -167,7 +189,7 @@ final class TierService implements AutoCloseable {
         Job(String activity, Work work, LongSupplier activeTerm, long pauseMillis, AtomicLong failures) {
             this.activity = activity + " " + context.storage();
             this.work = work;
- this.activeTerm = activeTerm;
+            this.activeTerm = activeTerm;
             this.pauseMillis = pauseMillis;
             this.failures = failures;
         }

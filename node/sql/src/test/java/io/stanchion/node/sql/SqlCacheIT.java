@@ -164,7 +164,8 @@ class SqlCacheIT {
     private static long messagesIn(Path directory) throws Exception {
         return OfflineDatabaseReader.read(
                 directory.resolve("db"),
-                Encryption.off(), null,
+                Encryption.off(),
+                null,
                 (state, messages) -> state.totals().messages());
     }
 }

@@ -3,7 +3,6 @@ package io.stanchion.raftsm.model.limits;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamConfig.Retention;
 import io.stanchion.proto.jetstream.StreamConfig.Storage;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;

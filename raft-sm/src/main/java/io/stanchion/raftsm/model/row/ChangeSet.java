@@ -11,7 +11,12 @@ import org.jspecify.annotations.Nullable;
  * then {@code trims} deletes everything before the gap.
  */
 public record ChangeSet(
-        List<PutRun> runs, List<ObjectBlock> offloaded, List<Holes> holes, List<Trim> trims, List<Row> rows, StreamRowCache.Writes index) {
+        List<PutRun> runs,
+        List<ObjectBlock> offloaded,
+        List<Holes> holes,
+        List<Trim> trims,
+        List<Row> rows,
+        StreamRowCache.Writes index) {
 
     /** Messages {@code first..first+count-1}, as they came: {@code records} is AppendProto.records, without what was refused. */
     public record PutRun(long channelId, long first, int count, long timestampNanos, ByteString records) {}

@@ -64,8 +64,11 @@ public final class LargeMessages {
 
     /** Whether a large message of this block has chunks that are not in object storage. */
     public boolean hasLocalChunks(ObjectBlock block) {
-        return byMessage.subMap(new Place(block.channelId(), block.first()), new Place(block.channelId(), block.last() + 1))
-                .values().stream().anyMatch(data -> data.offloadedLast() < data.chunks());
+        return byMessage
+                .subMap(new Place(block.channelId(), block.first()), new Place(block.channelId(), block.last() + 1))
+                .values()
+                .stream()
+                .anyMatch(data -> data.offloadedLast() < data.chunks());
     }
 
     // Uploads

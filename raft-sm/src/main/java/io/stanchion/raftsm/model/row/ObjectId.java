@@ -25,7 +25,11 @@ public record ObjectId(long owner, long term, long number) {
     }
 
     public ObjectIdProto toProto() {
-        return ObjectIdProto.newBuilder().setOwner(owner).setTerm(term).setNumber(number).build();
+        return ObjectIdProto.newBuilder()
+                .setOwner(owner)
+                .setTerm(term)
+                .setNumber(number)
+                .build();
     }
 
     /** Returns null for a key that {@link #key} has not made. */

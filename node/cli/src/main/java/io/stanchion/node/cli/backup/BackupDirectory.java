@@ -50,7 +50,9 @@ public final class BackupDirectory implements AutoCloseable {
 
     /** @param tempDirectory for local copies of the files in a bucket */
     public static BackupDirectory openToWrite(RemoteStorageConfig location, Path tempDirectory) throws IOException {
-        return location.isS3() ? new BackupDirectory(S3BackupStore.openToWrite(location, tempDirectory)) : openToWrite(Path.of(location.url()));
+        return location.isS3()
+                ? new BackupDirectory(S3BackupStore.openToWrite(location, tempDirectory))
+                : openToWrite(Path.of(location.url()));
     }
 
     public static BackupDirectory openToRead(Path root) throws IOException {
@@ -59,7 +61,9 @@ public final class BackupDirectory implements AutoCloseable {
 
     /** @param tempDirectory for local copies of the files in a bucket */
     public static BackupDirectory openToRead(RemoteStorageConfig location, Path tempDirectory) throws IOException {
-        return location.isS3() ? new BackupDirectory(S3BackupStore.openToRead(location, tempDirectory)) : openToRead(Path.of(location.url()));
+        return location.isS3()
+                ? new BackupDirectory(S3BackupStore.openToRead(location, tempDirectory))
+                : openToRead(Path.of(location.url()));
     }
 
     /**
@@ -153,7 +157,8 @@ public final class BackupDirectory implements AutoCloseable {
     void extract(BackupFileEntry file, Path database, LongConsumer onRead) throws IOException {
         try (OutputStream out = Files.newOutputStream(database.resolve(file.name()), StandardOpenOption.CREATE_NEW)) {
             if (!copy(file, out, onRead)) {
-                throw new IOException(file(file.sha256()) + " is corrupt; restore another backup, see \"stanchion backup verify\"");
+                throw new IOException(
+                        file(file.sha256()) + " is corrupt; restore another backup, see \"stanchion backup verify\"");
             }
         }
     }

@@ -58,7 +58,8 @@ final class BackupLease implements AutoCloseable {
             lease.close();
             throw e;
         }
-        var unused = lease.renewals.scheduleWithFixedDelay(lease::renew, RENEWAL_SECONDS, RENEWAL_SECONDS, TimeUnit.SECONDS);
+        var unused =
+                lease.renewals.scheduleWithFixedDelay(lease::renew, RENEWAL_SECONDS, RENEWAL_SECONDS, TimeUnit.SECONDS);
         return lease;
     }
 
@@ -68,11 +69,14 @@ final class BackupLease implements AutoCloseable {
         locks.keySet().removeIf(name -> !name.matches(LOCKS + "[0-9a-f-]{36}"));
         Instant now = locks.remove(key);
         if (now == null) {
-            throw new IOException(storage + " does not list an object that it has just stored; backups need a server with consistent listings");
+            throw new IOException(
+                    storage
+                            + " does not list an object that it has just stored; backups need a server with consistent listings");
         }
         for (Map.Entry<String, Instant> other : locks.entrySet()) {
             if (other.getValue().plus(EXPIRY).isAfter(now)) {
-                throw new IOException(storage + " is in use by another backup command; wait until that has ended. If it was killed, wait "
+                throw new IOException(storage
+                        + " is in use by another backup command; wait until that has ended. If it was killed, wait "
                         + EXPIRY.toMinutes() + " minutes, or delete " + storage + "/" + other.getKey());
             }
             storage.delete(other.getKey());

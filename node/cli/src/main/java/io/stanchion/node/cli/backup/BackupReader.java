@@ -13,7 +13,11 @@ public final class BackupReader {
 
     /** @throws IOException also if the backup is corrupt, or needs another key */
     public static <T> T read(
-            BackupDirectory directory, Manifest backup, Encryption encryption, @Nullable RemoteStorage tiered, OfflineDatabaseReader.Reading<T> reading)
+            BackupDirectory directory,
+            Manifest backup,
+            Encryption encryption,
+            @Nullable RemoteStorage tiered,
+            OfflineDatabaseReader.Reading<T> reading)
             throws IOException {
         try (TempDatabase database = new TempDatabase(directory, backup.files())) {
             return OfflineDatabaseReader.read(database.directory(), encryption, tiered, reading);

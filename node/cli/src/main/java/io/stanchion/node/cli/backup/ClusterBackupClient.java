@@ -176,7 +176,9 @@ public final class ClusterBackupClient {
                         origin.getEncrypted()),
                 directory.free(Instant.ofEpochMilli(origin.getTimeMillis())),
                 position,
-                test == OpenTest.ALWAYS || directory.store().isLocal() ? verifyCopy(writer.files(), position, origin.getEncrypted()) : Manifest.Totals.UNKNOWN,
+                test == OpenTest.ALWAYS || directory.store().isLocal()
+                        ? verifyCopy(writer.files(), position, origin.getEncrypted())
+                        : Manifest.Totals.UNKNOWN,
                 writer.files());
         directory.add(made);
         return made;

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class LocalBackupStore implements BackupStore {
     private static final String LOCK = "lock";
     private static final String INCOMING = "incoming";
-    private static final Set<String> OWN_FILES = Set.of(BACKUPS, FILES, LOCK, INCOMING, UNFINISHED, UNFINISHED + AtomicFileWriter.NEXT);
+    private static final Set<String> OWN_FILES =
+            Set.of(BACKUPS, FILES, LOCK, INCOMING, UNFINISHED, UNFINISHED + AtomicFileWriter.NEXT);
     private static final int BUFFER_BYTES = 1 << 20;
 
     private final Path root;
@@ -104,7 +105,9 @@ final class LocalBackupStore implements BackupStore {
 
     @Override
     public List<String> list(String directory) throws IOException {
-        return namesIn(root.resolve(directory)).stream().filter(name -> !name.endsWith(AtomicFileWriter.NEXT)).toList();
+        return namesIn(root.resolve(directory)).stream()
+                .filter(name -> !name.endsWith(AtomicFileWriter.NEXT))
+                .toList();
     }
 
     @Override

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class S3BackupStore implements BackupStore {
     private static final int RANGE_BYTES = 8 << 20;
-    private static final Pattern OWN_KEY = Pattern.compile(BACKUPS + "/" + MANIFEST_NAME + "|" + FILES + "/" + FILE_NAME + "|" + UNFINISHED);
+    private static final Pattern OWN_KEY =
+            Pattern.compile(BACKUPS + "/" + MANIFEST_NAME + "|" + FILES + "/" + FILE_NAME + "|" + UNFINISHED);
 
     private final S3RemoteStorage storage;
     private final Path tempDirectory;
@@ -81,7 +82,10 @@ final class S3BackupStore implements BackupStore {
 
     @Override
     public List<String> list(String directory) {
-        return sizes.keySet().stream().filter(key -> key.startsWith(directory + "/")).map(key -> key.substring(directory.length() + 1)).toList();
+        return sizes.keySet().stream()
+                .filter(key -> key.startsWith(directory + "/"))
+                .map(key -> key.substring(directory.length() + 1))
+                .toList();
     }
 
     @Override

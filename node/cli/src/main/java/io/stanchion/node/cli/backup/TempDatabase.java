@@ -20,7 +20,9 @@ final class TempDatabase implements AutoCloseable {
         try {
             for (BackupFileEntry file : files) {
                 if (dir.store().isLocal()) {
-                    FileOperations.link(directory.resolve(file.name()), Path.of(dir.file(file.sha256())).toRealPath());
+                    FileOperations.link(
+                            directory.resolve(file.name()),
+                            Path.of(dir.file(file.sha256())).toRealPath());
                 } else {
                     dir.extract(file, directory, bytes -> {});
                 }

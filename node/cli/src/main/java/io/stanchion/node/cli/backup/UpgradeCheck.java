@@ -58,7 +58,11 @@ public final class UpgradeCheck {
         Manifest latest = backups.latest(Instant.MAX);
         Encryption encryption = keys.of(latest.source().clusterId());
         Manifest.Totals totals = Manifest.Totals.of(new BackupVerifier(backups).open(latest, encryption));
-        return new Result("the backup of " + latest.time() + ", which version " + latest.source().version() + " has written", totals, 0);
+        return new Result(
+                "the backup of " + latest.time() + ", which version "
+                        + latest.source().version() + " has written",
+                totals,
+                0);
     }
 
     private Result readNode(Path root) throws IOException, InterruptedException {

@@ -45,7 +45,10 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
     private static final String DIRECTORY = "DIRECTORY";
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    @Parameters(paramLabel = DIRECTORY, arity = "0..1", description = "Where the backups of this cluster are: a directory, or s3://bucket/prefix.")
+    @Parameters(
+            paramLabel = DIRECTORY,
+            arity = "0..1",
+            description = "Where the backups of this cluster are: a directory, or s3://bucket/prefix.")
     private @Nullable String directory;
 
     @Option(
@@ -54,7 +57,10 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
             description = "Deletes the oldest backups if there are more. All are kept if this is left out.")
     private int kept = Integer.MAX_VALUE;
 
-    @Option(names = "--test", description = "Downloads and opens a backup in a bucket before it replaces older ones. A backup in a directory is always opened.")
+    @Option(
+            names = "--test",
+            description =
+                    "Downloads and opens a backup in a bucket before it replaces older ones. A backup in a directory is always opened.")
     private boolean isTested;
 
     @Mixin
@@ -86,7 +92,8 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
                         .take(node, seen, isTested ? OpenTest.ALWAYS : OpenTest.UNLESS_IN_BUCKET);
                 printResult(result);
                 if (!isTested && location.resolve(target).isS3()) {
-                    out().println("It was not opened as a test. Add --test for that, or run \"stanchion backup verify\".");
+                    out().println(
+                                    "It was not opened as a test. Add --test for that, or run \"stanchion backup verify\".");
                 }
                 if (!result.warning().isEmpty()) {
                     err().println("This backup may not be usable: " + result.warning() + ". Earlier ones are kept.");
@@ -161,7 +168,8 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
             description = "Deletes the oldest backups in a directory, and the files that only they need.",
             mixinStandardHelpOptions = true)
     int drop(
-            @Parameters(paramLabel = DIRECTORY) String backups, @Mixin BackupLocationOptions options,
+            @Parameters(paramLabel = DIRECTORY) String backups,
+            @Mixin BackupLocationOptions options,
             @Option(names = "--keep", required = true, paramLabel = "COUNT", description = "How many to keep.")
                     int count,
             @Mixin ConfirmationOptions confirmation) {
@@ -229,11 +237,13 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
             },
             mixinStandardHelpOptions = true)
     int verify(
-            @Parameters(paramLabel = DIRECTORY) String backups, @Mixin BackupLocationOptions options,
+            @Parameters(paramLabel = DIRECTORY) String backups,
+            @Mixin BackupLocationOptions options,
             @Option(
                             names = {"-c", "--config"},
                             paramLabel = "FILE",
-                            description = "The configuration file of a node, for the key of encrypted backups and for tiered storage.")
+                            description =
+                                    "The configuration file of a node, for the key of encrypted backups and for tiered storage.")
                     @Nullable
                     String file) {
         return run(() -> {
@@ -274,7 +284,8 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
         OfflineDatabaseReader.Content content = backupVerifier.open(latest, encryption);
         out().println("the backup of " + latest.time() + " can be opened: " + content(Manifest.Totals.of(content)));
         if (!content.objects().isEmpty()) {
-            TieredObjectsCheck.run(content.objects(), file == null ? null : load(file).tieredStorage(), out());
+            TieredObjectsCheck.run(
+                    content.objects(), file == null ? null : load(file).tieredStorage(), out());
         }
     }
 

@@ -162,7 +162,10 @@ final class ExportCommand extends BaseCommand implements Callable<Integer> {
         progress.begin("copying the state of the cluster", 0);
         ClusterBackupClient.Result copy = new ClusterBackupClient(
                         directory, connection.calls(), AdminClient.caller(), bytes -> {})
-                .take(node, connection.calls().firstStatus(node.host(), node.port()), ClusterBackupClient.OpenTest.ALWAYS);
+                .take(
+                        node,
+                        connection.calls().firstStatus(node.host(), node.port()),
+                        ClusterBackupClient.OpenTest.ALWAYS);
         if (!copy.warning().isEmpty()) {
             throw new IOException(
                     copy.warning() + ". Try again; or make a backup nevertheless, and export it with --backup");
@@ -174,27 +177,29 @@ final class ExportCommand extends BaseCommand implements Callable<Integer> {
             throws IOException {
         String clusterId = backup.source().clusterId();
         try (RemoteStorage tiered = tieredStorage()) {
-        List<ExportedChannel> channels =
-                BackupReader.read(directory, backup, storeEncryption(backup), tiered, (state, messages) -> {
-                    checkAccount(state);
-                    warnOfStreams(state);
-                    long bytes = SqlExport.channelsOf(state, account).stream()
-                            .mapToLong(Channel::bytes)
-                            .sum();
-                    try {
-                        StanSubjects subjects = new StanSubjects(clusterId, discoverPrefix, account);
-                        return export.write(subjects, state, messages, progress.begin("writing the messages", bytes));
-                    } catch (SQLException e) {
-                        throw new IOException(SqlSource.reason(e), e);
-                    }
-                });
-        print(channels, backup);
+            List<ExportedChannel> channels =
+                    BackupReader.read(directory, backup, storeEncryption(backup), tiered, (state, messages) -> {
+                        checkAccount(state);
+                        warnOfStreams(state);
+                        long bytes = SqlExport.channelsOf(state, account).stream()
+                                .mapToLong(Channel::bytes)
+                                .sum();
+                        try {
+                            StanSubjects subjects = new StanSubjects(clusterId, discoverPrefix, account);
+                            return export.write(
+                                    subjects, state, messages, progress.begin("writing the messages", bytes));
+                        } catch (SQLException e) {
+                            throw new IOException(SqlSource.reason(e), e);
+                        }
+                    });
+            print(channels, backup);
         }
     }
 
     private @Nullable RemoteStorage tieredStorage() throws IOException {
         Optional<String> file = connectionOptions.configFile();
-        TieredStorageConfig config = file.isEmpty() ? null : BackupCommand.load(file.get()).tieredStorage();
+        TieredStorageConfig config =
+                file.isEmpty() ? null : BackupCommand.load(file.get()).tieredStorage();
         return config != null && config.isOn() ? RemoteStorages.open(config.storage()) : null;
     }
 

@@ -21,17 +21,23 @@ final class TieredObjectsCheck {
      * @param config null without a configuration file
      * @throws IOException if objects are missing, or cannot be listed
      */
-    static void run(List<Tiers.RecordedObject> objects, @Nullable TieredStorageConfig config, PrintWriter out) throws IOException {
+    static void run(List<Tiers.RecordedObject> objects, @Nullable TieredStorageConfig config, PrintWriter out)
+            throws IOException {
         long bytes = objects.stream().mapToLong(Tiers.RecordedObject::bytes).sum();
-        out.println(ChannelTables.size(bytes) + " of these messages are not in the backup, but in " + HumanFormat.count(objects.size(), "object") + " of tiered storage");
+        out.println(ChannelTables.size(bytes) + " of these messages are not in the backup, but in "
+                + HumanFormat.count(objects.size(), "object") + " of tiered storage");
         if (config == null || !config.isOn()) {
-            out.println("The objects were not checked. This command and the nodes need a configuration (-c) with the block tiered_storage to find them.");
+            out.println(
+                    "The objects were not checked. This command and the nodes need a configuration (-c) with the block tiered_storage to find them.");
             return;
         }
         TreeMap<String, Long> missing = new TreeMap<>();
         objects.forEach(object -> missing.put(object.id().key(), object.bytes()));
         try (RemoteStorage storage = RemoteStorages.open(config.storage())) {
-            for (long owner : objects.stream().map(object -> object.id().owner()).distinct().toList()) {
+            for (long owner : objects.stream()
+                    .map(object -> object.id().owner())
+                    .distinct()
+                    .toList()) {
                 storage.list(ObjectId.prefixOf(owner), listed -> {
                     if (listed.size() >= missing.getOrDefault(listed.key(), 0L)) {
                         missing.remove(listed.key());
@@ -39,8 +45,9 @@ final class TieredObjectsCheck {
                 });
             }
             if (!missing.isEmpty()) {
-                throw new IOException(storage + " lacks " + missing.size() + " of these objects, such as " + missing.firstKey()
-                        + "; check tiered_storage.url, or use a backup that is younger than grace_period");
+                throw new IOException(
+                        storage + " lacks " + missing.size() + " of these objects, such as " + missing.firstKey()
+                                + "; check tiered_storage.url, or use a backup that is younger than grace_period");
             }
             out.println("all these objects are in " + storage);
         }

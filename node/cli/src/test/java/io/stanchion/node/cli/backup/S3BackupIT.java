@@ -34,7 +34,8 @@ import picocli.CommandLine;
 @InSuite(Suite.OPERATIONS)
 class S3BackupIT {
     /** The first source of the default credential chain. */
-    private static final Map<String, String> LOGIN = Map.of("aws.accessKeyId", S3Server.ACCESS_KEY_ID, "aws.secretAccessKey", S3Server.SECRET_ACCESS_KEY);
+    private static final Map<String, String> LOGIN =
+            Map.of("aws.accessKeyId", S3Server.ACCESS_KEY_ID, "aws.secretAccessKey", S3Server.SECRET_ACCESS_KEY);
 
     @TempDir
     private static Path objects;
@@ -42,7 +43,15 @@ class S3BackupIT {
     @AutoClose
     private static S3Server server;
 
-    private final RemoteStorageConfig location = new RemoteStorageConfig("s3://" + S3Server.BUCKET + "/" + UUID.randomUUID(), "http://127.0.0.1:" + server.port(), "", null, "", Secret.NONE, Secret.NONE, Timeouts.TIMEOUT);
+    private final RemoteStorageConfig location = new RemoteStorageConfig(
+            "s3://" + S3Server.BUCKET + "/" + UUID.randomUUID(),
+            "http://127.0.0.1:" + server.port(),
+            "",
+            null,
+            "",
+            Secret.NONE,
+            Secret.NONE,
+            Timeouts.TIMEOUT);
 
     @AutoClose
     private final RemoteStorage bucket = RemoteStorages.open(location);
@@ -91,12 +100,14 @@ class S3BackupIT {
     @Test
     void shouldRestoreAnIncrementalBackupAfterTheFirstWasDeleted() throws IOException {
         try (StoredReplica replica = newReplica()) {
-            assertThat(run(0, new BackupCommand(), "--test", "--peer", "127.0.0.1:" + replica.port())).contains("1 message in 1 channel");
+            assertThat(run(0, new BackupCommand(), "--test", "--peer", "127.0.0.1:" + replica.port()))
+                    .contains("1 message in 1 channel");
             replica.publishLarge("alice");
             ClusterBackupClient.Result second = backUp(replica);
             assertThat(second.copiedBytes()).isLessThan(second.backup().bytes());
 
-            assertThat(run(0, new BackupCommand(), "drop", "--keep", "1", "--yes")).contains("deleted the backup");
+            assertThat(run(0, new BackupCommand(), "drop", "--keep", "1", "--yes"))
+                    .contains("deleted the backup");
             List<RemoteStorage.Entry> left = new ArrayList<>();
             bucket.list("", left::add);
             assertThat(left).hasSize(second.backup().files().size() + 1);
@@ -105,19 +116,27 @@ class S3BackupIT {
         assertThat(run(0, new BackupCommand(), "list")).contains(StoredReplica.CLUSTER);
         assertThat(run(0, new BackupCommand(), "verify")).contains("2 messages in 1 channel");
         assertThat(run(0, new CheckUpgradeCommand())).contains("2 messages in 1 channel");
-        assertThat(run(0, new RestoreCommand(), "-dir", directory.resolve("new").toString())).contains("2 messages in 1 channel");
+        assertThat(run(0, new RestoreCommand(), "-dir", directory.resolve("new").toString()))
+                .contains("2 messages in 1 channel");
     }
 
     @Test
     void shouldNoticeWrongBytes() throws IOException {
         try (StoredReplica replica = newReplica()) {
-            BackupFileEntry file = backUp(replica).backup().files().stream().max(Comparator.comparingLong(BackupFileEntry::size)).orElseThrow();
+            BackupFileEntry file = backUp(replica).backup().files().stream()
+                    .max(Comparator.comparingLong(BackupFileEntry::size))
+                    .orElseThrow();
             String key = BackupDirectory.fileName(file.sha256());
             bucket.put(key, new byte[(int) file.size()]);
 
             String problem = location.url() + "/" + key + " is corrupt";
             assertThat(run(1, new BackupCommand(), "verify")).contains(problem);
-            assertThat(run(1, new RestoreCommand(), "-dir", directory.resolve("new").toString())).contains(problem);
+            assertThat(run(
+                            1,
+                            new RestoreCommand(),
+                            "-dir",
+                            directory.resolve("new").toString()))
+                    .contains(problem);
         }
     }
 
@@ -141,9 +160,11 @@ class S3BackupIT {
     void shouldRefuseASecondWriterAndAForeignPrefix() throws IOException {
         try (BackupDirectory writing = BackupDirectory.openToWrite(location, temp)) {
             assertThat(writing.backups()).isEmpty();
-            assertThatThrownBy(() -> BackupDirectory.openToWrite(location, temp)).hasMessageContaining("is in use");
+            assertThatThrownBy(() -> BackupDirectory.openToWrite(location, temp))
+                    .hasMessageContaining("is in use");
         }
         bucket.put("files/report.pdf", new byte[1]);
-        assertThatThrownBy(() -> BackupDirectory.openToWrite(location, temp)).hasMessageContaining("holds other objects");
+        assertThatThrownBy(() -> BackupDirectory.openToWrite(location, temp))
+                .hasMessageContaining("holds other objects");
     }
 }

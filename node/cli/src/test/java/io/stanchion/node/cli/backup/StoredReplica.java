@@ -100,7 +100,10 @@ final class StoredReplica implements BackupSource, AutoCloseable {
 
     ClusterBackupClient.Result backUp(BackupDirectory dir) throws IOException {
         return new ClusterBackupClient(dir, new AdminCalls(PeerTls.OFF), "tester", copied -> {})
-                .take(new PeerAddress("a", "127.0.0.1", node.port()), node.status, ClusterBackupClient.OpenTest.UNLESS_IN_BUCKET);
+                .take(
+                        new PeerAddress("a", "127.0.0.1", node.port()),
+                        node.status,
+                        ClusterBackupClient.OpenTest.UNLESS_IN_BUCKET);
     }
 
     void reportFounding(long nanos) {

@@ -28,9 +28,11 @@ class TieredObjectsCheckTest {
         PrintWriter out = new PrintWriter(text);
 
         try (RemoteStorage storage = RemoteStorages.open(config.storage())) {
-            assertThatThrownBy(() -> TieredObjectsCheck.run(objects, config, out)).hasMessageContaining(id.key());
+            assertThatThrownBy(() -> TieredObjectsCheck.run(objects, config, out))
+                    .hasMessageContaining(id.key());
             storage.put(id.key(), new byte[9]);
-            assertThatThrownBy(() -> TieredObjectsCheck.run(objects, config, out)).hasMessageContaining(id.key());
+            assertThatThrownBy(() -> TieredObjectsCheck.run(objects, config, out))
+                    .hasMessageContaining(id.key());
             storage.put(id.key(), new byte[10]);
             TieredObjectsCheck.run(objects, config, out);
         }

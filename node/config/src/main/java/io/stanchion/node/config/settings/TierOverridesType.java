@@ -26,7 +26,8 @@ final class TierOverridesType extends NestedType<Map<String, TierOverridesType.L
         static final ValueType<Long> BYTES = ValueTypes.size(0, Long.MAX_VALUE);
 
         TierPolicy.Local orElse(TierPolicy.Local defaults) {
-            return new TierPolicy.Local(age == null ? defaults.ageNanos() : age.toNanos(), bytes == null ? defaults.bytes() : bytes);
+            return new TierPolicy.Local(
+                    age == null ? defaults.ageNanos() : age.toNanos(), bytes == null ? defaults.bytes() : bytes);
         }
     }
 
@@ -50,7 +51,10 @@ final class TierOverridesType extends NestedType<Map<String, TierOverridesType.L
                 faults.add(new Fault(entry.location(), "\"" + entry.key() + "\" must be " + expectedName));
             }
             BlockReader limits = new BlockReader(entry.value(), faults);
-            overrides.put(entry.key(), new LocalLimits(limits.take("local_age", LocalLimits.AGE), limits.take("local_bytes", LocalLimits.BYTES)));
+            overrides.put(
+                    entry.key(),
+                    new LocalLimits(
+                            limits.take("local_age", LocalLimits.AGE), limits.take("local_bytes", LocalLimits.BYTES)));
             limits.finish();
         }
         return overrides;
@@ -61,7 +65,10 @@ final class TierOverridesType extends NestedType<Map<String, TierOverridesType.L
         NestedType.Shown all = new NestedType.Shown();
         value.forEach((name, limits) -> all.add(
                 ValueTypes.TEXT.show(name),
-                new NestedType.Shown().time("local_age", limits.age()).add("local_bytes", Objects.toString(limits.bytes(), "")).toString()));
+                new NestedType.Shown()
+                        .time("local_age", limits.age())
+                        .add("local_bytes", Objects.toString(limits.bytes(), ""))
+                        .toString()));
         return value.isEmpty() ? "" : all.toString();
     }
 }

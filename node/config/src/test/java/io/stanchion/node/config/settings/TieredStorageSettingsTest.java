@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class TieredStorageSettingsTest {
     private static NodeConfig load(String text) throws InvalidConfigException {
-        return new ConfigLoader(ProgramName.STANCHION, name -> null).loadText(List.of(), Path.of("test.conf"), text, List.of());
+        return new ConfigLoader(ProgramName.STANCHION, name -> null)
+                .loadText(List.of(), Path.of("test.conf"), text, List.of());
     }
 
     @Test
@@ -32,10 +33,13 @@ class TieredStorageSettingsTest {
 
         TierPolicy policy = config.tieredStorage().policy();
         assertThat(policy.ofChannel("orders.eu")).isEqualTo(new TierPolicy.Local(1_000_000_000, 0));
-        assertThat(policy.streams()).containsEntry(QualifiedPattern.of("$G/EVENTS"), new TierPolicy.Local(2_000_000_000, 1024));
+        assertThat(policy.streams())
+                .containsEntry(QualifiedPattern.of("$G/EVENTS"), new TierPolicy.Local(2_000_000_000, 1024));
         assertThat(config.tieredStorage().storage().bucket()).isEqualTo("bucket");
         assertThat(config.tieredStorage().storage().prefix()).isEqualTo("a/b/");
-        assertThat(config.report() + " " + config.tieredStorage()).contains("tiered_storage {").doesNotContain("hidden");
+        assertThat(config.report() + " " + config.tieredStorage())
+                .contains("tiered_storage {")
+                .doesNotContain("hidden");
     }
 
     @ParameterizedTest
@@ -53,6 +57,9 @@ class TieredStorageSettingsTest {
             { url: "s3://b" }, store: memory | set store to FILE
             """)
     void shouldNameTheRemedy(String block, String remedy) {
-        assertThatThrownBy(() -> load("tiered_storage " + block)).isInstanceOf(InvalidConfigException.class).hasMessageContaining(remedy).hasMessageNotContaining("hidden");
+        assertThatThrownBy(() -> load("tiered_storage " + block))
+                .isInstanceOf(InvalidConfigException.class)
+                .hasMessageContaining(remedy)
+                .hasMessageNotContaining("hidden");
     }
 }
