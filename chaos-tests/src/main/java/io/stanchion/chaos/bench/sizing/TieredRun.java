@@ -78,10 +78,10 @@ final class TieredRun {
         long rested = System.nanoTime() + rest.toNanos();
         await("the rest", () -> System.nanoTime() - rested >= 0, System::nanoTime);
         report("largest data directory at rest, MB", sampleDisks() / MEGABYTE);
-        long database = NodeSampler.diskBytes(cluster.node(0).dataDirectory().resolve("db"));
-        report("database at rest, MB", database / MEGABYTE);
+        // The copy for a rebuild also has what the other nodes still hold in their memtables.
+        long database = NodeSampler.diskBytes(rebuild().dataDirectory().resolve("db"));
+        report("database of the rebuilt node, MB", database / MEGABYTE);
         report("database for each message, B", database / 2.0 / load.messages());
-        rebuild();
         done.set(0);
         report("NATS Streaming replay, msg/s", load.messages() / time(this::replayChannel, done::get));
         done.set(0);
@@ -114,7 +114,7 @@ final class TieredRun {
     }
 
     /** Deliveries come from the leader, so the rebuilt node becomes the leader for the replays. */
-    private void rebuild() throws IOException, InterruptedException {
+    private NodeProcess rebuild() throws IOException, InterruptedException {
         ProcessCluster processes = cluster.processes();
         NodeProcess node = processes.followersOf(processes.awaitLeader(STALL_LIMIT)).get(0);
         node.kill();
@@ -123,6 +123,7 @@ final class TieredRun {
         report("rebuild of a follower, s", await("the rebuild", node.monitor()::isReady, () -> NodeSampler.diskBytes(node.dataDirectory())));
         cluster.awaitSetUp("node " + node.id() + " to lead", () -> cluster.tryTransferLeadership(node, onStep));
         processes.awaitReady(STALL_LIMIT);
+        return node;
     }
 
     private void replayChannel(LoadClient client) throws IOException, InterruptedException {
