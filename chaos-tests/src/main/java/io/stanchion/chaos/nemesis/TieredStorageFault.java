@@ -24,6 +24,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 
 /** Faults of nodes and of the object store, while all but the newest messages are offloaded to a directory. */
@@ -54,8 +55,7 @@ final class TieredStorageFault {
 
     /** The workload fits into the caches. So a node restarts without replaying its log, and leads during the fault. */
     private static void inject(Damage damage, NodeProcess node, ProcessCluster cluster, RandomGenerator random, FaultLog faults)
-            throws IOException, InterruptedException {
-        awaitCount(node, "stanchion_tier_offloaded_bytes");
+            throws IOException, InterruptedException, TimeoutException {
         faults.record("SIGTERM " + node.id());
         node.terminate(LIMIT);
         node.start();

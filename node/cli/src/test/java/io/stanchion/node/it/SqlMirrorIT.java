@@ -96,11 +96,11 @@ class SqlMirrorIT {
 
             awaitTables().untilAsserted(() -> assertThat(mirror.messages("local")).containsExactly("1a"));
             assertThat(mirror.messages("old")).isEmpty();
-            assertThat(Shell.run(node, export).err()).contains("nothing was exported", "tiered storage");
+            assertThat(SqlTransferIT.run(1, cluster, export)).contains("nothing was exported", "tiered storage");
 
             Files.move(away, objects);
             await().untilAsserted(() -> assertThat(mirror.messages("old")).containsExactly("1" + text, "2b"));
-            assertThat(Shell.run(node, export).status()).isZero();
+            SqlTransferIT.run(0, cluster, export);
             assertThat(exported.messages("old")).containsExactly("1" + text, "2b");
         }
     }

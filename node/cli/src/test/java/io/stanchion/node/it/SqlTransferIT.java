@@ -68,7 +68,7 @@ class SqlTransferIT {
     private Path root;
 
     /** Runs a command, and returns its output with single blanks. */
-    private static String run(int status, TestCluster cluster, String... words) {
+    static String run(int status, TestCluster cluster, String... words) {
         List<String> arguments = new ArrayList<>(List.of(words));
         TestNode node = cluster.nodes().get(0);
         arguments.addAll(List.of("-c", node.file().toString()));

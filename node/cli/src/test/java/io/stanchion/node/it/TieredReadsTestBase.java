@@ -12,6 +12,7 @@ import io.nats.streaming.StreamingConnection;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.node.remote.RemoteStorages;
+import io.stanchion.raftsm.model.row.ObjectId;
 import io.stanchion.raftsm.remote.RemoteStorage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,6 +40,9 @@ abstract class TieredReadsTestBase {
 
     /** More than there are threads for loads or for queries. */
     private static final int READERS = 13;
+
+    /** The objects of the texts, by key. */
+    private final Map<String, byte[]> offloaded = new HashMap<>();
 
     private TestCluster cluster;
     private RemoteStorage storage;
@@ -69,6 +73,11 @@ abstract class TieredReadsTestBase {
         for (TestNode node : cluster.nodes()) {
             await().until(() -> metric(node, "offloaded_bytes") > 5_080_000);
         }
+        storage.list("", object -> {
+            if (ObjectId.tryParse(object.key()) != null) {
+                offloaded.put(object.key(), storage.get(object.key(), 0, (int) object.size()));
+            }
+        });
         disconnect();
     }
 
@@ -131,18 +140,17 @@ abstract class TieredReadsTestBase {
 
     @Test
     void shouldStallOnlyOldMessagesWhileObjectsHaveWrongBytes() throws Exception {
-        Map<String, byte[]> objects = objects();
-        for (Map.Entry<String, byte[]> object : objects.entrySet()) {
-            byte[] wrong = object.getValue().clone();
+        for (Map.Entry<String, byte[]> object : offloaded.entrySet()) {
+ byte[] wrong = object.getValue().clone();
             wrong[wrong.length / 2] ^= 1;
             storage.put(object.getKey(), wrong);
         }
-        assertStallsOnlyOldMessagesUntil(() -> restore(objects));
+        assertStallsOnlyOldMessagesUntil(() -> restore(offloaded));
     }
 
     @Test
     void shouldNotUseUpTheDeliveriesOfALargeMessageWhoseDataIsMissing() throws Exception {
-        Map<String, byte[]> chunks = objects();
+        Map<String, byte[]> chunks = new HashMap<>(offloaded);
         chunks.values().removeIf(object -> object.length < 100_000);
         TestNode leader = leadWithEmptyCaches(cluster.awaitFollower());
         Replay replay;
@@ -159,7 +167,7 @@ abstract class TieredReadsTestBase {
     void shouldSkipNothingIfTheLeaderDiesWhileObjectsAreMissing() throws Exception {
         TestNode leader = leadWithEmptyCaches(cluster.awaitFollower());
         Received received;
-        try (AutoCloseable repair = delete(objects())) {
+        try (AutoCloseable repair = delete(offloaded)) {
             received = subscribe(session, "old", options().deliverAllAvailable());
             await().until(() -> metric(leader, "fetch_failures_total") > 0);
             leader.stopAbruptly();
@@ -191,7 +199,7 @@ abstract class TieredReadsTestBase {
         clients.close();
         TestNode leader = leadWithEmptyCaches(cluster.awaitFollower());
 
-        try (AutoCloseable repair = delete(objects())) {
+        try (AutoCloseable repair = delete(offloaded)) {
             js.send(delivery.reply(), null, "+TERM");
             await().until(() -> metric(leader, "fetch_failures_total") > 0);
         }
@@ -275,11 +283,7 @@ abstract class TieredReadsTestBase {
         return inbox.next(count).stream().map(JetStreamFrame::body).toList();
     }
 
-    private Map<String, byte[]> objects() throws IOException {
-        Map<String, byte[]> objects = new HashMap<>();
-        storage.list("", object -> objects.put(object.key(), storage.get(object.key(), 0, (int) object.size())));
-        return objects;
-    }
+    
 
     /** Returns the repair. */
     private AutoCloseable delete(Map<String, byte[]> objects) throws IOException {
