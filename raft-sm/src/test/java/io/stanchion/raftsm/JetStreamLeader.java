@@ -14,6 +14,7 @@ import io.stanchion.proto.jetstream.ConsumerQuery;
 import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
+import io.stanchion.proto.jetstream.ListQuery;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.raftsm.budget.BudgetOwner;
@@ -24,6 +25,7 @@ import io.stanchion.raftsm.delivery.PrefetchBuffer;
 import io.stanchion.raftsm.delivery.jetstream.Destination;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamSink;
+import io.stanchion.raftsm.delivery.jetstream.KeyScan;
 import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
 import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.delivery.jetstream.ScanResult;
@@ -198,6 +200,10 @@ public final class JetStreamLeader implements JetStreamSink {
                 });
     }
 
+    public void onHandOver() {
+        consumers.onHandOver();
+    }
+
     public void onShutdown() {
         consumers.onShutdown();
     }
@@ -207,6 +213,15 @@ public final class JetStreamLeader implements JetStreamSink {
         query(Query.newBuilder().setConsumerInfo(ConsumerQuery.newBuilder().setName(consumer)), replies::add);
         runUntilIdle();
         return replies.get(0).getConsumers(0);
+    }
+
+    QueryReply listPassively() {
+        List<QueryReply> replies = new ArrayList<>();
+        query(
+                Query.newBuilder()
+                        .setConsumers(ListQuery.newBuilder().setLimit(256).setPassive(true)),
+                replies::add);
+        return replies.get(0);
     }
 
     void query(Query.Builder query, Consumer<QueryReply> onReply) {
@@ -262,6 +277,11 @@ public final class JetStreamLeader implements JetStreamSink {
                 awaitingReport.addAll(covered);
             }
         };
+    }
+
+    /** @param maxBytes as {@code max_memory} */
+    public void limitMemory(long maxBytes) {
+        dispatchers.limitMemory(maxBytes);
     }
 
     Dispatchers dispatchers() {
@@ -365,6 +385,23 @@ public final class JetStreamLeader implements JetStreamSink {
             if (consumers.ownerOf(member) != null) {
                 ScanRequest request = onStarted.get();
                 otherThreads.add(() -> scan.accept(request));
+            }
+        });
+    }
+
+    @Override
+    public void scanKeys(long member, Supplier<KeyScan> onStarted, Consumer<Map<Long, String>> onResult) {
+        KeyScan request = onStarted.get();
+        unlessGone(member, () -> {
+            Map<Long, String> keys = ConsumerScan.keysOf(request, log.content(), WorkBudget.unlimited());
+            unlessGone(member, () -> onResult.accept(keys));
+        });
+    }
+
+    private void unlessGone(long member, Runnable later) {
+        otherThreads.add(() -> {
+            if (consumers.ownerOf(member) != null) {
+                later.run();
             }
         });
     }

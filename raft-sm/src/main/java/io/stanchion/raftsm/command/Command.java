@@ -42,6 +42,7 @@ public sealed interface Command
                 PurgeChannel,
                 DeleteDurable,
                 MoveDurable,
+                PauseDurable,
                 CreateChannel,
                 SetChannelLimits,
                 SetPatternLimits,

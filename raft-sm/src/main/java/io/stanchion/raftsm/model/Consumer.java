@@ -64,6 +64,7 @@ public final class Consumer extends StoredRow {
     private final PendingCharge pendingCharge;
     private long lastSent;
     private long reservedSequence;
+    private boolean isPaused;
 
     /** Messages of a queue group that the leader has prefetched or recalled, and has not reported as delivered. */
     private final PendingMessages undelivered;
@@ -158,7 +159,8 @@ public final class Consumer extends StoredRow {
                 reservedSequence,
                 owner(),
                 channel.source().id(),
-                channel.messages().deleted());
+                channel.messages().deleted(),
+                isPaused);
     }
 
     /** The last message that an earlier leader can have delivered, whatever it has reserved. */
@@ -389,6 +391,7 @@ public final class Consumer extends StoredRow {
                 .setSequence(message.getSequence())
                 .setTimeNanos(message.getTimeNanos())
                 .setChannel(message.getChannel())
+                .setSubject(message.getSubject())
                 .setChannelSequence(message.getChannelSequence())
                 .build());
     }
@@ -403,7 +406,8 @@ public final class Consumer extends StoredRow {
         if (hasSubscriptions()) {
             members.get(0).addUnsent(due);
         } else {
-            Objects.requireNonNull(jetStream).pending().add(due);
+            JetStreamMember member = Objects.requireNonNull(jetStream);
+            member.pending().add(member.config().getOrderKeyCount() == 0 ? due : due.held());
         }
     }
 
@@ -422,12 +426,32 @@ public final class Consumer extends StoredRow {
 
     /** The number of dead letters, and the last of them. */
     public DeadLetterStatsRecord deadLetters() {
-        return jetStream == null || jetStream.isShared() ? deadLetters : jetStream.record().getDeadLetters();
+        return jetStream == null || jetStream.isShared()
+                ? deadLetters
+                : jetStream.record().getDeadLetters();
     }
 
     void restoreDeadLetters(DeadLetterStatsRecord stored) {
         deadLetters = stored;
         recharge();
+    }
+
+    /** Whether an administrator has stopped the deliveries to its subscribers. */
+    public boolean isPaused() {
+        return isPaused;
+    }
+
+    public void setPaused(boolean paused, EffectCollector out) {
+        if (paused != isPaused) {
+            isPaused = paused;
+            changed();
+            members.get(0).changed();
+            out.onMemberChanged(members.get(0));
+        }
+    }
+
+    void restorePaused(boolean stored) {
+        isPaused = stored;
     }
 
     /** Caps the reserved sequence when no member is online to receive new messages. */
@@ -467,6 +491,7 @@ public final class Consumer extends StoredRow {
             member.setGroup(id);
         } else {
             member.setDurableName(name.durableName())
+                    .setPaused(isPaused)
                     .setLastSent(lastSent)
                     .setReservedSequence(reservedSequence)
                     .addAllFormerInboxes(storedInboxes());
@@ -494,6 +519,7 @@ public final class Consumer extends StoredRow {
     protected ByteString value() {
         QueueGroupRecord.Builder stored = QueueGroupRecord.newBuilder()
                 .setName(name.queueGroup())
+                .setPaused(isPaused)
                 .setUser(owner().user())
                 .setSource(owner().source())
                 .setDurableName(name.durableName())

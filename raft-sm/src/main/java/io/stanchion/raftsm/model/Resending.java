@@ -1,8 +1,10 @@
 package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.Wildcards;
 import io.stanchion.proto.command.ResendProto;
 import io.stanchion.proto.command.ResendReply;
 import io.stanchion.proto.command.ResentLetter;
@@ -32,6 +34,13 @@ public final class Resending {
     private static final int UNCONFIRMED_MAX = 4;
 
     private static final int SKIPPED_RANGES_MAX = 64;
+    private static final int SUBJECT_BYTES_MAX = 4_096;
+
+    /** Acks make room again. */
+    private static final List<JetStreamError> FULL = List.of(
+            JetStreamError.MAX_MESSAGES_EXCEEDED,
+            JetStreamError.MAX_BYTES_EXCEEDED,
+            JetStreamError.MAX_MESSAGES_PER_SUBJECT_EXCEEDED);
 
     private final MachineState state;
     private final Consumer consumer;
@@ -78,7 +87,10 @@ public final class Resending {
         }
         if (!reopened.isEmpty() && out.isDelivering()) {
             stats.addReopened(ReopenedMessages.newBuilder()
-                    .setConsumer(consumer.id()).setTerm(term).setIndex(index).addAllSequences(reopened));
+                    .setConsumer(consumer.id())
+                    .setTerm(term)
+                    .setIndex(index)
+                    .addAllSequences(reopened));
             out.add(new Effect.MessagesResent(consumer.id(), index, List.copyOf(reopened)));
         }
         consumer.setDeadLetters(stats.build());
@@ -98,11 +110,14 @@ public final class Resending {
         if (stats.getReopenedCount() == 0) {
             return;
         }
-        List<ReopenedMessages> unseen = unconfirmed(consumer, term).stream().filter(each -> each.getIndex() > resendIndex).toList();
+        List<ReopenedMessages> unseen = unconfirmed(consumer, term).stream()
+                .filter(each -> each.getIndex() > resendIndex)
+                .toList();
         for (ReopenedMessages each : unseen) {
             each.getSequencesList().forEach(sequence -> consumer.reopen(sequence, term));
         }
-        consumer.setDeadLetters(stats.toBuilder().clearReopened().addAllReopened(unseen).build());
+        consumer.setDeadLetters(
+                stats.toBuilder().clearReopened().addAllReopened(unseen).build());
     }
 
     /** A later leader, or the successor of a moved consumer, begins with the state of the log. */
@@ -121,19 +136,24 @@ public final class Resending {
             return 0;
         } else if (member == null) {
             return consumer.members().stream()
-                    .mapToLong(each -> 2L * Math.max(1, each.maxInFlight()) - each.pending().size())
+                    .mapToLong(each -> 2L * Math.max(1, each.maxInFlight())
+                            - each.pending().size())
                     .sum();
         }
         long window = Math.min(Integer.MAX_VALUE, member.config().getMaxAckPending());
-        return window <= 0 || member.config().getDeliverSubject().isEmpty() ? LETTERS_MAX : 2 * window - member.pending().size();
+        return window <= 0
+                        || member.config().getOrderKeyCount() > 0
+                        || member.config().getDeliverSubject().isEmpty()
+                ? LETTERS_MAX
+                : 2 * window - member.pending().size();
     }
 
     /** Returns false if this letter and the later ones must wait. */
     private boolean tryResend(ResentLetter letter, long room) {
         if (member != null && member.stream().config().getRetention() != StreamConfig.Retention.LIMITS) {
-            return tryCopy(member, letter.getRecord());
+            return tryCopy(member, letter);
         } else if (!hasOriginal(letter)) {
-            reply.setMissing(reply.getMissing() + 1);
+            reply.addMissing(letter.getLetterSequence());
         } else if (!consumer.isUnsettled(letter.getSequence())) {
             if (reopened.size() >= room || consumer.pendingCharge().rangesAvailableForDeliveries() <= 0) {
                 return false;
@@ -160,13 +180,16 @@ public final class Resending {
                 && stream.firstTimeNanos() <= letter.getTimeNanos();
     }
 
-    private boolean tryCopy(JetStreamMember to, ByteString copy) {
+    private boolean tryCopy(JetStreamMember to, ResentLetter letter) {
+        ByteString copy = letter.getRecord();
         Stream stream = to.stream();
         ByteString subject = StreamRecordCursor.firstSubject(copy);
-        if (subject.isEmpty()) {
+        if (!stream.askingWork().isLeft()) {
+            return false;
+        } else if (subject.isEmpty()) {
             return refuse(stream, "has another retention now; repeat the command");
-        } else if (!to.filter().matches(subject)) {
-            reply.setMissing(reply.getMissing() + 1);
+        } else if (!couldStore(stream, subject) || !to.filter().matches(subject)) {
+            reply.addMissing(letter.getLetterSequence());
             return true;
         }
         List<JetStreamMember> matching = JetStreamMembers.of(stream).matching(subject);
@@ -174,7 +197,9 @@ public final class Resending {
         if (!state.streams().copies().targetsOf(stream).isEmpty()
                 || !stream.channel().views().isEmpty()
                 || (stream.config().getRetention() == StreamConfig.Retention.WORKQUEUE && !matching.isEmpty())) {
-            return refuse(stream, "is read by a mirror, a source or a channel, which would get the message too; publish it again instead");
+            return refuse(
+                    stream,
+                    "is read by a mirror, a source or a channel, which would get the message too; publish it again instead");
         }
         for (JetStreamMember other : matching) {
             if (others.add(other)) {
@@ -187,12 +212,24 @@ public final class Resending {
         }
         StreamReply stored = new StreamDeadLetters(state, out).store(stream, copy, StreamAppender::resend);
         if (stored.hasError()) {
-            reply.setError(stored.getError());
+            if (!FULL.contains(JetStreamError.of(stored.getError()))) {
+                reply.setError(stored.getError());
+            }
             return false;
         }
         copies = copies.with(stored.getFirstSequence());
         reply.setResent(reply.getResent() + 1);
         return true;
+    }
+
+    /** The subject comes from a header of the letter, which a client may have forged. */
+    private static boolean couldStore(Stream stream, ByteString subject) {
+        return subject.size() <= SUBJECT_BYTES_MAX
+                && Wildcards.isLiteral(subject.toByteArray())
+                && (stream.config().hasSubjectTransform()
+                        || stream.config().hasMirror()
+                        || stream.config().getSourcesCount() > 0
+                        || stream.takes(subject));
     }
 
     private boolean refuse(Stream stream, String problem) {
@@ -204,7 +241,8 @@ public final class Resending {
         SequenceRanges skipped = other.resentToOthers();
         List<Long> kept = new ArrayList<>();
         for (int i = 0; i < skipped.ranges(); i++) {
-            FilterMatches stored = other.stream().content()
+            FilterMatches stored = other.stream()
+                    .content()
                     .matches(SubjectFilter.ALL, skipped.first(i), skipped.last(i), 1, WorkBudget.unlimited());
             if (stored.ranges().ranges() > 0) {
                 kept.addAll(List.of(skipped.first(i), skipped.last(i) - skipped.first(i)));

@@ -14,8 +14,10 @@ import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.row.ChunkedData;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
@@ -23,12 +25,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Moves pending messages of JetStream consumers to other streams of their accounts, for one command. Owned by the apply thread. */
 public final class StreamDeadLetters {
+    private static final ApiError OVERLOADED =
+            JetStreamError.STORE_FAILED.with("too many subjects and filters to search at once; use fewer wildcards");
+
     private final MachineState state;
     private final EffectCollector out;
     private final Set<JetStreamMember> changed = new LinkedHashSet<>();
 
-    /** Most letters have the target of the letter before. */
-    private @Nullable Stream lastTarget;
+    /** The streams that were searched, by account and subject; null if none has the subject. */
+    private final Map<Address, @Nullable Stream> targets = new LinkedHashMap<>();
+
+    private record Address(String account, ByteString subject) {}
 
     public StreamDeadLetters(MachineState state, EffectCollector out) {
         this.state = state;
@@ -43,24 +50,35 @@ public final class StreamDeadLetters {
         if (!member.pending().hasAny(sequence, sequence) || !isStored(member.stream(), filter, sequence)) {
             return reply.setLate(true).build();
         }
-        Stream target = targetOf(member.stream().account(), StreamRecordCursor.firstSubject(letter));
+        Address address = new Address(member.stream().account(), StreamRecordCursor.firstSubject(letter));
+        if (!targets.containsKey(address) && !trySearch(address)) {
+            return reply.setError(OVERLOADED).build();
+        }
+        Stream target = targets.get(address);
         if (target == null) {
-            return reply.setError(JetStreamError.STORE_FAILED.with("no stream has this subject; create one")).build();
+            return reply.setError(JetStreamError.STORE_FAILED.with("no stream has this subject; create one"))
+                    .build();
         } else if (target.equals(member.stream())) {
             return reply.setLoop(true).build();
+        } else if (target.config().getRetention() == StreamConfig.Retention.INTEREST
+                && !target.askingWork().isLeft()) {
+            return reply.setError(OVERLOADED).build();
         } else if (target.config().hasSubjectTransform()) {
-            return reply.setError(errorOf(target, "has a subject transform; use a stream without one")).build();
+            return reply.setError(errorOf(target, "has a subject transform; use a stream without one"))
+                    .build();
         }
         StreamReply stored = store(target, letter, appender -> appender.apply(List.of()));
         if (stored.hasError()) {
             return reply.setError(stored.getError()).build();
         }
-        member.consumer().recordDeadLetter(DeadLetterStatsRecord.newBuilder()
-                .setSequence(sequence)
-                .setTimeNanos(out.timeNanos())
-                .setChannel(target.config().getName())
-                .setChannelSequence(stored.getFirstSequence())
-                .build());
+        member.consumer()
+                .recordDeadLetter(DeadLetterStatsRecord.newBuilder()
+                        .setSequence(sequence)
+                        .setTimeNanos(out.timeNanos())
+                        .setChannel(target.config().getName())
+                        .setSubject(address.subject.toStringUtf8())
+                        .setChannelSequence(stored.getFirstSequence())
+                        .build());
         JetStreamMembers.of(member.stream()).release(member, SequenceRanges.of(sequence, sequence), out);
         changed.add(member);
         return reply.setSequence(stored.getFirstSequence()).build();
@@ -75,19 +93,24 @@ public final class StreamDeadLetters {
         if (!stream.content().contains(sequence)) {
             return false;
         }
-        return filter.matches(stream instanceof ChannelBackedStream
-                ? stream.channel().subject()
-                : Objects.requireNonNull(stream.content().runFrom(sequence)).subjectAt(sequence));
+        return filter.matches(
+                stream instanceof ChannelBackedStream
+                        ? stream.channel().subject()
+                        : Objects.requireNonNull(stream.content().runFrom(sequence))
+                                .subjectAt(sequence));
     }
 
-    private @Nullable Stream targetOf(String account, ByteString subject) {
-        if (lastTarget == null || !lastTarget.account().equals(account) || !lastTarget.takes(subject)) {
-            lastTarget = state.streams().candidatesFor(account, List.of(subject.toStringUtf8())).stream()
-                    .filter(stream -> stream.takes(subject))
-                    .findFirst()
-                    .orElse(null);
+    private boolean trySearch(Address address) {
+        boolean isAllowed = state.streams().trySpendOnSearch(address.account, address.subject);
+        if (isAllowed) {
+            targets.put(
+                    address,
+                    state.streams().candidatesFor(address.account, List.of(address.subject.toStringUtf8())).stream()
+                            .filter(stream -> stream.takes(address.subject))
+                            .findFirst()
+                            .orElse(null));
         }
-        return lastTarget;
+        return isAllowed;
     }
 
     /** Stores one message in a stream. The reply has its sequence, or the reason why the stream would not keep it. */
@@ -98,7 +121,11 @@ public final class StreamDeadLetters {
             return StreamReply.newBuilder().setError(error).build();
         }
         StreamReply reply = target.publish(run, state.settings().jetStream(), out, action);
-        return reply.getExceptionsCount() == 0 ? reply : StreamReply.newBuilder().setError(reply.getExceptions(0).getError()).build();
+        return reply.getExceptionsCount() == 0
+                ? reply
+                : StreamReply.newBuilder()
+                        .setError(reply.getExceptions(0).getError())
+                        .build();
     }
 
     private static @Nullable ApiError checkTarget(Stream target, ByteString run) {
@@ -107,10 +134,12 @@ public final class StreamDeadLetters {
         record.next();
         if (config.getSealed() || config.hasMirror() || target.hasCounters() || target instanceof ChannelBackedStream) {
             return errorOf(target, "is sealed, a mirror, a counter or a channel; use an ordinary stream");
-        } else if (config.getMaxBytes() > 0 && StreamAppender.sizeOfMessage(config, record.subject(), record) > config.getMaxBytes()) {
+        } else if (config.getMaxBytes() > 0
+                && StreamAppender.sizeOfMessage(config, record.subject(), record) > config.getMaxBytes()) {
             return errorOf(target, "is smaller than the message; raise its max_bytes");
         } else if (config.getRetention() == StreamConfig.Retention.INTEREST
-                && !target.neededOf(record.subject(), target.askingWork()).test(target.content().last() + 1)) {
+                && !target.neededOf(record.subject(), target.askingWork())
+                        .test(target.content().last() + 1)) {
             return errorOf(target, "has interest retention, and would drop the message; create a consumer for it");
         }
         return null;
@@ -122,7 +151,8 @@ public final class StreamDeadLetters {
         if (data == null) {
             return large == null ? null : JetStreamError.STORE_FAILED.with("the message was deleted meanwhile");
         }
-        Refusal refusal = state.budget().refusal(data.owner(), MemoryCost.ofLargeMessage(data.owner().user()));
+        Refusal refusal = state.budget()
+                .refusal(data.owner(), MemoryCost.ofLargeMessage(data.owner().user()));
         return refusal == null ? null : JetStreamError.ofRefusal(refusal);
     }
 

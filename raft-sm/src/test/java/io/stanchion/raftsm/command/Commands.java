@@ -20,6 +20,7 @@ import io.stanchion.proto.command.ImportDurableProto;
 import io.stanchion.proto.command.ImportMessagesProto;
 import io.stanchion.proto.command.MoveDurableProto;
 import io.stanchion.proto.command.OpenSessionProto;
+import io.stanchion.proto.command.PauseDurableProto;
 import io.stanchion.proto.command.PingSessionProto;
 import io.stanchion.proto.command.PublisherProto;
 import io.stanchion.proto.command.PurgeChannelProto;
@@ -40,10 +41,6 @@ final class Commands {
         CommandProto.Builder proto = CommandProto.newBuilder();
         if (command instanceof ChannelAppend append) {
             proto.setAppend(encode(append));
-        } else if (command instanceof Offload offload) {
-            return offload.toProto();
-        } else if (command instanceof ReleaseObjects release) {
-            return release.toProto();
         } else if (command instanceof Ack ack) {
             proto.setAck(AckProto.newBuilder()
                     .setAckInbox(ack.ackInbox())
@@ -107,14 +104,14 @@ final class Commands {
                 .setTerm(configure.term());
     }
 
-    /** Encodes the commands of an administrator. */
+    /** Encodes the commands of an administrator and of tiered storage. */
     private static void encodeChange(Command command, CommandProto.Builder proto) {
         if (command instanceof DeleteChannel remove) {
             proto.setDeleteChannel(DeleteChannelProto.newBuilder()
                     .setChannel(remove.channel())
                     .setChannelId(remove.channelId())
                     .setForce(remove.force()));
-        } else if (command instanceof PurgeChannel purge) {
+        } else if (command instanceof Offload offload) { proto.mergeFrom(offload.toProto()); } else if (command instanceof ReleaseObjects release) { proto.mergeFrom(release.toProto()); } else if (command instanceof PurgeChannel purge) {
             proto.setPurgeChannel(PurgeChannelProto.newBuilder()
                     .setChannel(purge.channel())
                     .setLast(purge.last())
@@ -124,6 +121,8 @@ final class Commands {
             proto.setDeleteDurable(encode(remove));
         } else if (command instanceof MoveDurable move) {
             proto.setMoveDurable(encode(move));
+        } else if (command instanceof PauseDurable pause) {
+            proto.setPauseDurable(encode(pause));
         } else if (command instanceof CreateChannel create) {
             proto.setCreateChannel(CreateChannelProto.newBuilder().setChannel(create.channel()));
         } else if (command instanceof SetChannelLimits limit) {
@@ -268,5 +267,15 @@ final class Commands {
                 .setSession(heartbeat.session())
                 .setAnswered(heartbeat.answered())
                 .build();
+    }
+
+    private static PauseDurableProto.Builder encode(PauseDurable pause) {
+        return PauseDurableProto.newBuilder()
+                .setChannel(pause.channel())
+                .setClientId(pause.name().clientId())
+                .setDurableName(pause.name().durableName())
+                .setQueueGroup(pause.name().queueGroup())
+                .setConsumer(pause.consumerId())
+                .setPaused(pause.isPaused());
     }
 }

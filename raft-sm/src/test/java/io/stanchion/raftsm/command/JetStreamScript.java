@@ -38,6 +38,7 @@ import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.delivery.jetstream.Destination;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamSink;
+import io.stanchion.raftsm.delivery.jetstream.KeyScan;
 import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
 import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.delivery.jetstream.ScanResult;
@@ -350,6 +351,11 @@ final class JetStreamScript implements JetStreamSink {
                 onResult.accept(ConsumerScan.run(request, stream.content(), WorkBudget.unlimited()));
             }
         });
+    }
+
+    @Override
+    public void scanKeys(long member, Supplier<KeyScan> onStarted, Consumer<Map<Long, String>> onResult) {
+        throw new AssertionError("no scenario has order per key");
     }
 
     @Override

@@ -23,7 +23,9 @@ import io.stanchion.raftsm.store.MessageReader;
 import io.stanchion.raftsm.store.NotFetchedException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,14 @@ final class DeadLetters {
 
     /** Old messages come from the disk, and deliveries wait meanwhile. */
     private static final long READ_NANOS_MAX = 2_000_000L;
+
+    /** Each retry writes a payload to the log. This limits the refused ones of an account to 250 KB per second. */
+    private static final long NANOS_PER_REFUSED_BYTE = 4_000;
+
+    private static final long REFUSED_BURST_NANOS = 1_000_000_000L;
+
+    /** When each account has paid for its refused retries, in monotonic time. */
+    private final Map<String, Long> paidNanos = new HashMap<>();
 
     private final long term;
     private final Supplier<DeadLetterRules> rules;
@@ -109,6 +119,7 @@ final class DeadLetters {
                 CommandProto.newBuilder().setDeadLetters(command).build(),
                 reply -> logResult(messages, command.getLettersList(), reply),
                 reply -> {
+                    chargeRetries(messages, command, reply.getDeadLetters());
                     conclude(messages, reply);
                     onAnswer.run();
                 });
@@ -155,10 +166,16 @@ final class DeadLetters {
 
     /** The same for a consumer of JetStream. */
     private @Nullable DeadLetterProto letter(ExhaustedMessage message, ExhaustedMessage.OfStream stream) {
+        long now = clocks.monotonicNanos();
+        if (!stream.problem().isEmpty() && paidNanos.getOrDefault(stream.account(), now) - now > REFUSED_BURST_NANOS) {
+            dispatchers.onDeadLetterRefused(message, stream.problem());
+            return null;
+        }
         Refusal.Code refusal = log.publishRefusal();
         if (refusal != Refusal.Code.NONE) {
             counters.onDeadLetterRefused();
-            dispatchers.onDeadLetterRefused(message, StanErrors.of(Refusal.newBuilder().setCode(refusal).build()));
+            dispatchers.onDeadLetterRefused(
+                    message, StanErrors.of(Refusal.newBuilder().setCode(refusal).build()));
             return null;
         }
         List<ByteString> found = new ArrayList<>(1);
@@ -177,11 +194,18 @@ final class DeadLetters {
             dispatchers.onDeadLetterSettled(message); // it was deleted meanwhile
             return null;
         } else if (found.get(0).isEmpty()) {
-            warn(message, stream, "gets no dead letter, because it has been one " + StreamDeadLetter.HOPS_MAX + " times");
+            warn(
+                    message,
+                    stream,
+                    "gets no dead letter, because it has been one " + StreamDeadLetter.HOPS_MAX + " times");
             dispatchers.onDeadLetterRefused(message, "");
             return null;
         }
-        return DeadLetterProto.newBuilder().setConsumer(message.consumer()).setSequence(message.sequence()).setRecord(found.get(0)).build();
+        return DeadLetterProto.newBuilder()
+                .setConsumer(message.consumer())
+                .setSequence(message.sequence())
+                .setRecord(found.get(0))
+                .build();
     }
 
     /** On any thread. Also called if another node leads by then, so that each letter is logged. */
@@ -212,18 +236,29 @@ final class DeadLetters {
     private void logResult(ExhaustedMessage message, ExhaustedMessage.OfStream stream, DeadLetterReply answer) {
         if (answer.hasError()) {
             counters.onDeadLetterRefused();
-            warn(message, stream, "waits, because its dead letter cannot be stored on " + stream.target() + ": "
-                    + JetStreamError.describe(answer.getError()));
+            warn(
+                    message,
+                    stream,
+                    "waits, because its dead letter cannot be stored on " + stream.target() + ": "
+                            + JetStreamError.describe(answer.getError()));
         } else if (answer.getLoop()) {
-            warn(message, stream, "gets no dead letter, because " + stream.target() + " is a subject of the same stream");
+            warn(
+                    message,
+                    stream,
+                    "gets no dead letter, because " + stream.target() + " is a subject of the same stream");
         } else if (!answer.getLate()) {
             counters.onStreamDeadLetter();
         }
     }
 
     private static void warn(ExhaustedMessage message, ExhaustedMessage.OfStream stream, String what) {
-        warnings.write("Message {} of stream {}/{} has failed at consumer {}. It {}",
-                message.sequence(), stream.account(), stream.name(), message.durableName(), what);
+        warnings.write(
+                "Message {} of stream {}/{} has failed at consumer {}. It {}",
+                message.sequence(),
+                stream.account(),
+                stream.name(),
+                message.durableName(),
+                what);
     }
 
     private void warnRefused(ExhaustedMessage message, String channel, String reason) {
@@ -282,9 +317,25 @@ final class DeadLetters {
         return message.durableName().isEmpty() ? client : "durable \"" + message.durableName() + "\" of " + client;
     }
 
+    private void chargeRetries(List<ExhaustedMessage> messages, DeadLettersProto command, DeadLettersReply reply) {
+        long now = clocks.monotonicNanos();
+        paidNanos.values().removeIf(paid -> paid - now < 0);
+        for (int i = 0; i < reply.getLettersCount(); i++) {
+            ExhaustedMessage.OfStream stream = messages.get(i).stream();
+            if (stream != null
+                    && !stream.problem().isEmpty()
+                    && reply.getLetters(i).hasError()) {
+                long cost = NANOS_PER_REFUSED_BYTE * command.getLetters(i).getSerializedSize();
+                paidNanos.put(stream.account(), paidNanos.getOrDefault(stream.account(), now) + cost);
+            }
+        }
+    }
+
     private void conclude(List<ExhaustedMessage> messages, ReplyProto reply) {
         for (int i = 0; i < messages.size(); i++) {
-            DeadLetterReply answer = i < reply.getDeadLetters().getLettersCount() ? reply.getDeadLetters().getLetters(i) : null;
+            DeadLetterReply answer = i < reply.getDeadLetters().getLettersCount()
+                    ? reply.getDeadLetters().getLetters(i)
+                    : null;
             if (answer == null || answer.hasRefusal()) {
                 dispatchers.onDeadLetterRefused(messages.get(i), "the log has refused it");
             } else if (answer.hasError()) {

@@ -128,11 +128,7 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
         this.tasks = new TimeSlicedQueue<>(clocks, () -> true, Runnable::run);
         this.counters = context.counters();
         this.rules = settings.deadLetters();
-        this.dispatchers = new Dispatchers(
-                term.number(),
-                clocks::logNanos,
-                this,
-                new PresentRules());
+        this.dispatchers = new Dispatchers(term.number(), clocks::logNanos, this, new PresentRules());
         dispatchers.limitMemory(settings.machine().getMaxMemoryBytes());
         DeadLetters deadLetters = new DeadLetters(term.number(), () -> rules, dispatchers, proposer, mailbox, context);
         this.isPending = dispatchers::isPending;
@@ -181,6 +177,8 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
             withJetStream(consumers -> consumers.onStreamChanged(changed.change()));
         } else if (effect instanceof JetStreamMemberChanged changed) {
             withJetStream(consumers -> consumers.onMember(changed.consumer(), changed.member(), changed.isCreated()));
+        } else if (effect instanceof Effect.FeatureLevelRaised raised) {
+            dispatchers.onFeatureLevel(raised.level());
         } else if (effect instanceof Effect.MessagesResent resent) {
             dispatchers.onResent(resent.consumer(), resent.index(), resent.sequences());
             withJetStream(consumers -> consumers.onResent(resent.consumer(), resent.index(), resent.sequences()));
@@ -257,6 +255,9 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
     void finishTasks() {
         while (!tasks.isEmpty()) {
             tasks.runSlice();
+        }
+        if (jetStream != null) {
+            jetStream.consumers().onHandOver();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.stanchion.node.remote;
 
 import io.stanchion.node.config.RemoteStorageConfig;
+import io.stanchion.raftsm.model.row.IndexStore.Entry;
 import io.stanchion.raftsm.remote.RemoteStorage;
 import io.stanchion.thread.Threads;
 import java.io.ByteArrayInputStream;
@@ -37,7 +38,7 @@ import software.amazon.awssdk.utils.Md5Utils;
 /**
  * Objects in an S3 bucket.
  *
- * <p>Each call runs on a thread {@code s3-N}, and its caller waits until the timeout at most. The timeout of the SDK alone would not do: it ends
+ * <p>Each call runs on a thread {@code s3}, and its caller waits until the timeout at most. The timeout of the SDK alone would not do: it ends
  * neither a DNS lookup nor the search for credentials, and it interrupts the calling thread.
  */
 public final class S3RemoteStorage implements RemoteStorage {
@@ -55,7 +56,7 @@ public final class S3RemoteStorage implements RemoteStorage {
             1,
             TimeUnit.MINUTES,
             new LinkedBlockingQueue<>(), // at most one task for each waiting caller
-            Threads.numberedDaemons("s3"));
+            Threads.daemons("s3"));
 
     /** Created by the first call. */
     private final AtomicReference<@Nullable S3Client> client = new AtomicReference<>();
@@ -126,7 +127,7 @@ public final class S3RemoteStorage implements RemoteStorage {
                 if (key == null || !key.startsWith(request.prefix()) || object.size() == null || object.lastModified() == null) {
                     throw failure("list", prefix, "the answer has an incomplete or foreign entry", null);
                 }
-                if (!key.endsWith("/")) { // consoles store folders as such objects
+                if (!key.endsWith("/")) { // consoles store directories as such objects
                     visitor.visit(new Entry(key.substring(root.length()), object.size(), object.lastModified()));
                 }
             }

@@ -3,6 +3,8 @@ package io.stanchion.node.admin;
 import static io.stanchion.node.admin.HumanFormat.count;
 import static io.stanchion.node.admin.HumanFormat.duration;
 
+import io.stanchion.proto.GoQuote;
+import io.stanchion.proto.DeadLetterSubject;
 import io.stanchion.proto.Wildcards;
 import io.stanchion.proto.admin.Progress;
 import io.stanchion.proto.admin.StreamConsumerSummary;
@@ -68,7 +70,8 @@ final class StreamConsumerDiagnosis {
         }
         long sinceNanos = activity.getUnacknowledgedSinceNanos();
         boolean isAckOverdue = info.getNumAckPending() > 0 && sinceNanos > 0 && nowNanos - sinceNanos >= IDLE_NANOS;
-        boolean fails = activity.getWorstRedeliveries() >= REDELIVERIES_MANY || !activity.getDeadLetterProblem().isEmpty();
+        boolean fails = activity.getWorstRedeliveries() >= REDELIVERIES_MANY
+                || !activity.getDeadLetterProblem().isEmpty();
         return isAckOverdue || fails || (activity.getAwaitsFlowControl() && isIdle) ? Progress.STUCK : Progress.BEHIND;
     }
 
@@ -85,6 +88,7 @@ final class StreamConsumerDiagnosis {
         } else {
             diagnosis.explainClients();
             diagnosis.explainPending();
+            diagnosis.explainKeys();
         }
         diagnosis.explainExhausted();
         diagnosis.explainDeadLetters();
@@ -192,7 +196,7 @@ final class StreamConsumerDiagnosis {
         } else if (consumer.config().getPriorityPolicy() == PriorityPolicy.PRIORITY_OVERFLOW) {
             say(
                     "Its priority policy is overflow, so a pull waits until its min_pending or min_ack_pending is reached.");
-        } else {
+        } else if (info.getActivity().getBlockedMessages() == 0) {
             say("It is delivering now. Ask again to see whether the number falls.");
         }
     }
@@ -216,12 +220,30 @@ final class StreamConsumerDiagnosis {
         if (activity.getWorstRedeliveries() >= REDELIVERIES_MANY) {
             say("Message %d was redelivered %d times, so the client probably fails on it."
                     .formatted(activity.getWorstSequence(), activity.getWorstRedeliveries()));
-            suggestGet(activity.getWorstSequence());
-        } else if (summary.getProgress() == Progress.STUCK && activity.getDeadLetterProblem().isEmpty()) {
+            suggestPeek(activity.getWorstSequence());
+        } else if (summary.getProgress() == Progress.STUCK
+                && activity.getDeadLetterProblem().isEmpty()) {
             say(
                     "Check that the client acknowledges each message within the ack wait of %s, and may publish to $JS.ACK.>."
                             .formatted(duration(TimeUnit.NANOSECONDS.toMillis(
                                     consumer.config().getAckWaitNanos()))));
+        }
+    }
+
+    private void explainKeys() {
+        ConsumerActivity activity = info.getActivity();
+        if (activity.getBlockedMessages() > 0) {
+            say("It keeps the order of each key. Key %s has the longest queue: %s for the ack of message %d."
+                    .formatted(
+                            GoQuote.quote(activity.getBlockingKey()),
+                            count(activity.getBlockedMessages(), "message waits", "messages wait"),
+                            activity.getBlockingSequence()));
+        }
+        if (activity.getLookAheadFull()) {
+            say("Its look-ahead is full with %s, so later messages of other keys wait too."
+                    .formatted(count(activity.getLookAheadMessages() + info.getNumAckPending(), "message")));
+            say(
+                    "If a key is stuck, skip its first message, or set max_deliver. Below 7000 messages, a larger max_memory helps too.");
         }
     }
 
@@ -233,21 +255,35 @@ final class StreamConsumerDiagnosis {
                             count(activity.getExhausted(), "message has", "messages have"),
                             consumer.config().getMaxDeliver(),
                             activity.getLastExhausted()));
-            suggestGet(activity.getLastExhausted());
+            suggestPeek(activity.getLastExhausted());
         }
     }
 
     private void explainDeadLetters() {
+        if (consumer.config().getDeadLetterSubject().isEmpty()
+                && consumer.config().getMetadataList().stream()
+                        .anyMatch(entry -> entry.getKey().equals(DeadLetterSubject.METADATA_KEY)
+                                && !entry.getValue().isEmpty())) {
+            say("Its metadata %s has no effect, because an earlier version has stored it. Update the consumer."
+                    .formatted(DeadLetterSubject.METADATA_KEY));
+        }
         String problem = info.getActivity().getDeadLetterProblem();
         if (!problem.isEmpty()) {
-            say("Failed messages stay unacknowledged, because their dead letters cannot be stored on %s.".formatted(problem));
+            say("Failed messages stay unacknowledged, because their dead letters cannot be stored on %s."
+                    .formatted(problem));
         }
         DeadLetterStatsRecord stats = info.getActivity().getDeadLetters();
         if (stats.getMessages() > 0) {
             say("It has had %s; the last was message %d, and is number %d of stream %s."
-                    .formatted(count(stats.getMessages(), "dead letter"), stats.getSequence(), stats.getChannelSequence(), stats.getChannel()));
+                    .formatted(
+                            count(stats.getMessages(), "dead letter"),
+                            stats.getSequence(),
+                            stats.getChannelSequence(),
+                            stats.getChannel()));
             say("\"stanchion resend %s %s\" sends back those that were not sent back yet."
-                    .formatted(HumanFormat.argument(consumer.stream().qualifiedName()), HumanFormat.argument(consumer.name())));
+                    .formatted(
+                            HumanFormat.argument(consumer.stream().qualifiedName()),
+                            HumanFormat.argument(consumer.name())));
         }
     }
 
@@ -260,8 +296,9 @@ final class StreamConsumerDiagnosis {
         }
     }
 
-    private void suggestGet(long sequence) {
-        say("Look at it with \"nats stream get %s %d\".".formatted(streamArgument(), sequence));
+    private void suggestPeek(long sequence) {
+        say("Look at it with \"stanchion peek %s --from %d --count 1\"."
+                .formatted(HumanFormat.argument(consumer.stream().qualifiedName()), sequence));
     }
 
     private String streamArgument() {

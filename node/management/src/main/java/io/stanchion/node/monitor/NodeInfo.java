@@ -2,6 +2,7 @@ package io.stanchion.node.monitor;
 
 import io.stanchion.memory.MemoryPlan;
 import java.time.Instant;
+import java.util.Set;
 
 /**
  * Values that do not change while a node runs.
@@ -46,6 +47,12 @@ public record NodeInfo(
     public record Monitor(Address address, boolean secure, String basePath) {
         public Monitor at(int boundPort) {
             return new Monitor(new Address(address.host(), boundPort), secure, basePath);
+        }
+
+        /** Browsers refuse a wildcard address. */
+        String consoleUrl() {
+            String host = Set.of("", "0.0.0.0", "::").contains(address.host()) ? "localhost" : address.host();
+            return scheme() + "://" + new Address(host, address.port()) + basePath + "/ui";
         }
 
         public String scheme() {

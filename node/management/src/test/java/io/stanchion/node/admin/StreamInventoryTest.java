@@ -45,6 +45,32 @@ class StreamInventoryTest {
     }
 
     @Test
+    void shouldDivideAFullListBetweenTheAccounts() throws Exception {
+        streams.add("A", "S", durable("a"), durable("b"), durable("c"), durable("d"));
+        streams.add("A", "T", durable("e"));
+        streams.add("B", "S", durable("x"));
+
+        var listing = new ConsumerLister(streams.leader(), ConsumerLister.Mode.EXACT).list(inventory.streams(), 4);
+
+        assertThat(listing.consumers()).extracting(StreamConsumerSnapshot::name).containsExactly("a", "b", "c", "x");
+        assertThat(listing.isComplete()).isFalse();
+    }
+
+    @Test
+    void shouldObserveTheOtherAccountsIfOneGetsNoAnswer() throws Exception {
+        for (int i = 0; i < 100; i++) {
+            streams.add("A", "S" + i, consumer);
+        }
+        streams.add("B", "S", durable("x"), durable("y"), durable("z"));
+        streams.ignore("A");
+
+        var listing = inventory.observe(inventory.streams());
+
+        assertThat(listing.consumers()).extracting(StreamConsumerSnapshot::name).containsExactly("x", "y", "z");
+        assertThat(listing.isComplete()).isFalse();
+    }
+
+    @Test
     void shouldNotPassAMissingLeaderOffAsAnEmptyList() {
         streams.add("A", "S", consumer);
         streams.loseLeader();
@@ -92,6 +118,19 @@ class StreamInventoryTest {
     }
 
     @Test
+    void shouldNameTheKeyThatFillsTheLookAhead() throws Exception {
+        consumer.setNumPending(4).setNumAckPending(1).setNumWaiting(1);
+        consumer.getActivityBuilder()
+                .setBlockingKey("alice")
+                .setBlockingSequence(1)
+                .setBlockedMessages(3)
+                .setLookAheadFull(true);
+
+        assertExplained(
+                Progress.BEHIND, "Key \"alice\"", "3 messages wait for the ack of message 1", "look-ahead is full");
+    }
+
+    @Test
     void shouldSayThatFlowControlIsNotAnswered() throws Exception {
         consumer.setNumPending(3).setPushBound(true).getConfigBuilder().setDeliverSubject("_INBOX.secret");
         consumer.getActivityBuilder().setAwaitsFlowControl(true);
@@ -105,7 +144,7 @@ class StreamInventoryTest {
                 .getActivityBuilder()
                 .setWorstSequence(4)
                 .setWorstRedeliveries(7);
-        assertExplained(Progress.STUCK, "Message 4 was redelivered 7 times", "nats stream get S 4");
+        assertExplained(Progress.STUCK, "Message 4 was redelivered 7 times", "stanchion peek S --from 4");
     }
 
     @Test

@@ -284,6 +284,11 @@ public final class JetStreamConsumers {
         onReply.accept(ConsumerReply.newBuilder().setDeliveredUntil(until).build());
     }
 
+    /** This node is about to pass its leadership on, after one more report. */
+    public void onHandOver() {
+        byId.values().forEach(JetStreamConsumer::onHandOver);
+    }
+
     /** Ends all waiting pulls, because this node stops and no other has taken over. */
     public void onShutdown() {
         byId.values().forEach(JetStreamConsumer::onShutdown);
@@ -304,11 +309,17 @@ public final class JetStreamConsumers {
                         .setError(JetStreamError.UNKNOWN_PRIORITY_GROUP.toProto())
                         .build());
             } else {
-                collect(List.of(demand), query.getConsumerInfo().getAsCreated(), QueryReply.newBuilder(), onReply);
+                long sequence = query.getConsumerInfo().getSequence();
+                QueryReply.Builder reply =
+                        QueryReply.newBuilder().setSettled(sequence > 0 && demand.isSettled(sequence));
+                collect(List.of(demand), query.getConsumerInfo().getAsCreated(), reply, onReply);
             }
             return;
         }
-        ListQuery list = query.getConsumers();
+        list(ofStream, query.getConsumers(), onReply);
+    }
+
+    private void list(NavigableMap<String, Long> ofStream, ListQuery list, Consumer<QueryReply> onReply) {
         long hidden = unlisted.isEmpty()
                 ? 0
                 : ofStream.values().stream().filter(unlisted::contains).count();
@@ -326,6 +337,8 @@ public final class JetStreamConsumers {
             Map.Entry<String, Long> next = rest.next();
             if (list.getNamesOnly()) {
                 reply.addNames(next.getKey());
+            } else if (list.getPassive()) {
+                bytes += observe(next.getValue(), reply);
             } else {
                 ranges += deferred.restoreMember(next.getValue());
                 JetStreamConsumer demand = requireNonNull(byId.get(next.getValue()));
@@ -338,6 +351,17 @@ public final class JetStreamConsumers {
         } else {
             collect(page, false, reply, onReply);
         }
+    }
+
+    /** Returns the size of the configuration that it has added. */
+    private int observe(long member, QueryReply.Builder reply) {
+        JetStreamConsumer demand = byId.get(member);
+        if (demand == null) {
+            reply.setDeferred(reply.getDeferred() + 1);
+            return 0;
+        }
+        reply.addConsumers(demand.observe());
+        return demand.state().config().getSerializedSize();
     }
 
     private static void collect(

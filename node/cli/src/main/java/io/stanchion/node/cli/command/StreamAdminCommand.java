@@ -13,6 +13,7 @@ import io.stanchion.proto.admin.PurgeStreamRequest;
 import io.stanchion.proto.admin.ResendRequest;
 import io.stanchion.proto.admin.StreamConsumersRequest;
 import io.stanchion.proto.admin.StreamsRequest;
+import java.io.IOException;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -123,25 +124,50 @@ abstract class StreamAdminCommand extends BaseCommand {
             mixinStandardHelpOptions = true)
     int resend(
             @Parameters(paramLabel = "CHANNEL|STREAM", description = "Where the consumer is.") String origin,
-            @Parameters(paramLabel = CONSUMER, description = "A durable, a queue group or a consumer of a stream.") String name,
-            @Option(names = "--client", paramLabel = "ID", defaultValue = "", description = "The client, if several have such a durable.") String clientId,
-            @Option(names = "--letters", paramLabel = "NAME", defaultValue = "",
-                    description = "The channel or stream with the dead letters, if not where the last one went.") String letters,
-            @Option(names = "--from", paramLabel = "SEQUENCE", description = "Letters from this one on, even if they were sent back before.") long from,
+            @Parameters(paramLabel = CONSUMER, description = "A durable, a queue group or a consumer of a stream.")
+                    String name,
+            @Option(
+                            names = "--client",
+                            paramLabel = "ID",
+                            defaultValue = "",
+                            description = "The client, if several have such a durable.")
+                    String clientId,
+            @Option(
+                            names = "--letters",
+                            paramLabel = "NAME",
+                            defaultValue = "",
+                            description =
+                                    "The channel or stream with the dead letters, if not where the last one went.")
+                    String letters,
+            @Option(
+                            names = "--from",
+                            paramLabel = "SEQUENCE",
+                            description = "Letters from this one on, even if they were sent back before.")
+                    long from,
             @Option(names = "--up-to", paramLabel = "SEQUENCE", description = "Letters up to this one.") long upTo) {
         if (from < 0 || upTo < 0) {
             throw usage("a sequence cannot be negative");
         }
         ResendRequest.Builder resend = ResendRequest.newBuilder()
-                .setChannel(origin).setName(name).setClientId(clientId).setLetters(letters).setFrom(from).setUpTo(upTo);
+                .setChannel(origin)
+                .setName(name)
+                .setClientId(clientId)
+                .setLetters(letters)
+                .setFrom(from)
+                .setUpTo(upTo);
         AdminClient client = adminClient();
         return client.run(() -> {
             AdminConnector connection = client.connection();
             AdminReply reply;
+            long skipped = 0;
             do {
                 reply = client.change(connection, AdminRequest.newBuilder().setResend(resend));
                 resend.setUpTo(reply.getLastSequence()).setFrom(from == 0 ? 0 : reply.getNextSequence());
+                skipped += reply.getLeftOut();
             } while (reply.getUnfinished());
+            if (skipped > 0) {
+                throw new IOException("dead letters that could not be sent back: " + skipped);
+            }
         });
     }
 

@@ -1,6 +1,6 @@
 // The consumers of both protocols: their list, and the page on which an operator repairs one.
 
-import {deleteDurable, deleteStreamConsumer, disconnect, moveConsumer, pauseConsumer, resendDeadLetters, resumeConsumer, skipMessage} from './actions.js';
+import {deleteDurable, deleteStreamConsumer, disconnect, moveConsumer, pauseConsumer, pauseDurable, resendDeadLetters, resumeConsumer, skipMessage} from './actions.js';
 import {ask, Refusal} from './api.js';
 import {restricted, showingRefusal} from './details.js';
 import {button, fold, h, heading, panel, reconcile, setClass, setText, stats} from './dom.js';
@@ -11,7 +11,7 @@ import {consumerName, count, counted, duration, name, qualified, withAccount} fr
 
 const CLIENTS_SHOWN = 10;
 
-const stateOf = consumer => consumer.paused_millis > 0 ? 'paused' : consumer.progress;
+const stateOf = consumer => consumer.paused || consumer.paused_millis > 0 ? 'paused' : consumer.progress;
 const stateText = state => state.replace('_', ' ');
 const originOf = consumer => consumer.stream ? qualified(consumer.account, consumer.stream) : consumer.channel;
 const originKind = consumer => consumer.stream ? 'stream' : 'channel';
@@ -37,7 +37,7 @@ function obstacleOf(consumer) {
   const [worst] = [...consumer.members ?? [consumer]].sort((one, other) => other.worst_redeliveries - one.worst_redeliveries);
   const exhausted = consumer.stream ? consumer.last_exhausted : consumer.last_exhausted?.sequence;
   if (worst?.worst_redeliveries > 0) {
-    return {sequence: worst.worst_sequence, isPending: true, text: `was delivered ${count(worst.worst_redeliveries + 1)} times without an ack`};
+    return {sequence: worst.worst_sequence, isPending: true, text: `was redelivered ${counted(worst.worst_redeliveries, 'time')}`};
   } else if (consumer.unacknowledged > 0 && consumer.first_unacknowledged > 0 && stateOf(consumer) !== 'behind') {
     return {sequence: consumer.first_unacknowledged, isPending: true, text: 'is the oldest without an ack'};
   }
@@ -84,7 +84,7 @@ export function consumerTable(source) {
     empty: 'There are no consumers. Clients create them when they subscribe.',
     load: async selection => {
       const {rows, total, unfinished} = await ask('all-consumers', {...source, ...selection});
-      return {items: rows, total, remark: unfinished ? 'There are more consumers than one list can have. Open a stream or a channel to see its own.' : ''};
+      return {items: rows, total, remark: unfinished ? 'Some consumers are missing, because there are too many or the leader is busy. Open a stream or a channel to see its own.' : ''};
     }
   });
 }
@@ -105,7 +105,7 @@ class ConsumerPage {
   constructor(title, source, find) {
     Object.assign(this, {title, find});
     const action = (text, act, attributes) => button(`${text}\u2026`, () => act(this.consumer), {hidden: true, ...attributes});
-    this.pause = action('Pause', pauseConsumer);
+    this.pause = action('Pause', source.stream ? pauseConsumer : pauseDurable);
     this.resume = action('Resume', resumeConsumer, {class: 'primary'});
     this.resend = action('Resend dead letters', resendDeadLetters);
     this.move = action('Move', moveConsumer);
@@ -132,11 +132,11 @@ class ConsumerPage {
     }
     const consumer = this.consumer = await this.find();
     this.body.hidden = !consumer;
-    this.resume.hidden = !consumer?.paused_millis;
-    this.pause.hidden = !consumer?.stream || !this.resume.hidden;
     this.remove.hidden = !consumer?.stream && !consumer?.durable_name;
     this.move.hidden = this.remove.hidden && !consumer?.queue_group;
     this.resend.hidden = this.move.hidden || !(consumer.dead_letters || consumer.last_exhausted?.dead_letter_channel);
+    this.resume.hidden = !consumer || stateOf(consumer) !== 'paused';
+    this.pause.hidden = this.move.hidden || !this.resume.hidden;
     if (!consumer) {
       throw Refusal.of(`there is no consumer "${this.title}" now`, 404);
     }
@@ -153,7 +153,7 @@ class ConsumerPage {
         .filter(Boolean).join(' \u00b7 '));
     this.stats.show([[count(consumer.lag), consumer.lag_millis ? `oldest ${duration(consumer.lag_millis)}` : ''],
       [count(consumer.unacknowledged), consumer.max_ack_pending ? `of ${count(consumer.max_ack_pending)}` : ''],
-      count(consumer.redelivered), count(consumer.last_sent)]);
+      counted(consumer.redelivered, 'message'), count(consumer.last_sent)]);
     setText(this.explanation, name(consumer.explanation));
     const online = new Set(consumer.members?.filter(member => member.online).map(member => member.client_id));
     reconcile(this.clients, [...online].slice(0, CLIENTS_SHOWN), client => client,
