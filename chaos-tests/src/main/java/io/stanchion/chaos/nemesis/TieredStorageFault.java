@@ -1,5 +1,6 @@
 package io.stanchion.chaos.nemesis;
 
+import io.nats.streaming.SubscriptionOptions;
 import io.stanchion.chaos.cluster.Await;
 import io.stanchion.chaos.cluster.ClusterRequirements;
 import io.stanchion.chaos.cluster.NodeException;
@@ -11,6 +12,7 @@ import io.stanchion.chaos.nemesis.model.FaultLog;
 import io.stanchion.chaos.nemesis.model.Guarantee;
 import io.stanchion.chaos.nemesis.model.Nemesis;
 import io.stanchion.chaos.nemesis.model.Targets;
+import io.stanchion.chaos.workload.StreamingSession;
 import io.stanchion.raftsm.remote.DirectoryRemoteStorage;
 import io.stanchion.raftsm.remote.RemoteStorage;
 import java.io.Closeable;
@@ -24,6 +26,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 
@@ -60,15 +63,23 @@ final class TieredStorageFault {
         node.terminate(LIMIT);
         node.start();
         cluster.awaitReady(LIMIT);
-        Closeable repair = damage.applyTo(cluster.objectDirectory());
-        try (repair) {
-            faults.record("damaged the object store; transferring leadership to " + node.id());
-            cluster.runAdminCommand(node, "transfer", node.id());
-            FaultDuration.between(2_000, 4_000, random);
+        awaitCount(node, "stanchion_tier_offloaded_bytes");
+        CountDownLatch received = new CountDownLatch(1);
+        try (StreamingSession reader = StreamingSession.open(cluster.clusterId(), "replay", cluster.urlsFrom(node), LIMIT)) {
+            Closeable repair = damage.applyTo(cluster.objectDirectory());
+            try (repair) {
+                faults.record("damaged the object store; transferring leadership to " + node.id());
+                cluster.runAdminCommand(node, "transfer", node.id());
+                // The other clients need old messages only by chance.
+                reader.streaming().subscribe("orders", message -> received.countDown(),
+                        new SubscriptionOptions.Builder().deliverAllAvailable().subscriptionTimeout(LIMIT).build());
+                FaultDuration.between(1_000, 3_000, random);
+            }
+            faults.record("repaired the object store after " + node.monitor().metric("stanchion_tier_fetch_failures_total") + " failed reads");
+            if (!Await.tryUntil(LIMIT, () -> received.getCount() == 0)) {
+                throw new NodeException("old messages are not delivered after the repair of the object store");
+            }
         }
-        faults.record("repaired the object store after " + node.monitor().metric("stanchion_tier_fetch_failures_total").orElse(0) + " failed reads");
-        Await.until("no client has read an offloaded message", LIMIT, () -> cluster.nodes().stream()
-                .anyMatch(each -> each.monitor().metric("stanchion_tier_fetched_blocks_total").orElse(0) > 0));
     }
 
     private static void awaitCount(NodeProcess node, String metric) {
