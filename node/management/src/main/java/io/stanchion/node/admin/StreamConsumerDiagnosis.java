@@ -3,8 +3,8 @@ package io.stanchion.node.admin;
 import static io.stanchion.node.admin.HumanFormat.count;
 import static io.stanchion.node.admin.HumanFormat.duration;
 
-import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.DeadLetterSubject;
+import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.Wildcards;
 import io.stanchion.proto.admin.Progress;
 import io.stanchion.proto.admin.StreamConsumerSummary;
