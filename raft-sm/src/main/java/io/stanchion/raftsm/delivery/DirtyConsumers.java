@@ -177,6 +177,7 @@ public final class DirtyConsumers {
         List<ExhaustedMessage> listed = new ArrayList<>();
         for (Iterator<Dispatcher> all = withExhausted.iterator(); all.hasNext() && listed.size() < max; ) {
             Dispatcher consumer = all.next();
+            consumer.justResent = List.of();
             if (consumer.deadLetters.list(listed, max)) {
                 add(consumer);
             }

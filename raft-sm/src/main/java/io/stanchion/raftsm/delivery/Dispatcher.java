@@ -47,6 +47,9 @@ final class Dispatcher {
     /** The log index of the last resend in this term; 0 for none. */
     private long resendIndex;
 
+    /** Resent since the last report or list of dead letters. The late reply to their earlier letters must not settle them. */
+    List<Long> justResent = List.of();
+
     /** As of the last subscription that has joined or resumed. */
     ConsumerState state;
 
@@ -365,6 +368,7 @@ final class Dispatcher {
     /** Prepares for messages that the log has made pending again. Returns them, not pending at any member, and due at once. */
     List<PendingMessages.Range> reopen(long index, List<Long> sequences) {
         resendIndex = index;
+        justResent = Stream.concat(justResent.stream(), sequences.stream()).toList();
         PendingMessages reopened = new PendingMessages();
         for (long sequence : sequences) {
             if (sequence <= lastSent) {
@@ -393,6 +397,7 @@ final class Dispatcher {
 
     /** Returns the changes since the last report, with a new reserved sequence. */
     ConsumerProgress report() {
+        justResent = List.of();
         ConsumerProgress.Builder report = ConsumerProgress.newBuilder()
                 .setConsumer(id)
                 .setLastSent(lastSent)

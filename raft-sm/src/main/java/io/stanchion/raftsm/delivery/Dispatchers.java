@@ -533,7 +533,7 @@ public final class Dispatchers {
     /** The log has settled this message. An ack that comes now has no effect. */
     public void onDeadLetterSettled(ExhaustedMessage message) {
         Dispatcher consumer = consumers.get(message.consumer());
-        if (consumer != null) {
+        if (consumer != null && !consumer.justResent.contains(message.sequence())) {
             consumer.deadLetters.onSettled(message.sequence());
             dirtyConsumers.add(consumer);
             deliverNew(consumer);

@@ -55,12 +55,9 @@ abstract sealed class Member permits PushMember, PullMember {
         return pending.settle(done, consumer.rangeLimits::maySplit);
     }
 
-    /** Settles a message that has become a dead letter. Without failures, it was resent before the leader has got the reply, and stays. */
+    /** Settles a message that has become a dead letter, whatever memory that takes. */
     public void settleDeadLetter(long sequence) {
-        Range held = pending.rangeContaining(sequence);
-        if (held != null && held.failures() > 0) {
-            pending.settle(SequenceRanges.of(sequence, sequence), () -> true);
-        }
+        pending.settle(SequenceRanges.of(sequence, sequence), () -> true);
     }
 
     /** Exchanges pending messages with other members, before new messages are assigned. Returns whether there were any. */

@@ -19,6 +19,7 @@ final class SimulationTest {
     private static final long ACK_AFTER_FAILOVER_AND_CLOSE = 5176542298811791730L;
     private static final long DEAD_LETTER_OWED_AT_FAILOVER = 286986940426255501L;
     private static final long RESTORE_AFTER_FILTER_CHANGE = 1607828961479011424L;
+    private static final long RESENT_MESSAGE_FAILS_BEFORE_REPLY = 3375938588574157897L;
     private static final long GAP_GROWS_AFTER_CONVERSION = 3278561460446378357L;
 
     @Test
@@ -51,7 +52,8 @@ final class SimulationTest {
 
     @Test
     void shouldLoseNoDeadLetterWhateverHappens() {
-        Seeds.of(DEAD_LETTER_SEEDS).forEach(seed -> run(seed, () -> new DeadLetterSimulation(seed).run()));
+        Seeds.of(DEAD_LETTER_SEEDS, RESENT_MESSAGE_FAILS_BEFORE_REPLY)
+                .forEach(seed -> run(seed, () -> new DeadLetterSimulation(seed).run()));
     }
 
     private static void run(long seed, Runnable simulation) {
