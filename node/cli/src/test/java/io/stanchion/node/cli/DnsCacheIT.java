@@ -37,12 +37,13 @@ class DnsCacheIT {
 
     public static void main(String[] arguments) throws IOException {
         DnsCache.shorten();
-        assertThatThrownBy(() -> InetAddress.getByName("pod")).isInstanceOf(UnknownHostException.class);
+        assertThatThrownBy(() -> InetAddress.getAllByName("pod")).isInstanceOf(UnknownHostException.class);
         for (String address : List.of("127.0.0.2", "127.0.0.3")) {
             Files.writeString(Path.of(System.getProperty(HOSTS)), address + " pod\n");
             await().atMost(Duration.ofSeconds(8))
                     .ignoreException(UnknownHostException.class)
-                    .until(() -> InetAddress.getByName("pod").getHostAddress().equals(address));
+                    .until(() ->
+                            InetAddress.getAllByName("pod")[0].getHostAddress().equals(address));
         }
     }
 }

@@ -367,9 +367,9 @@ class ConsoleDataIT {
             browser.awaitText("listens on events.> audit");
             browser.click("Edit…");
             browser.type("[name=max_msgs]", "77");
-            assertThat(browser.texts("[name=retention] option"))
-                    .hasSize(2)
-                    .noneMatch(text -> text.contains("workqueue"));
+            assertThat(browser.texts("[name=retention]").get(0))
+                    .contains("interest")
+                    .doesNotContain("workqueue");
             browser.screenshot("edit-stream");
             browser.click("Save");
             browser.awaitText("changed max_msgs of stream EVENTS");
