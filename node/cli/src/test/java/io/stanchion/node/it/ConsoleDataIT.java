@@ -364,7 +364,7 @@ class ConsoleDataIT {
             browser.type("[name=name]", "EVENTS");
             browser.type("[name=subjects]", "events.> audit");
             browser.type("[name=max_age]", "400" + Keys.ENTER);
-            browser.awaitText("listens on events.> audit");
+            browser.awaitText("from events.> audit");
             browser.click("Edit…");
             browser.type("[name=max_msgs]", "77");
             assertThat(browser.texts("[name=retention]").get(0))

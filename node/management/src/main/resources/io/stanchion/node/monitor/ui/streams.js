@@ -17,7 +17,7 @@ const SUBJECT_LETTERS_MAX = 40;
 
 function listensOn({subjects}) {
   const all = subjects.join(' ');
-  return all && `listens on ${name(all.slice(0, SUBJECT_LETTERS_MAX))}${all.length > SUBJECT_LETTERS_MAX ? '\u2026' : ''}`;
+  return all && `from ${name(all.slice(0, SUBJECT_LETTERS_MAX))}${all.length > SUBJECT_LETTERS_MAX ? '\u2026' : ''}`;
 }
 
 function configuration(source) {
@@ -63,7 +63,7 @@ addStreamPage('stream', {
   section: 'streams',
   parent: 'Streams',
   actions: {'Publish': publishToStream, 'Delete messages': purgeStream},
-  figures: {...FIGURES, 'Subjects with messages': stream => [count(stream.stored_subjects), listensOn(stream)],
+  figures: {...FIGURES, 'Stored subjects': stream => [count(stream.stored_subjects), listensOn(stream)],
     Retention: stream => [stream.retention, stream.max_age_millis ? duration(stream.max_age_millis) : '']}
 });
 
