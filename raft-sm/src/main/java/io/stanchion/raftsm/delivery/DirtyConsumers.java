@@ -180,6 +180,7 @@ public final class DirtyConsumers {
         List<ExhaustedMessage> listed = new ArrayList<>();
         for (Iterator<Dispatcher> all = withExhausted.iterator(); all.hasNext() && listed.size() < max; ) {
             Dispatcher consumer = all.next();
+            consumer.justResent = List.of();
             if (!areDeadLettersPaused(consumer.id()) && consumer.deadLetters.list(listed, max)) {
                 add(consumer);
             }
