@@ -279,7 +279,7 @@ public final class JetStreamLeader implements JetStreamSink {
         };
     }
 
-    /** @param maxBytes as {@code max_memory} */
+    /** Sets {@code max_memory}. */
     public void limitMemory(long maxBytes) {
         dispatchers.limitMemory(maxBytes);
     }

@@ -61,7 +61,8 @@ final class TieredStorageFault {
     }
 
     /** The workload fits into the caches. So a node restarts without replaying its log, and leads during the fault. */
-    private static void inject(Damage damage, NodeProcess node, ProcessCluster cluster, RandomGenerator random, FaultLog faults)
+    private static void inject(
+            Damage damage, NodeProcess node, ProcessCluster cluster, RandomGenerator random, FaultLog faults)
             throws IOException, InterruptedException, TimeoutException {
         faults.record("SIGTERM " + node.id());
         node.terminate(LIMIT);
@@ -69,17 +70,27 @@ final class TieredStorageFault {
         cluster.awaitReady(LIMIT);
         awaitCount(node, "stanchion_tier_offloaded_bytes");
         CountDownLatch received = new CountDownLatch(1);
-        try (StreamingSession reader = StreamingSession.open(cluster.clusterId(), "replay", cluster.urlsFrom(node), LIMIT)) {
+        try (StreamingSession reader =
+                StreamingSession.open(cluster.clusterId(), "replay", cluster.urlsFrom(node), LIMIT)) {
             Closeable repair = damage.applyTo(cluster.objectDirectory());
             try (repair) {
                 faults.record("damaged the object store; transferring leadership to " + node.id());
                 cluster.runAdminCommand(node, "transfer", node.id());
                 // The other clients need old messages only by chance.
-                reader.streaming().subscribe("orders", message -> received.countDown(),
-                        new SubscriptionOptions.Builder().deliverAllAvailable().subscriptionTimeout(LIMIT).build());
+                reader.streaming()
+                        .subscribe(
+                                "orders",
+                                message -> received.countDown(),
+                                new SubscriptionOptions.Builder()
+                                        .deliverAllAvailable()
+                                        .subscriptionTimeout(LIMIT)
+                                        .build());
                 FaultDuration.between(1_000, 3_000, random);
             }
-            faults.record("repaired the object store after " + node.monitor().metric("stanchion_tier_fetch_failures_total").orElse(0) + " failed reads");
+            faults.record("repaired the object store after "
+                    + node.monitor()
+                            .metric("stanchion_tier_fetch_failures_total")
+                            .orElse(0) + " failed reads");
             if (!Await.tryUntil(LIMIT, () -> received.getCount() == 0)) {
                 throw new NodeException("old messages are not delivered after the repair of the object store");
             }

@@ -163,7 +163,7 @@ final class KeyOrderSimulation {
 
     private void send(ConsumerRequest.Builder acks) {
         uncommitted.add(acks);
-        leader.request(NAME, acks, reply -> uncommitted.remove(acks));
+        leader.request(NAME, acks, reply -> uncommitted.removeIf(each -> each == acks));
     }
 
     private void report() {

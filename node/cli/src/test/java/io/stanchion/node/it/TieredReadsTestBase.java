@@ -143,7 +143,7 @@ abstract class TieredReadsTestBase {
     @Test
     void shouldStallOnlyOldMessagesWhileObjectsHaveWrongBytes() throws Exception {
         for (Map.Entry<String, byte[]> object : offloaded.entrySet()) {
- byte[] wrong = object.getValue().clone();
+            byte[] wrong = object.getValue().clone();
             wrong[wrong.length / 2] ^= 1;
             storage.put(object.getKey(), wrong);
         }
@@ -291,8 +291,6 @@ abstract class TieredReadsTestBase {
     private static List<String> bodies(JetStreamInbox inbox, int count) {
         return inbox.next(count).stream().map(JetStreamFrame::body).toList();
     }
-
-    
 
     /** Returns the repair. */
     private AutoCloseable delete(Map<String, byte[]> objects) throws IOException {
