@@ -79,7 +79,7 @@ final class TieredStorageFault {
                         new SubscriptionOptions.Builder().deliverAllAvailable().subscriptionTimeout(LIMIT).build());
                 FaultDuration.between(1_000, 3_000, random);
             }
-            faults.record("repaired the object store after " + node.monitor().metric("stanchion_tier_fetch_failures_total").orElse(0) + " failed reads");
+            faults.record("repaired the object store");
             if (!Await.tryUntil(LIMIT, () -> received.getCount() == 0)) {
                 throw new NodeException("old messages are not delivered after the repair of the object store");
             }
