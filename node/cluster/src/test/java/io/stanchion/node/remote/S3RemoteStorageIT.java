@@ -15,6 +15,7 @@ import io.stanchion.testkit.Suite;
 import io.stanchion.testkit.TcpProxy;
 import io.stanchion.testkit.Timeouts;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -146,7 +147,7 @@ class S3RemoteStorageIT extends RemoteStorageTestBase {
     }
 
     private static HttpServer serveEndlessly(Duration perByte, CompletableFuture<Boolean> closed) throws IOException {
-        HttpServer http = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         http.createContext("/", exchange -> {
             try (exchange) {
                 exchange.sendResponseHeaders(200, 0);
