@@ -14,19 +14,21 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class LargeMessageCopyIT {
-    private static final LargeMessageReference LARGE =
-            new LargeMessageReference(LargeMessageReference.DATA_ID_MIN, 3 << 20, ByteString.EMPTY);
+    private static final int DATA_BYTES = 3 << 20;
 
     private final List<Long> readFromDisk = new ArrayList<>();
 
+    /** As in the store, the channel has references, and the data of each message is a channel of its own. */
     private void read(long channelId, long first, long last, MessageReader.Sink sink) {
+        if (channelId >= LargeMessageReference.DATA_ID_MIN) {
+            readFromDisk.add(channelId - LargeMessageReference.DATA_ID_MIN);
+            sink.onMessage(1, 1, ByteString.copyFrom(new byte[DATA_BYTES]));
+            return;
+        }
+        MessageReader.ReferenceSink references = (MessageReader.ReferenceSink) sink;
         for (long sequence = first; sequence <= last; sequence++) {
-            if (sink instanceof MessageReader.ReferenceSink references) {
-                references.onLargeMessage(sequence, 1, LARGE);
-            } else {
-                readFromDisk.add(sequence);
-                sink.onMessage(sequence, 1, LARGE.prefix().concat(ByteString.copyFrom(new byte[LARGE.dataBytes()])));
-            }
+            long dataId = LargeMessageReference.DATA_ID_MIN + sequence;
+            references.onLargeMessage(sequence, 1, new LargeMessageReference(dataId, DATA_BYTES, ByteString.EMPTY));
         }
     }
 
