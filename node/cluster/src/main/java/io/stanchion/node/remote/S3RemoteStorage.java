@@ -1,5 +1,6 @@
 package io.stanchion.node.remote;
 
+import io.stanchion.gateway.security.tls.NativeCryptography;
 import io.stanchion.node.config.RemoteStorageConfig;
 import io.stanchion.raftsm.model.row.IndexStore.Entry;
 import io.stanchion.raftsm.remote.RemoteStorage;
@@ -70,6 +71,7 @@ public final class S3RemoteStorage implements RemoteStorage {
         this.bucket = config.bucket();
         this.root = config.prefix();
         threads.allowCoreThreadTimeOut(true);
+        NativeCryptography.begin(); // every uploaded byte is hashed, and with TLS encrypted
     }
 
     @Override
