@@ -62,17 +62,21 @@ public final class Offloader {
         return term;
     }
 
-    /** Gives each channel and stream a turn, and blocks meanwhile. Returns whether messages have moved, so that more may be due. */
+    /**
+     * Gives each channel and stream a turn, and blocks meanwhile. Returns whether there is a backlog, so that the next pass should follow at
+     * once. Otherwise the caller pauses: a channel at its limit would write an object for every few messages.
+     */
     public boolean runPass() throws IOException, InterruptedException {
         Map<Long, Long> ageChecks = new HashMap<>();
         try {
             List<Candidate> candidates = candidates();
             long shareBytes = shareBytes(candidates);
+            boolean hasBacklog = false;
             for (Candidate each : candidates) {
                 long id = each.part.channelId();
                 if (each.part.bytes() > 0) {
                     long bytes = each.limits.bytes();
-                    takeTurn(
+                    hasBacklog |= takeTurn(
                             each.part,
                             new TierPolicy.Local(
                                     each.limits.ageNanos(), sharesTotal(each) ? Math.min(bytes, shareBytes) : bytes),
@@ -83,7 +87,7 @@ public final class Offloader {
             }
             boolean hasMoved = uploads.finish();
             nextAgeChecks = ageChecks;
-            return hasMoved;
+            return hasMoved && hasBacklog;
         } finally {
             uploads.cancel();
         }
@@ -131,7 +135,8 @@ public final class Offloader {
         return store.query(tiers -> tiers.localPartsAfter(channelId, CHANNELS_PER_QUERY));
     }
 
-    private void takeTurn(Tiers.LocalPart part, TierPolicy.Local limits, Map<Long, Long> ageChecks)
+    /** Returns whether the turn was used up, so that more may be due. */
+    private boolean takeTurn(Tiers.LocalPart part, TierPolicy.Local limits, Map<Long, Long> ageChecks)
             throws IOException, InterruptedException {
         TierPolicy policy = context.policy();
         long id = part.channelId();
@@ -146,8 +151,10 @@ public final class Offloader {
                     bytesMin, untilNanos, (long) TURN_OBJECTS * policy.objectBytes(), part.messageOverheadBytes());
             if (move(id, goal) >= goal.bytesMax) {
                 ageChecks.remove(id);
+                return true;
             }
         }
+        return false;
     }
 
     /** Returns the time up to which messages move now; {@code Long.MIN_VALUE} if none is due. Notes the time of the next check. */

@@ -121,9 +121,9 @@ final class Tiering implements AutoCloseable {
     }
 
     void offload() throws IOException, InterruptedException {
-        boolean hasMoved = true;
-        while (hasMoved) {
-            hasMoved = offloader.runPass();
+        boolean hasBacklog = true;
+        while (hasBacklog) {
+            hasBacklog = offloader.runPass();
         }
     }
 
