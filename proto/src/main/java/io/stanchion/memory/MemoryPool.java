@@ -49,8 +49,8 @@ public enum MemoryPool {
     CALLS_OF_PEER(LEADER_CALLS.size, Scope.EACH_PEER_WITH_JETSTREAM, Level.PEAK),
     TIER_CACHE(megabytes(64), Scope.TIERED_STORAGE, Level.PEAK),
     TIER_DOWNLOADS(megabytes(32), Scope.TIERED_STORAGE, Level.PEAK),
-    /** An estimate: three objects in flight, and two that are being packed. */
-    TIER_UPLOADS(megabytes(56), Scope.TIERED_STORAGE, Level.PEAK),
+    /** An estimate: six objects in flight, and two that are being packed. */
+    TIER_UPLOADS(megabytes(88), Scope.TIERED_STORAGE, Level.PEAK),
     HELD_REQUESTS(megabytes(32), Scope.PARTITIONING, Level.PEAK),
     EXTERNAL_INPUT(megabytes(512), Scope.EXTERNAL_NATS, Level.PEAK),
     JWT_TEXT(part(128), Scope.ACCOUNT_SERVER, Level.PEAK),

@@ -3,6 +3,7 @@ package io.stanchion.raftsm.remote;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.time.Instant;
+import java.util.Arrays;
 
 /**
  * Objects below one location: a prefix in an S3 bucket, or a directory. {@code toString} names the location, and has no secrets.
@@ -13,6 +14,9 @@ import java.time.Instant;
  * <p>Thread-safe. All methods block. A put or a delete that has failed may still take effect later. Callers must verify the bytes that they read.
  */
 public interface RemoteStorage extends AutoCloseable {
+    /** How much {@link #startsWith} reads at once. */
+    int COMPARED_BYTES = 128 << 10;
+
     /** @param modified by the clock of the storage, which may have whole seconds only */
     record Entry(String key, long size, Instant modified) {}
 
@@ -32,6 +36,21 @@ public interface RemoteStorage extends AutoCloseable {
      * @throws IOException also if the object ends before the range does
      */
     byte[] get(String key, long offset, int length) throws IOException;
+
+    /**
+     * Whether an object begins with these bytes, at least one. Holds no second copy of them in memory.
+     *
+     * @throws IOException as {@link #get} does
+     */
+    default boolean startsWith(String key, byte[] content) throws IOException {
+        for (int offset = 0; offset < content.length; offset += COMPARED_BYTES) {
+            int length = Math.min(COMPARED_BYTES, content.length - offset);
+            if (!Arrays.equals(get(key, offset, length), 0, length, content, offset, offset + length)) {
+                return false;
+            }
+        }
+        return true;
+    }
 
     /** Visits all objects whose keys start with the prefix, in no particular order. */
     void list(String prefix, Visitor visitor) throws IOException;

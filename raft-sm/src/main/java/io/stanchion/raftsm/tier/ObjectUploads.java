@@ -9,7 +9,6 @@ import io.stanchion.raftsm.store.TierReader;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -55,26 +54,21 @@ final class ObjectUploads {
         List<Offload> blocks = new ArrayList<>();
         byte[] content = packer.finish(id, (block, runs) -> blocks.add(new Offload(block, runs)));
         FutureTask<List<Offload>> upload = new FutureTask<>(() -> {
-            upload(id.key(), content, blocks);
+            upload(id.key(), content);
             return blocks;
         });
         uploaders.execute(upload);
         running.add(upload);
     }
 
-    private void upload(String key, byte[] content, List<Offload> blocks) throws IOException {
+    private void upload(String key, byte[] content) throws IOException {
         RemoteStorage storage = context.storage();
         try {
             storage.put(key, content);
-            for (Offload each : blocks) {
-                int offset = each.block().offset();
-                int length = each.block().length();
-                byte[] read = storage.get(key, offset, length);
-                if (!Arrays.equals(read, 0, read.length, content, offset, offset + length)) {
-                    throw new IOException(
-                            "the object " + key + " was read back with other bytes; check the object store");
-                }
+            if (!storage.startsWith(key, content)) {
+                throw new IOException("the object " + key + " was read back with other bytes; check the object store");
             }
+            storage.get(key, content.length - 1, 1); // fails if a proxy ignores ranges, which readers need
         } catch (IOException e) {
             try {
                 storage.delete(key); // otherwise each retry would leave an orphan for the grace period

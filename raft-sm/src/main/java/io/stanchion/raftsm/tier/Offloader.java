@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 /** Moves old messages to object storage, for one term. It keeps no position: each pass begins at the applied state. Owned by one thread. */
 public final class Offloader {
     /** How many objects are uploaded at once. */
-    static final int UPLOADS_MAX = 3;
+    static final int UPLOADS_MAX = 6;
 
     /** After about this many objects, the next channel has its turn. */
     private static final int TURN_OBJECTS = 16;

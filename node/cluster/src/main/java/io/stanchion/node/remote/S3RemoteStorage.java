@@ -6,12 +6,15 @@ import io.stanchion.raftsm.model.row.IndexStore.Entry;
 import io.stanchion.raftsm.remote.RemoteStorage;
 import io.stanchion.thread.Threads;
 import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
@@ -66,6 +69,10 @@ public final class S3RemoteStorage implements RemoteStorage {
         T on(S3Client s3) throws IOException;
     }
 
+    private interface RangeReader<T> {
+        T read(DataInputStream range) throws IOException;
+    }
+
     public S3RemoteStorage(RemoteStorageConfig config) {
         this.config = config;
         this.bucket = config.bucket();
@@ -106,6 +113,29 @@ public final class S3RemoteStorage implements RemoteStorage {
 
     @Override
     public byte[] get(String key, long offset, int length) throws IOException {
+        return read(key, offset, length, range -> {
+            byte[] bytes = new byte[length];
+            range.readFully(bytes);
+            return bytes;
+        });
+    }
+
+    /** Makes a single request, because each one costs a round trip and a fee. */
+    @Override
+    public boolean startsWith(String key, byte[] content) throws IOException {
+        return read(key, 0, content.length, range -> {
+            byte[] buffer = new byte[Math.min(COMPARED_BYTES, content.length)];
+            boolean isEqual = true;
+            for (int offset = 0; offset < content.length; offset += buffer.length) {
+                int length = Math.min(buffer.length, content.length - offset);
+                range.readFully(buffer, 0, length);
+                isEqual &= Arrays.equals(buffer, 0, length, content, offset, offset + length);
+            }
+            return isEqual;
+        });
+    }
+
+    private <T> T read(String key, long offset, int length, RangeReader<T> reader) throws IOException {
         String range = offset + "-" + (offset + length - 1);
         GetObjectRequest request = GetObjectRequest.builder()
                 .bucket(bucket)
@@ -116,21 +146,29 @@ public final class S3RemoteStorage implements RemoteStorage {
                 "read",
                 key,
                 config.timeout(),
-                s3 -> s3.getObject(request, (response, body) -> readRange(response, body, range, length)));
+                s3 -> s3.getObject(request, (response, body) -> readRange(response, body, range, reader)));
     }
 
-    private static byte[] readRange(GetObjectResponse response, AbortableInputStream body, String range, int length)
+    private static <T> T readRange(
+            GetObjectResponse response, AbortableInputStream body, String range, RangeReader<T> reader)
             throws IOException {
         // A server may answer without a range if that is the whole object.
         boolean isRange = response.contentRange() == null
                 ? range.startsWith("0-")
                 : response.contentRange().startsWith("bytes " + range + "/");
-        byte[] bytes = new byte[length];
-        if (!isRange || body.readNBytes(bytes, 0, length) < length || body.read() >= 0) {
-            body.abort(); // closing would read the rest
-            throw new IOException("the answer does not have exactly the bytes " + range);
+        String problem = "the answer does not have exactly the bytes " + range;
+        try {
+            if (isRange) {
+                T result = reader.read(new DataInputStream(body));
+                if (body.read() < 0) {
+                    return result;
+                }
+            }
+        } catch (EOFException e) {
+            throw new IOException(problem, e);
         }
-        return bytes;
+        body.abort(); // closing would read the rest
+        throw new IOException(problem);
     }
 
     @Override

@@ -40,6 +40,22 @@ abstract class RemoteStorageTestBase {
     }
 
     @Test
+    void shouldCompareEveryByteOfAnObject() throws IOException {
+        byte[] content = new byte[2 * RemoteStorage.COMPARED_BYTES + 3];
+        new Random(1).nextBytes(content);
+        storage.put("a", content);
+
+        assertThat(storage.startsWith("a", content)).isTrue();
+        for (int index : new int[] {0, RemoteStorage.COMPARED_BYTES, content.length - 1}) {
+            byte[] other = content.clone();
+            other[index]++;
+            assertThat(storage.startsWith("a", other)).as("byte %d", index).isFalse();
+        }
+        assertThatThrownBy(() -> storage.startsWith("a", Arrays.copyOf(content, content.length + 1)))
+                .isInstanceOf(IOException.class);
+    }
+
+    @Test
     void shouldTellAShortObjectFromAMissingOne() throws IOException {
         storage.put("a", CONTENT);
 
