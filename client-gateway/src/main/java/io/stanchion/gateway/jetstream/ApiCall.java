@@ -217,13 +217,10 @@ final class ApiCall {
     void query(Query.Builder query, Step<QueryReply> next) {
         LeaderRequest request =
                 service.newRequest(login).setRead(query.setStream(stream())).build();
-        context.pacer()
-                .submit(
-                        replyTo,
-                        onAnswered -> service.leader().call(request, reply -> {
-                            onQueryReply(reply, next);
-                            execute(Runnable::run, onAnswered); // after the step that responds
-                        }));
+        context.pacer().submit(replyTo, request, () -> {}, (reply, onAnswered) -> {
+            onQueryReply(reply, next);
+            execute(Runnable::run, onAnswered); // after the step that responds
+        });
     }
 
     private void onQueryReply(LeaderReply reply, Step<QueryReply> next) {

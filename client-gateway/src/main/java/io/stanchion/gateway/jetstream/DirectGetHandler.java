@@ -11,13 +11,13 @@ import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.BatchQuery;
 import io.stanchion.proto.jetstream.LeaderReply;
+import io.stanchion.proto.jetstream.LeaderRequest;
 import io.stanchion.proto.jetstream.MessageBatch;
 import io.stanchion.proto.jetstream.MessageQuery;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.proto.jetstream.StoredMessage;
 import java.util.Objects;
-import java.util.function.Consumer;
 
 /**
  * Answers direct gets with stored messages or a status. Works on the threads that bring the request and the leader's reply. Long requests
@@ -100,7 +100,7 @@ final class DirectGetHandler {
                 context.requireUpgraded("a get with batch or multi_last");
                 new BatchGet(get, selection).begin();
             } else {
-                pacer.submit(get.replyTo, onAnswered -> getOne(get, selection, onAnswered));
+                getOne(get, selection);
             }
         } catch (ApiException e) {
             end(get, statusOf(e.error()));
@@ -140,9 +140,10 @@ final class DirectGetHandler {
         };
     }
 
-    private void getOne(Get get, MessageSelection selection, Runnable onAnswered) {
-        get.charge.release(); // calls to the leader have a limit of their own
-        ask(get, selection.query().toBuilder(), reply -> {
+    /** The charge ends when the query starts, because calls to the leader have a limit of their own. */
+    private void getOne(Get get, MessageSelection selection) {
+        LeaderRequest request = requestOf(get, selection.query().toBuilder());
+        pacer.submit(get.replyTo, request, get.charge::release, (reply, onAnswered) -> {
             try {
                 if (!endIfFailed(get, reply)
                         && !trySend(get, selection, reply.getRead().getMessage(), "", get.charge)) {
@@ -154,14 +155,9 @@ final class DirectGetHandler {
         });
     }
 
-    private void ask(Get get, MessageQuery.Builder message, Consumer<LeaderReply> onReply) {
+    private LeaderRequest requestOf(Get get, MessageQuery.Builder message) {
         Query.Builder query = Query.newBuilder().setStream(get.stream).setMessage(message.setDirect(true));
-        context.leader()
-                .call(
-                        context.newRequest(get.replyTo.recipient().login())
-                                .setRead(query)
-                                .build(),
-                        onReply);
+        return context.newRequest(get.replyTo.recipient().login()).setRead(query).build();
     }
 
     private boolean endIfFailed(Get get, LeaderReply reply) {
@@ -226,7 +222,7 @@ final class DirectGetHandler {
             if (lastSent > 0) {
                 query.clearStartTimeNanos().setSeq(lastSent + 1);
             }
-            pacer.submit(get.replyTo, onAnswered -> ask(get, query, reply -> onReply(reply, onAnswered)));
+            pacer.submit(get.replyTo, requestOf(get, query), () -> {}, this::onReply);
         }
 
         private void onReply(LeaderReply reply, Runnable onAnswered) {

@@ -2,10 +2,13 @@ package io.stanchion.gateway.jetstream;
 
 import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairQueue;
+import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.OutputBacklog;
 import io.stanchion.gateway.core.router.AnnouncedPath;
 import io.stanchion.gateway.core.router.NextHop;
+import io.stanchion.proto.jetstream.LeaderReply;
+import io.stanchion.proto.jetstream.LeaderRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -15,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Paces the queries of one account whose inbox is on another node or server. A request of 50 bytes can cause a response of 1 MB, which cannot wait
  * for the send window. So the query waits instead, and many waiting queries pause their clients. The callers charge the memory of their queries.
  * Thread-safe.
+ *
+ * <p>The leader returns a query that would wait for object storage. That query starts again in a second queue, which pauses no client. So a hanging
+ * store delays no other query.
  */
 final class QueryPacer implements OutputBacklog {
     /** Each may add 1 MB to a queue, in which the messages of other accounts wait behind it. */
@@ -23,6 +29,15 @@ final class QueryPacer implements OutputBacklog {
     /** The heap that a waiting query takes besides its subjects and its body. */
     static final int OVERHEAD_BYTES = 1024;
 
+    /** For the queries that need object storage. It is small, because the other queries of their users are charged to the same memory. */
+    static final int OFFLOADED_BYTES_MAX = 1 << 20;
+
+    /** As long as any call waits for the leader. */
+    private static final long OFFLOADED_MILLIS_MAX = 4_000;
+
+    private static final LeaderReply UNAVAILABLE =
+            LeaderReply.newBuilder().setFailure(LeaderReply.Failure.UNAVAILABLE).build();
+
     private static final int CONGESTED_QUERIES = 256;
     private static final long POLL_MILLIS = 2;
 
@@ -30,24 +45,108 @@ final class QueryPacer implements OutputBacklog {
 
     // Guarded by this. The paths take turns, so a congested path holds up only its own queries.
     private final FairQueue<Waiting> queue = new FairQueue<>(ConcurrencyLimits.of(RUNNING_MAX));
+    private final FairQueue<Waiting> offloaded = new FairQueue<>(ConcurrencyLimits.of(RUNNING_MAX));
+    private long offloadedBytes;
     private boolean isPollScheduled;
 
     private record Waiting(NextHop.Path path, Consumer<Runnable> query) {}
+
+    /** Sends the response to a query, on any thread. */
+    @FunctionalInterface
+    interface Responder {
+        /** @param onAnswered must be called once, after the response was sent */
+        void respond(LeaderReply reply, Runnable onAnswered);
+    }
 
     QueryPacer(JetStreamContext context) {
         this.context = context;
     }
 
-    /** @param query runs now, or later on any thread. It must call its argument once, after it has sent its response */
-    void submit(@Nullable ReplyAddress to, Consumer<Runnable> query) {
+    /** @param onStarted runs before the first call to the leader: now, or later on any thread */
+    void submit(@Nullable ReplyAddress to, LeaderRequest request, Runnable onStarted, Responder responder) {
         if (to != null && context.router().destination(to.subject(), to.recipient()) instanceof AnnouncedPath path) {
-            synchronized (this) {
-                queue.add(context.account(), path.connection(), new Waiting(path, query));
-            }
-            Backpressure.onAdded(this, OVERHEAD_BYTES);
-            startReady();
+            new RemoteQuery(to, path, request, responder).submit(onStarted);
         } else {
-            query.accept(() -> {});
+            onStarted.run();
+            context.leader().call(request, reply -> responder.respond(reply, () -> {}));
+        }
+    }
+
+    /** A query on its way through one queue, or both. */
+    private final class RemoteQuery {
+        private final AnnouncedPath path;
+        private final LeaderRequest request;
+        private final Responder responder;
+        private final long bytes;
+
+        /** Set while the query counts in {@link #offloadedBytes}. Guarded by the pacer. */
+        private Timers.@Nullable Timer timeout;
+
+        RemoteQuery(ReplyAddress to, AnnouncedPath path, LeaderRequest request, Responder responder) {
+            this.path = path;
+            this.request = request;
+            this.responder = responder;
+            bytes = OVERHEAD_BYTES + 2L * (to.subject().length() + request.getSerializedSize());
+        }
+
+        void submit(Runnable onStarted) {
+            Waiting waiting = new Waiting(path, onAnswered -> {
+                onStarted.run();
+                LeaderRequest local = request.toBuilder().setLocalOnly(true).build();
+                context.leader().call(local, reply -> onLocalReply(reply, onAnswered));
+            });
+            synchronized (QueryPacer.this) {
+                queue.add(context.account(), path.connection(), waiting);
+            }
+            Backpressure.onAdded(QueryPacer.this, OVERHEAD_BYTES);
+            startReady();
+        }
+
+        private void onLocalReply(LeaderReply reply, Runnable onAnswered) {
+            if (reply.getFailure() != LeaderReply.Failure.OFFLOADED) {
+                responder.respond(reply, onAnswered);
+            } else if (tryAddOffloaded()) {
+                onAnswered.run(); // also starts the second queue
+            } else {
+                responder.respond(UNAVAILABLE, onAnswered);
+            }
+        }
+
+        private boolean tryAddOffloaded() {
+            Waiting waiting = new Waiting(
+                    path, onAnswered -> context.leader().call(request, reply -> endOffloaded(reply, onAnswered)));
+            synchronized (QueryPacer.this) {
+                if (offloadedBytes + bytes > OFFLOADED_BYTES_MAX) {
+                    return false;
+                }
+                offloadedBytes += bytes;
+                offloaded.add(context.account(), path.connection(), waiting);
+                timeout = context.timers().schedule(OFFLOADED_MILLIS_MAX, () -> execute(() -> expire(waiting)));
+                return true;
+            }
+        }
+
+        private void expire(Waiting waiting) {
+            synchronized (QueryPacer.this) {
+                offloaded.remove(waiting);
+            }
+            endOffloaded(UNAVAILABLE, () -> {});
+        }
+
+        /** The client gets the reply or the timeout, whichever comes first. */
+        private void endOffloaded(LeaderReply reply, Runnable onAnswered) {
+            Timers.Timer open;
+            synchronized (QueryPacer.this) {
+                open = timeout;
+                timeout = null;
+                offloadedBytes -= open == null ? 0 : bytes;
+            }
+            if (open == null) {
+                onAnswered.run();
+            } else {
+                open.cancel();
+                responder.respond(reply, onAnswered);
+            }
         }
     }
 
@@ -57,14 +156,20 @@ final class QueryPacer implements OutputBacklog {
 
     private synchronized List<FairQueue<Waiting>.Turn> takeReady() {
         List<FairQueue<Waiting>.Turn> ready = new ArrayList<>();
-        for (var turn = queue.poll(QueryPacer::isReady); turn != null; turn = queue.poll(QueryPacer::isReady)) {
-            ready.add(turn);
+        for (FairQueue<Waiting> each : List.of(queue, offloaded)) {
+            for (var turn = each.poll(QueryPacer::isReady); turn != null; turn = each.poll(QueryPacer::isReady)) {
+                ready.add(turn);
+            }
         }
-        if (!queue.isEmpty() && !isPollScheduled) {
+        if (isAnyWaiting() && !isPollScheduled) {
             isPollScheduled = true;
             context.timers().schedule(POLL_MILLIS, () -> execute(this::poll));
         }
         return ready;
+    }
+
+    private synchronized boolean isAnyWaiting() {
+        return !queue.isEmpty() || !offloaded.isEmpty();
     }
 
     private static boolean isReady(Waiting waiting) {
@@ -81,7 +186,7 @@ final class QueryPacer implements OutputBacklog {
     private void onAnswered(FairQueue<Waiting>.Turn turn) {
         synchronized (this) {
             turn.end(0);
-            if (queue.isEmpty()) {
+            if (!isAnyWaiting()) {
                 return;
             }
         }

@@ -64,7 +64,7 @@ final class JetStreamFixture implements LeaderRpcClient {
     boolean isUpgraded = true;
     ClusterInfo cluster = ClusterInfo.newBuilder().setLeader("n1").build();
 
-    private final Queue<Consumer<LeaderReply>> awaitingLeader = new ArrayDeque<>();
+    final Queue<Consumer<LeaderReply>> awaitingLeader = new ArrayDeque<>();
 
     JetStreamFixture() {
         FastThreadLocal.removeAll(); // an embedded channel of another test makes this thread look like an event loop

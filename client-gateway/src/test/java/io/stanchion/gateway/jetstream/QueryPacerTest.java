@@ -9,9 +9,12 @@ import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.core.router.LinkPeer;
 import io.stanchion.gateway.core.router.RouterLink;
 import io.stanchion.gateway.core.router.SendWindows;
+import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.proto.jetstream.StoredMessage;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -128,5 +131,56 @@ class QueryPacerTest {
         poll();
 
         assertThat(js.resources.takenBytes()).isZero();
+    }
+
+    /** Returns the calls that wait for object storage. */
+    private List<Consumer<LeaderReply>> getOffloaded(String subject, int times) {
+        List<Consumer<LeaderReply>> hanging = new ArrayList<>();
+        for (int i = 0; i < times; i++) {
+            js.send(JetStreamFixture.ROOT, subject, "far", "", "{'seq':1}");
+            for (; answered < js.calls.size(); answered++) {
+                if (js.calls.get(answered).getLocalOnly()) {
+                    js.replied(LeaderReply.newBuilder().setFailure(LeaderReply.Failure.OFFLOADED));
+                } else {
+                    hanging.add(js.awaitingLeader.remove());
+                }
+            }
+        }
+        return hanging;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {DIRECT_GET, "$JS.API.STREAM.MSG.GET.S"})
+    void shouldAnswerAGetOfALocalMessageWhileObjectStorageHangs(String subject) {
+        List<Consumer<LeaderReply>> hanging = getOffloaded(subject, 10);
+        get(subject, "far", 1);
+        assertThat(far.received).isOne();
+        assertThat(hanging).hasSize(QueryPacer.RUNNING_MAX);
+
+        hanging.forEach(call -> call.accept(LeaderReply.getDefaultInstance()));
+        answerCalls();
+
+        assertThat(far.received).isEqualTo(11);
+        assertThat(js.resources.takenBytes()).isZero();
+    }
+
+    @Test
+    void shouldLimitTheGetsThatWaitForObjectStorageInBytesAndTime() {
+        int gets = 0;
+        List<Consumer<LeaderReply>> hanging = new ArrayList<>();
+        for (; far.received == 0; gets++) {
+            assertThat(gets).isLessThan(QueryPacer.OFFLOADED_BYTES_MAX / QueryPacer.OVERHEAD_BYTES);
+            hanging.addAll(getOffloaded(DIRECT_GET, 1));
+        }
+
+        while (!js.timers.isEmpty()) {
+            far.windows.of("A").plain().release(far.windows.bytes());
+            poll();
+        }
+        assertThat(far.received).isEqualTo(gets);
+
+        hanging.forEach(call -> call.accept(LeaderReply.getDefaultInstance()));
+        assertThat(far.received).as("after late replies").isEqualTo(gets);
+        assertThat(getOffloaded(DIRECT_GET, 1)).hasSize(1);
     }
 }

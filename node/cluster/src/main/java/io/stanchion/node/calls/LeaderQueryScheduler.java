@@ -2,6 +2,7 @@ package io.stanchion.node.calls;
 
 import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
+import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.raftsm.store.NotFetchedException;
 import io.stanchion.raftsm.store.WaitingReader;
 import io.stanchion.thread.Threads;
@@ -145,7 +146,9 @@ final class LeaderQueryScheduler implements AutoCloseable {
             } catch (CancellationException e) {
                 new Read(call, longReads).submit();
             } catch (NotFetchedException miss) {
-                if (executor == offloadedReads) {
+                if (call.request().getLocalOnly()) {
+                    call.reply(LeaderReply.newBuilder().setFailure(LeaderReply.Failure.OFFLOADED).build());
+                } else if (executor == offloadedReads) {
                     call.reply(LeaderCallForwarder.UNAVAILABLE);
                 } else {
                     new Read(call, offloadedReads).submit();
