@@ -88,6 +88,16 @@ abstract class JetStreamConsumerFixture {
                 reply -> {});
     }
 
+    /** Answers one certain delivery. */
+    void answer(ConsumerAck.Kind kind, long sequence, long deliveries, long consumerSequence) {
+        ConsumerAck.Builder ack = ConsumerAck.newBuilder()
+                .setKind(kind)
+                .setStreamSeq(sequence)
+                .setDeliveries(deliveries)
+                .setConsumerSeq(consumerSequence);
+        leader.request("C", ConsumerRequest.newBuilder().addAcks(ack), reply -> {});
+    }
+
     /** Returns what has arrived since the last call. */
     List<String> after(long millis) {
         leader.runUntilIdle();

@@ -180,6 +180,24 @@ class KeyOrderTest extends JetStreamConsumerFixture {
     }
 
     @Test
+    void shouldLeaveAResentMessageWithItsWorkerAfterALateNak() {
+        DeadLetterStream dead = new DeadLetterStream(log);
+        dead.put(leader, DeadLetterStream.config());
+        create(ordered().setFilterSubject("s.a").setMaxDeliver(2).setDeadLetterSubject("dead.>"));
+        pull("i", batch(100));
+        assertThat(deliveredAfter(1_000)).containsExactly("1 x1", "1 x2");
+        after(1_000);
+        commit();
+        dead.propose(leader).run();
+        dead.resend(leader);
+        assertThat(deliveredAfter(0)).containsExactly("1 x2");
+
+        answer(Kind.NAK, 1, 2, 2);
+
+        assertThat(deliveredAfter(0)).isEmpty();
+    }
+
+    @Test
     void shouldRefuseAnotherKeyOrFilter() {
         create(ordered());
         for (var changed :

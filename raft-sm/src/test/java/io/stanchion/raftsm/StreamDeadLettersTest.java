@@ -59,6 +59,27 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"NAK", "TERM", "PROGRESS"})
+    void shouldIgnoreALateAnswerToADeliveryFromBeforeTheResend(ConsumerAck.Kind kind) {
+        leader.apply(StreamLog.upgrade());
+        create(failing().setMaxDeliver(1));
+        dead.put(leader, DeadLetterStream.config());
+        pull("i", batch(1));
+        assertThat(after(1_100)).containsExactly("i 1 x1 #1 +4");
+        moveLetters();
+        dead.resend(leader);
+        after(0);
+
+        answer(kind, 1, 1, 1);
+
+        pull("i", batch(1));
+        assertThat(after(0)).containsExactly("i 1 x2 #2 +4");
+        answer(ConsumerAck.Kind.NAK, 1, 2, 2);
+        moveLetters();
+        assertThat(dead.letters).hasSize(2);
+    }
+
     @Test
     void shouldKeepATerminatedMessageAcrossAFailoverUntilATargetKeepsIt() {
         deliverOne(Retention.WORKQUEUE);

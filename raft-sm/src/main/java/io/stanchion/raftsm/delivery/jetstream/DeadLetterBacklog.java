@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
 import io.stanchion.proto.DeadLetterSubject;
+import io.stanchion.proto.jetstream.ConsumerAck;
 import io.stanchion.proto.jetstream.ConsumerActivity;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.raftsm.delivery.DeadLetterSource;
@@ -32,6 +33,7 @@ final class DeadLetterBacklog implements DeadLetterSource {
     private static final int DETAIL_CHARS_MAX = 256;
 
     private static final int DETAILS_MAX = 4_096;
+    private static final int RESENT_MAX = 1_024;
 
     private final PullMember member;
     private final LongSupplier logNanos;
@@ -40,6 +42,9 @@ final class DeadLetterBacklog implements DeadLetterSource {
 
     /** The texts that followed {@code +TERM}, by sequence. They are not replicated. */
     private final Map<Long, String> details = new TreeMap<>();
+
+    /** For pending messages that were resent, the last consumer sequence before the resend. Charged as ranges, and not replicated. */
+    private final TreeMap<Long, Long> resentAfter = new TreeMap<>();
 
     private JetStreamMemberState state;
 
@@ -79,6 +84,34 @@ final class DeadLetterBacklog implements DeadLetterSource {
     void onReported(long lastSent) {
         reportedUntil = lastSent;
         resetIfEmpty();
+        if (!resentAfter.isEmpty()) {
+            int before = resentAfter.size();
+            resentAfter.keySet().removeIf(sequence -> !member.pending().hasAny(sequence, sequence));
+            member.rangeLimits().charge.addRanges(resentAfter.size() - before);
+        }
+    }
+
+    /** Without room, the oldest message is forgotten, because a late answer to it is the least likely. */
+    void onResent(long sequence, long lastConsumerSequence) {
+        if (resentAfter.put(sequence, lastConsumerSequence) != null) {
+            return;
+        }
+        if (resentAfter.size() > Math.min(RESENT_MAX, member.rangeLimits().available() / 2)) {
+            resentAfter.pollFirstEntry();
+        } else {
+            member.rangeLimits().charge.addRanges(1);
+        }
+    }
+
+    /** Leaves out the answers to deliveries from before a resend. Their delivery counts prove nothing, because a resend resets the count. */
+    List<ConsumerAck> withoutStale(List<ConsumerAck> answers) {
+        return resentAfter.isEmpty() ? answers : answers.stream().filter(ack -> !isStale(ack)).toList();
+    }
+
+    private boolean isStale(ConsumerAck ack) {
+        return !ack.getSkip()
+                && ack.getConsumerSeq() > 0
+                && ack.getConsumerSeq() <= resentAfter.getOrDefault(ack.getStreamSeq(), 0L);
     }
 
     /** Empty without dead letters. They need explicit acks: a cumulative ack would settle a message that waits for its letter. */

@@ -250,10 +250,11 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     }
 
     /** The log has made these messages pending again. */
-    void onResent(long index, List<Long> sequences) {
-        member.reopen(index, sequences);
+    void onResent(long index, List<Long> resent) {
+        member.reopen(index, resent);
+        resent.forEach(sequence -> deadLetters.onResent(sequence, sequences.last()));
         if (order != null) {
-            sequences.forEach(order::onResent);
+            resent.forEach(order::onResent);
         }
         onChanged();
     }
@@ -339,7 +340,8 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             cursor.requireCount(); // at once, because the filter may change
         }
         long pendingBefore = member.pending().size();
-        long until = order == null ? acks.apply(acked, others, now) : order.acknowledge(acked, others, now);
+        List<ConsumerAck> current = deadLetters.withoutStale(others);
+        long until = order == null ? acks.apply(acked, current, now) : order.acknowledge(acked, current, now);
         if (member.pending().size() < pendingBefore) {
             unacknowledgedSinceNanos = now;
         }
