@@ -32,6 +32,7 @@ import io.stanchion.raftsm.delivery.jetstream.ScanResult;
 import io.stanchion.raftsm.delivery.jetstream.StatusMessage;
 import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.ConsumerScan;
 import io.stanchion.raftsm.model.WorkBudget;
@@ -64,6 +65,9 @@ public final class JetStreamLeader implements JetStreamSink {
     /** Whether the next read finds nothing in memory. */
     public boolean isCold;
 
+    /** A delivery that still waits for its data, as that of a large message does; 0 for none. */
+    long unsent;
+
     public boolean hasTimeToMatch = true;
     public int followedChanges;
     public int scans;
@@ -90,6 +94,7 @@ public final class JetStreamLeader implements JetStreamSink {
     private final Map<Long, Long> timers = new TreeMap<>();
     private final Map<Long, BooleanSupplier> watches = new TreeMap<>();
     private int openedBuffers;
+    private long lastSender;
     private List<Runnable> awaitingReport = new ArrayList<>();
 
     /**
@@ -198,6 +203,12 @@ public final class JetStreamLeader implements JetStreamSink {
                         awaitingReport.add(() -> onReply.accept(reply));
                     }
                 });
+    }
+
+    /** Object storage has returned the data of the {@link #unsent} message after an outage. */
+    void endStall() {
+        consumers.restartAckWait(lastSender, unsent, true);
+        unsent = 0;
     }
 
     public void onHandOver() {
@@ -328,6 +339,7 @@ public final class JetStreamLeader implements JetStreamSink {
 
     @Override
     public void send(long member, Destination destination, OutgoingMessage message) {
+        lastSender = member;
         Sent sent = toSent(destination, message);
         mesh.execute(() -> clients.accept(sent));
     }
@@ -449,6 +461,11 @@ public final class JetStreamLeader implements JetStreamSink {
             }
         });
         return end;
+    }
+
+    @Override
+    public long firstUnsent(long member, SequenceSpan messages) {
+        return unsent != 0 && messages.contains(unsent) ? unsent : 0;
     }
 
     @Override

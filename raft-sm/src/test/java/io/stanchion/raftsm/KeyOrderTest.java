@@ -184,6 +184,7 @@ class KeyOrderTest extends JetStreamConsumerFixture {
         DeadLetterStream dead = new DeadLetterStream(log);
         dead.put(leader, DeadLetterStream.config());
         create(ordered().setFilterSubject("s.a").setMaxDeliver(2).setDeadLetterSubject("dead.>"));
+        List.of(3L, 5L).forEach(this::delete);
         pull("i", batch(100));
         assertThat(deliveredAfter(1_000)).containsExactly("1 x1", "1 x2");
         after(1_000);
@@ -195,6 +196,19 @@ class KeyOrderTest extends JetStreamConsumerFixture {
         answer(Kind.NAK, 1, 2, 2);
 
         assertThat(deliveredAfter(0)).isEmpty();
+    }
+
+    @Test
+    void shouldNotOvertakeARedeliveryThatWaitsForItsDataAfterALateAck() {
+        deliverFirstTwo(ordered());
+        assertThat(deliveredAfter(1_000)).containsExactly("1 x2", "2 x2");
+        leader.unsent = 1;
+
+        ack(1);
+        assertThat(deliveredAfter(0)).isEmpty();
+
+        leader.endStall();
+        assertThat(deliveredAfter(0)).containsExactly("3 x1");
     }
 
     @Test

@@ -81,6 +81,34 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
     }
 
     @Test
+    void shouldCountNoFailureForADeliveryThatObjectStorageHasStalled() {
+        deliverOne(Retention.LIMITS);
+        assertThat(after(1_000)).containsExactly("i 1 x2 #2 +0");
+        leader.unsent = 1;
+        answer(ConsumerAck.Kind.NAK, 1, 1, 1);
+        assertThat(after(5_000)).isEmpty();
+        assertThat(after(900)).isEmpty();
+
+        leader.endStall();
+
+        assertThat(after(990)).as("a whole ack wait").isEmpty();
+        assertThat(after(10)).containsExactly("i 1 x3 #3 +0");
+        assertThat(after(1_000)).isEmpty();
+    }
+
+    @Test
+    void shouldCountTheNakOfAStalledDelivery() {
+        deliverOne(Retention.LIMITS);
+        after(1_000);
+        leader.unsent = 1;
+        leader.endStall();
+
+        answer(ConsumerAck.Kind.NAK, 1, 2, 2);
+
+        assertThat(after(0)).isEmpty();
+    }
+
+    @Test
     void shouldKeepATerminatedMessageAcrossAFailoverUntilATargetKeepsIt() {
         deliverOne(Retention.WORKQUEUE);
         ack(ConsumerAck.Kind.TERM, 1, 0);

@@ -157,7 +157,9 @@ final class DirectGetHandler {
 
     private LeaderRequest requestOf(Get get, MessageQuery.Builder message) {
         Query.Builder query = Query.newBuilder().setStream(get.stream).setMessage(message.setDirect(true));
-        return context.newRequest(get.replyTo.recipient().login()).setRead(query).build();
+        return context.newRequest(get.replyTo.recipient().login())
+                .setRead(query)
+                .build();
     }
 
     private boolean endIfFailed(Get get, LeaderReply reply) {

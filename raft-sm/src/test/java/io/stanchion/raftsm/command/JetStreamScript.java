@@ -44,6 +44,7 @@ import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.delivery.jetstream.ScanResult;
 import io.stanchion.raftsm.delivery.jetstream.StatusMessage;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.ConsumerScan;
 import io.stanchion.raftsm.model.MachineState;
@@ -388,6 +389,11 @@ final class JetStreamScript implements JetStreamSink {
     public long read(long channelId, long first, long last, RecordVisitor visitor) {
         LongStream.rangeClosed(first, last).forEach(sequence -> visitor.onRecord(sequence, 0, ByteString.EMPTY, null));
         return last;
+    }
+
+    @Override
+    public long firstUnsent(long member, SequenceSpan messages) {
+        return 0;
     }
 
     @Override

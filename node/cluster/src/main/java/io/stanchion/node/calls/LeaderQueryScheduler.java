@@ -147,7 +147,9 @@ final class LeaderQueryScheduler implements AutoCloseable {
                 new Read(call, longReads).submit();
             } catch (NotFetchedException miss) {
                 if (call.request().getLocalOnly()) {
-                    call.reply(LeaderReply.newBuilder().setFailure(LeaderReply.Failure.OFFLOADED).build());
+                    call.reply(LeaderReply.newBuilder()
+                            .setFailure(LeaderReply.Failure.OFFLOADED)
+                            .build());
                 } else if (executor == offloadedReads) {
                     call.reply(LeaderCallForwarder.UNAVAILABLE);
                 } else {

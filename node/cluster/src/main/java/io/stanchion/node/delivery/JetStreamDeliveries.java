@@ -19,6 +19,7 @@ import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.delivery.jetstream.ScanResult;
 import io.stanchion.raftsm.delivery.jetstream.StatusMessage;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import io.stanchion.raftsm.model.ConsumerScan;
 import io.stanchion.raftsm.store.MessageReader;
 import io.stanchion.raftsm.store.NotFetchedException;
@@ -83,7 +84,7 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
         reader = leader.reader;
         consumers = new JetStreamConsumers(leader.dispatchers, loop.term().number(), leader.clocks::logNanos, this);
         scans = new ConsumerScanScheduler(scanThreads, leader.mailbox, leader.clocks::monotonicNanos);
-        encoder = new JetStreamEncoder(loop, context.routers());
+        encoder = new JetStreamEncoder(loop, context.routers(), consumers);
         timers = new MemberTimers(leader.tasks, this);
         recalls = new PendingRecalls(leader.clocks::logNanos);
         watches = new SubscriberWatches(
@@ -264,6 +265,11 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
     public void load(long member, long channelId, long first, long last) {
         String account = Objects.requireNonNull(accountOf(member));
         loop.load(this, new PageLoader.Page(account, member, channelId, first, last));
+    }
+
+    @Override
+    public long firstUnsent(long member, SequenceSpan messages) {
+        return encoder.firstUnsent(member, messages);
     }
 
     @Override

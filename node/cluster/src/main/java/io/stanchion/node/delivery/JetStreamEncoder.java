@@ -12,15 +12,20 @@ import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.raftsm.delivery.jetstream.Destination;
+import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
 import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
 import io.stanchion.raftsm.delivery.jetstream.StatusMessage;
+import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -34,9 +39,15 @@ final class JetStreamEncoder {
 
     private final SendLoop loop;
     private final Function<String, Router> routers;
+    private final JetStreamConsumers consumers;
 
     /** Only those that have something to send, or wait for their large message. */
     private final Map<OutboxKey, Outbox> outboxes = new LinkedHashMap<>();
+
+    /** The large messages in the outboxes. */
+    private final NavigableSet<Unsent> unsent = new TreeSet<>(Comparator.comparingLong(Unsent::member)
+            .thenComparingLong(Unsent::sequence)
+            .thenComparingLong(Unsent::outboxId));
 
     private long lastOutboxId;
 
@@ -48,6 +59,8 @@ final class JetStreamEncoder {
     private int count;
 
     private record OutboxKey(long member, int connection) {}
+
+    private record Unsent(long member, long sequence, long outboxId) {}
 
     /** What one member has yet to send to one connection. */
     private final class Outbox {
@@ -74,7 +87,8 @@ final class JetStreamEncoder {
     }
 
     /** @param routers by the name of the account */
-    JetStreamEncoder(SendLoop loop, Function<String, Router> routers) {
+    JetStreamEncoder(SendLoop loop, Function<String, Router> routers, JetStreamConsumers consumers) {
+        this.consumers = consumers;
         this.loop = loop;
         this.routers = routers;
     }
@@ -88,7 +102,7 @@ final class JetStreamEncoder {
             return Destination.Reach.ABSENT;
         }
         Outbox outbox = outboxes.get(new OutboxKey(member, to.connection()));
-        boolean isBusy = outbox != null && loop.large().isBusy(outbox);
+        boolean isBusy = outbox != null && (loop.large().isBusy(outbox) || outbox.items.peek() instanceof LargeItem);
         return !isBusy && router.isWritable(subject, found) ? Destination.Reach.READY : Destination.Reach.CONGESTED;
     }
 
@@ -106,7 +120,9 @@ final class JetStreamEncoder {
         ByteString headers = message.headers();
         if (large != null) {
             var unread = new LargeMessage(message.stream(), message.sequence(), headers, large, ByteString.EMPTY);
-            outbox.items.add(new LargeItem(outbox, to, reply, unread));
+            Unsent key = new Unsent(member, message.sequence(), outbox.id);
+            unsent.add(key);
+            outbox.items.add(new LargeItem(key, outbox, to, reply, unread));
         } else {
             int headerBytes = headers.size();
             byte[] content = new byte[headerBytes + message.data().size()];
@@ -123,6 +139,20 @@ final class JetStreamEncoder {
             Subject reply = status.reply().isEmpty() ? null : Subject.of(status.reply());
             outbox.items.add(() -> publish(to, reply, block.length, Unpooled.wrappedBuffer(block)));
         }
+    }
+
+    /** The first of these messages that waits for its data; 0 if there is none. */
+    long firstUnsent(long member, SequenceSpan messages) {
+        if (unsent.isEmpty()) {
+            return 0;
+        }
+        Unsent from = new Unsent(member, messages.first(), 0);
+        for (Unsent each : unsent.subSet(from, new Unsent(member, messages.last(), Long.MAX_VALUE))) {
+            if (messages.contains(each.sequence())) {
+                return each.sequence();
+            }
+        }
+        return 0;
     }
 
     /** What is queued is still sent, unless it waits for object storage. */
@@ -199,12 +229,15 @@ final class JetStreamEncoder {
 
     /** A message whose data is not read yet. It stays the first item of its outbox until it is sent. */
     private final class LargeItem implements Runnable, LargeDeliveries.Receiver {
+        private final Unsent key;
         private final Outbox outbox;
         private final Destination to;
         private final Subject reply;
         private final LargeMessage message;
+        private boolean hasStalled;
 
-        LargeItem(Outbox outbox, Destination to, Subject reply, LargeMessage message) {
+        LargeItem(Unsent key, Outbox outbox, Destination to, Subject reply, LargeMessage message) {
+            this.key = key;
             this.outbox = outbox;
             this.to = to;
             this.reply = reply;
@@ -231,6 +264,15 @@ final class JetStreamEncoder {
         @Override
         public void skip() {
             outbox.items.remove();
+            unsent.remove(key);
+            consumers.restartAckWait(key.member(), key.sequence(), hasStalled);
+        }
+
+        /** The log then has a recent delivery, which a new leader repeats without counting a failure. */
+        @Override
+        public void onStalled() {
+            hasStalled = true;
+            consumers.restartAckWait(key.member(), key.sequence(), hasStalled);
         }
 
         @Override

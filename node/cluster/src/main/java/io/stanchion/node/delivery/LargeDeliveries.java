@@ -49,6 +49,9 @@ final class LargeDeliveries {
             return false;
         }
 
+        /** Called about once a second while object storage does not return the data. */
+        default void onStalled() {}
+
         /** The target is no longer busy. */
         void onIdle();
     }
@@ -148,6 +151,9 @@ final class LargeDeliveries {
 
         /** Local messages need the same memory, so a transfer keeps it only while chunks arrive. */
         private void onMiss(NotFetchedException miss, ChunkedBuffer content, int waits) {
+            if (waits > 0) {
+                receiver.onStalled();
+            }
             if (waits < WAITS_WITH_MEMORY_MAX) {
                 afterFetch(miss, () -> read(content, miss.sequence(), waits + 1));
             } else {
@@ -179,7 +185,10 @@ final class LargeDeliveries {
                 reader.preload(message.record().dataId(), chunk, chunk);
                 return this::resume;
             } catch (NotFetchedException miss) {
-                return () -> awaitChunk(miss);
+                return () -> {
+                    receiver.onStalled();
+                    awaitChunk(miss);
+                };
             } catch (RuntimeException e) {
                 return () -> {
                     throw e;

@@ -105,7 +105,9 @@ final class DeadLetterBacklog implements DeadLetterSource {
 
     /** Leaves out the answers to deliveries from before a resend. Their delivery counts prove nothing, because a resend resets the count. */
     List<ConsumerAck> withoutStale(List<ConsumerAck> answers) {
-        return resentAfter.isEmpty() ? answers : answers.stream().filter(ack -> !isStale(ack)).toList();
+        return resentAfter.isEmpty()
+                ? answers
+                : answers.stream().filter(ack -> !isStale(ack)).toList();
     }
 
     private boolean isStale(ConsumerAck ack) {

@@ -115,7 +115,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
                 new FirstDeliverySequences(state.record().getProgress().getFloorConsumerSeq());
         deadLetters = new DeadLetterBacklog(member, this.state, logNanos, this::endWithoutDeadLetter, this::giveUp);
         member.setDeadLetterSource(deadLetters);
-        redeliveries = new Redeliveries(member, state, advisories, deadLetters, term);
+        redeliveries = new Redeliveries(member, state, sink, advisories, deadLetters, term);
         acks = new Acknowledgements(member, state.config(), redeliveries, firstDeliveries, advisories, deadLetters);
         deleted = new DeletedMessageHandler(member, redeliveries.exhausted(), firstDeliveries, advisories);
         Supplier<StatusMessage> heartbeat = () -> StatusMessage.heartbeat(sequences.last(), lastDelivered());
@@ -562,6 +562,14 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         onBufferReport(buffer.number(), deliveredUntil);
         prefetch.onEnded(buffer, deliveredUntil, logNanos.getAsLong());
         onChanged();
+    }
+
+    void restartAckWait(long sequence, boolean hasStalled) {
+        redeliveries.restartAckWait(sequence, hasStalled, logNanos.getAsLong());
+        if (order != null) {
+            order.onAckWaitRestarted(sequence);
+        }
+        sink.armTimer(member.id(), 0);
     }
 
     void onTimer() {

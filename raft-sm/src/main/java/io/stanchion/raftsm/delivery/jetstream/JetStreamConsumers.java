@@ -230,6 +230,18 @@ public final class JetStreamConsumers {
         }
     }
 
+    /**
+     * A large message waits for its data, or has waited until now. This call sends nothing.
+     *
+     * @param hasStalled whether object storage has held the message up. The client may have given up its pull, so a timeout is no failure
+     */
+    public void restartAckWait(long member, long sequence, boolean hasStalled) {
+        JetStreamConsumer demand = byId.get(member);
+        if (demand != null) {
+            demand.restartAckWait(sequence, hasStalled);
+        }
+    }
+
     public void onTimer(long member) {
         JetStreamConsumer demand = byId.get(member);
         if (demand != null) {

@@ -6,6 +6,7 @@ import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -75,6 +76,12 @@ public interface JetStreamSink {
      * tiered storage, this call may wait for the disk.
      */
     boolean tryOpenData(long member, LargeMessageReference message);
+
+    /**
+     * The first of these messages that was passed to {@code send}, and still waits for its data; 0 if there is none. Only large messages do. The
+     * wait ends with {@link JetStreamConsumers#restartAckWait}.
+     */
+    long firstUnsent(long member, SequenceSpan messages);
 
     /**
      * Checks that the stream has deleted all of {@code first..last}, which a read has left out. This rare call may wait for the disk.

@@ -6,6 +6,7 @@ import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -236,6 +237,9 @@ final class KeyLookAhead {
                 } else if (busyNanos > nowNanos) {
                     parts.firstDeliveries().removeUnordered(next);
                     recheckNanos = Math.min(recheckNanos, Math.max(busyNanos, nowNanos + RECHECK_NANOS_MIN));
+                } else if (sink.firstUnsent(member.id(), SequenceSpan.of(next, next)) != 0) {
+                    // An earlier delivery was answered. The next message of the key must not overtake the redelivery.
+                    parts.firstDeliveries().removeUnordered(next);
                 } else {
                     remove(next);
                 }

@@ -276,6 +276,13 @@ final class KeyOrder implements PendingMessages.Listener {
         }
     }
 
+    void onAckWaitRestarted(long sequence) {
+        pending.within(sequence, sequence).stream()
+                .filter(range -> Redeliveries.isOutstanding(range) && !range.isExhausted())
+                .forEach(range -> lookAhead.onProgress(sequence, range.deadlineNanos()));
+        lookAhead.touch(sequence, sequence);
+    }
+
     void onReport(JetStreamProgress.Builder report) {
         report.setLastDelivered(lastDelivered);
         unreportedGrants = 0;

@@ -322,7 +322,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         }
     }
 
-    /** A large message counts as delivered before its data is read. An outage of object storage must not use up its deliveries. */
+    /** A large message takes its place in a pull before its data is read. If object storage is down already, the consumer waits instead. */
     private boolean isDataAvailable() {
         LargeMessageReference large = message.large();
         return large == null || sink.tryOpenData(member.id(), large);

@@ -40,6 +40,7 @@ final class Redeliveries {
 
     private final PullMember member;
     private final PendingMessages pending;
+    private final JetStreamSink sink;
     private final ConsumerAdvisories advisories;
     private final DeadLetterBacklog deadLetters;
     private final long term;
@@ -56,11 +57,13 @@ final class Redeliveries {
     Redeliveries(
             PullMember member,
             JetStreamMemberState state,
+            JetStreamSink sink,
             ConsumerAdvisories advisories,
             DeadLetterBacklog deadLetters,
             long term) {
         this.deadLetters = deadLetters;
         this.member = member;
+        this.sink = sink;
         this.advisories = advisories;
         this.term = term;
         pending = member.pending();
@@ -174,11 +177,29 @@ final class Redeliveries {
         return next == null || next.isQueued() ? Long.MAX_VALUE : next.deadlineNanos();
     }
 
-    /** Ends the deliveries whose deadline has passed. */
+    /** See {@link JetStreamConsumers#restartAckWait}. Without memory for a split, it applies to the whole range of the message. */
+    void restartAckWait(long sequence, boolean hasStalled, long nowNanos) {
+        Range range = pending.rangeContaining(sequence);
+        if (range == null || !isOutstanding(range) || range.isExhausted()) {
+            return;
+        }
+        Range part = member.rangeLimits().maySplit() ? range.part(sequence, sequence) : range;
+        Range restarted = part.withDeadline(roundUp(nowNanos + waitNanos(part.redeliveries())));
+        pending.remove(part.first(), part.last());
+        pending.add(hasStalled ? restarted.withIgnoredAck() : restarted);
+        member.markChanged();
+    }
+
+    /** Ends the deliveries whose deadline has passed, unless they still wait for their data. */
     void expire(long nowNanos) {
         long left = EXHAUSTED_PER_STEP_MAX;
         while (nextDeadline() <= nowNanos && left > 0) {
             Range range = requireNonNull(member.index().firstDueAfter(DUE));
+            long unsent = isOutstanding(range) ? sink.firstUnsent(member.id(), range.span()) : 0;
+            if (unsent != 0) {
+                restartAckWait(unsent, false, nowNanos + 1); // a backoff may be 0
+                continue;
+            }
             if (isLastAttempt(range)) {
                 range = range.take(range.first(), left);
                 left -= range.size();
@@ -258,14 +279,15 @@ final class Redeliveries {
         Range range = pending.rangeContaining(sequence);
         if (range == null || (range.size() > 1 && !member.rangeLimits().maySplit())) {
             return false;
-        } else if (awaitsDeadLetter(range)) {
-            return true;
+        } else if (awaitsDeadLetter(range) || sink.firstUnsent(member.id(), SequenceSpan.of(sequence, sequence)) != 0) {
+            return true; // no client has a delivery that could end
         }
         Range message = range.part(sequence, sequence);
         if (ack.getKind() == ConsumerAck.Kind.NAK) {
             long delay = JetStreamMemberState.duration(ack.getDelayNanos());
-            if (message.hasIgnoredAck() && config.getOrderKeyCount() > 0) {
-                message = message.sent(term); // the delivery of an earlier leader has arrived, so it counts
+            if (message.hasIgnoredAck()
+                    && (config.getOrderKeyCount() > 0 || ack.getDeliveries() > message.redeliveries())) {
+                message = message.sent(term); // a delivery that was in doubt has arrived, so it counts
             }
             // An inferred message was delivered, as its NAK shows.
             end(
