@@ -115,7 +115,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
                 new FirstDeliverySequences(state.record().getProgress().getFloorConsumerSeq());
         deadLetters = new DeadLetterBacklog(member, this.state, logNanos, this::endWithoutDeadLetter, this::giveUp);
         member.setDeadLetterSource(deadLetters);
-        redeliveries = new Redeliveries(member, state, advisories, deadLetters, term);
+        redeliveries = new Redeliveries(member, state, sink, advisories, deadLetters, term);
         acks = new Acknowledgements(member, state.config(), redeliveries, firstDeliveries, advisories, deadLetters);
         deleted = new DeletedMessageHandler(member, redeliveries.exhausted(), firstDeliveries, advisories);
         Supplier<StatusMessage> heartbeat = () -> StatusMessage.heartbeat(sequences.last(), lastDelivered());
@@ -250,10 +250,11 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     }
 
     /** The log has made these messages pending again. */
-    void onResent(long index, List<Long> sequences) {
-        member.reopen(index, sequences);
+    void onResent(long index, List<Long> resent) {
+        member.reopen(index, resent);
+        resent.forEach(sequence -> deadLetters.onResent(sequence, sequences.last()));
         if (order != null) {
-            sequences.forEach(order::onResent);
+            resent.forEach(order::onResent);
         }
         onChanged();
     }
@@ -339,7 +340,8 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             cursor.requireCount(); // at once, because the filter may change
         }
         long pendingBefore = member.pending().size();
-        long until = order == null ? acks.apply(acked, others, now) : order.acknowledge(acked, others, now);
+        List<ConsumerAck> current = deadLetters.withoutStale(others);
+        long until = order == null ? acks.apply(acked, current, now) : order.acknowledge(acked, current, now);
         if (member.pending().size() < pendingBefore) {
             unacknowledgedSinceNanos = now;
         }
@@ -560,6 +562,14 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         onBufferReport(buffer.number(), deliveredUntil);
         prefetch.onEnded(buffer, deliveredUntil, logNanos.getAsLong());
         onChanged();
+    }
+
+    void restartAckWait(long sequence, boolean hasStalled) {
+        redeliveries.restartAckWait(sequence, hasStalled, logNanos.getAsLong());
+        if (order != null) {
+            order.onAckWaitRestarted(sequence);
+        }
+        sink.armTimer(member.id(), 0);
     }
 
     void onTimer() {
